@@ -23,6 +23,9 @@ internal sealed class CommittedLog
     /// <summary>The number of proposals so far. No log can be longer.</summary>
     public int Offers { get; private set; }
 
+    /// <summary>The check of the disks; null if servers need not save their logs.</summary>
+    public SaveWatch? Saves { get; set; }
+
     public Entry this[int index] => _entries[index - 1];
 
     // ---- Proposals -----------------------------------------------------------------------------------------------------------
@@ -31,6 +34,7 @@ internal sealed class CommittedLog
     public void Offer(string command)
     {
         Offers++;
+        Saves?.Offer(command);
         if (_proposed.TryGetValue(command, out var promises))
             promises.Add(null);
         else
@@ -120,6 +124,7 @@ internal sealed class CommittedLog
 
         server.Node.World.Tell($"{server} is the first to apply index {index}: {Commands.Show(command)} (term {term})");
         CheckOrigin(server, command, index, term);
+        Saves?.Check(server, command, index);
         var before = Count == 0 ? 0 : this[Count].State;
         _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
     }

@@ -5,12 +5,16 @@ internal sealed partial class RaftSearch : RaftSteps
 {
     private readonly Action<IReadOnlyList<RaftServer>> _leaveOut;
     private readonly Action<int, RaftServer, IReadOnlyList<RaftServer>> _proposeLong;
+    private readonly Action<int, RaftServer> _proposeMany;
     private IReadOnlyList<RaftServer> _absent = [];
     private int _longCommands;
+    private int _batched;
 
     public RaftSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
+        if (_has.Crashes)
+            cluster.DemandSaves();
         var group = StepWord.ListOf(StepWord.OneOf(_all), "no other server");
         _leaveOut = Steps.Define("after the repair, the others must first work without {}", group, absent => _absent = absent);
         _proposeLong = Steps.Define(
@@ -19,6 +23,8 @@ internal sealed partial class RaftSearch : RaftSteps
             StepWord.OneOf(_all),
             group,
             (bytes, server, followers) => _propose($"long{++_longCommands}".PadRight(bytes, '.'), server, followers));
+        _proposeMany = Steps.Define(
+            "{} commands are proposed to {}, which reaches no other server", StepWord.Number(1, 200), StepWord.OneOf(_all), ProposeMany);
         DefineStarts();
         NameSituations();
     }
@@ -37,6 +43,12 @@ internal sealed partial class RaftSearch : RaftSteps
 
         Task WorksAsync(IReadOnlyList<RaftServer> among) =>
             _has.Commands ? _cluster.AgreeAsync(among) : _cluster.LeaderAsync(Limits.LongElection, among);
+    }
+
+    private void ProposeMany(int commands, RaftServer server)
+    {
+        for (int left = commands; left > 0; left--)
+            _propose($"b{++_batched}", server, []);
     }
 
     private void DefineStarts()
