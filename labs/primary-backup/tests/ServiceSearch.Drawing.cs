@@ -7,7 +7,6 @@ internal sealed partial class ServiceSearch
     private bool _isReckless;
     private int _hinderPercent;
     private long _lastCrashView;
-    private (SimulatedNode? Primary, SimulatedNode? Backup, int Requests) _crashAfter;
 
     protected override void Draw()
     {
@@ -27,6 +26,8 @@ internal sealed partial class ServiceSearch
                 Dice.OneOf<Action>(Backlog, Backlog, Backlog, Stream)();
             else if (Dice.Chance(4))
                 BreakTransfer();
+            else if (Dice.Chance(_asynchronous is null ? 20 : 25))
+                Dice.OneOf<Action>(Transfers, _asynchronous is null ? Doubt : Transfers)();
             else
                 Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes, Strain)))();
             DrawRecovery(90);
@@ -38,63 +39,6 @@ internal sealed partial class ServiceSearch
         DrawNothingAtPoints();
         for (var left = _asynchronous is null ? Dice.OneOf(0, 1) : Dice.OneOf(0, 1, 1, 2); left > 0; left--)
             Audit();
-    }
-
-    protected override void DrawAt(SearchPoint point)
-    {
-        base.DrawAt(point);
-        if (point.Message is not { IsReply: false } message || (message.From, message.To) != (_crashAfter.Primary, _crashAfter.Backup))
-            return;
-        if (--_crashAfter.Requests == 0)
-            Crash(message.From, TimeSpan.Zero);
-    }
-
-    // The backup falls behind, for a moment or for long. The primary may crash while it sends what is missing.
-    private void Backlog()
-    {
-        if ((Role(_view.Primary), Role(_view.Backup)) is not ({ } primary, { } backup))
-            return;
-        Faults.CutLink(primary, backup, SearchFaults.Forever);
-        for (var left = Dice.Between(3, 8); left > 0; left--)
-            DrawOperation(AnyReady(), isWrite: true);
-        var isLong = Dice.Chance(35);
-        if (isLong)
-            Strain();
-        Faults.Recover(primary);
-        _crashAfter = isLong ? default : (primary, backup, Dice.Between(1, 4));
-        Time.Wait(3 * Pace.Ping);
-        _crashAfter = default;
-    }
-
-    // A new backup never gets the data, and is removed. Later, it may get another chance, and take over.
-    private void BreakTransfer()
-    {
-        if (Role(_view.Primary) is not { } primary)
-            return;
-        Faults.Separate([primary], _service.Except(primary), SearchFaults.Forever);
-        for (var left = 2; left > 0 && Role(_view.Backup) is { } backup; left--)
-        {
-            Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
-            _awaitView(Limits.NextView);
-            Faults.Recover(backup);
-            Time.Wait(4 * Pace.Ping);
-        }
-
-        Audit();
-    }
-
-    // The primary never gets a rest, until it crashes.
-    private void Stream()
-    {
-        var (pause, end) = (Dice.OneOf(30, 70).Milliseconds(), World.Now + Limits.Lag + (4 * Pace.Ping));
-        // Late in a long run, a wait lets no time pass, so the number of operations needs a limit, too.
-        for (var left = 60; left > 0 && World.Now < end; left--)
-        {
-            DrawOperation(AnyReady(), isWrite: true);
-            Time.Wait(pause);
-        }
-
-        Crash(Role(_view.Primary) ?? Pick(), TimeSpan.Zero);
     }
 
     // Operations and faults in any order.

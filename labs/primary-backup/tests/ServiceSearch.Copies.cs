@@ -1,0 +1,134 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <content>Draws the rounds that disturb what a primary sends to its backup: single operations, a backlog, or all data.</content>
+internal sealed partial class ServiceSearch
+{
+    // What happens at the requests from a primary to other servers. It gets each one with its number.
+    private (SimulatedNode Primary, Action<SearchMessage, int> Act)? _atCopy;
+    private int _copies;
+
+    protected override void DrawAt(SearchPoint point)
+    {
+        base.DrawAt(point);
+        if (_atCopy is var (primary, act) && point.Message is { IsReply: false, IsHeld: false } request
+            && request.From == primary && _service.Servers.Contains(request.To))
+        {
+            act(request, ++_copies);
+        }
+    }
+
+    private void AtCopies(SimulatedNode primary, Action<SearchMessage, int> act, Action meanwhile)
+    {
+        (_atCopy, _copies) = ((primary, act), 0);
+        meanwhile();
+        _atCopy = null;
+    }
+
+    // A write is on its way to the backup. Others may see it, but then it must survive the primary.
+    private void Doubt()
+    {
+        if (Role(_view.Primary) is not { } primary || !HasSuccessor())
+            return;
+        AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
+        for (var left = Dice.Between(1, 2); left > 0; left--)
+            DrawOperation(AnyReady(), isWrite: Dice.Chance(25));
+        // Otherwise the writer would repeat its request.
+        foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(70)))
+            Faults.Crash(client.Node, TimeSpan.Zero);
+        Crash(primary, TimeSpan.Zero);
+        _awaitView(Limits.NextView);
+        DrawReads(Newcomer());
+    }
+
+    // Backups come and go. Clients write while the data is under way, and all transfers but the last may break off.
+    private void Transfers()
+    {
+        if (Role(_view.Primary) is not { } primary)
+            return;
+        for (var left = Dice.OneOf(1, 2, 2, 3); left > 0 && Role(_view.Backup) is { } backup; left--)
+        {
+            var (last, isSlow) = (left > 1 ? Dice.OneOf(1, 1, 1, 2) : int.MaxValue, Dice.Chance(70));
+            AtCopies(primary, (request, number) => Disturb(request, number, last, isSlow), () => ReplaceBackup(backup));
+        }
+
+        if (_asynchronous is null || Dice.Chance(30))
+            Audit();
+    }
+
+    private void ReplaceBackup(SimulatedNode backup)
+    {
+        Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
+        _awaitView(Limits.NextView);
+        DrawRecovery(100);
+        for (var left = Dice.OneOf(0, 2, 3); left > 0; left--)
+            DrawOperation(AnyReady(), isWrite: true);
+        Time.Wait(4 * Pace.Ping);
+    }
+
+    private void Disturb(SearchMessage request, int number, int last, bool isSlow)
+    {
+        if (number > last)
+        {
+            Messages.Lose();
+            Faults.CutLink(request.From, request.To, SearchFaults.Forever);
+        }
+        else if (isSlow && number <= 4)
+        {
+            Messages.Hold(Dice.OneOf(3, 10, 40).Milliseconds());
+            DrawOperation(AnyReady(), isWrite: true);
+        }
+    }
+
+    // The backup falls behind, for a moment or for long. The primary may crash while it sends what is missing.
+    private void Backlog()
+    {
+        if ((Role(_view.Primary), Role(_view.Backup)) is not ({ } primary, { } backup))
+            return;
+        Faults.CutLink(primary, backup, SearchFaults.Forever);
+        for (var left = Dice.Between(3, 8); left > 0; left--)
+            DrawOperation(AnyReady(), isWrite: true);
+        var isLong = Dice.Chance(35);
+        if (isLong)
+            Strain();
+        Faults.Recover(primary);
+        var last = isLong ? 0 : Dice.Between(1, 4);
+        AtCopies(primary, CrashAt, () => Time.Wait(3 * Pace.Ping));
+
+        void CrashAt(SearchMessage request, int number)
+        {
+            if (number == last)
+                Crash(request.From, TimeSpan.Zero);
+        }
+    }
+
+    // A new backup never gets the data, and is removed. Later, it may get another chance, and take over.
+    private void BreakTransfer()
+    {
+        if (Role(_view.Primary) is not { } primary)
+            return;
+        Faults.Separate([primary], _service.Except(primary), SearchFaults.Forever);
+        for (var left = 2; left > 0 && Role(_view.Backup) is { } backup; left--)
+        {
+            Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
+            _awaitView(Limits.NextView);
+            Faults.Recover(backup);
+            Time.Wait(4 * Pace.Ping);
+        }
+
+        Audit();
+    }
+
+    // The primary never gets a rest, until it crashes.
+    private void Stream()
+    {
+        var (pause, end) = (Dice.OneOf(30, 70).Milliseconds(), World.Now + Limits.Lag + (4 * Pace.Ping));
+        // Late in a long run, a wait lets no time pass, so the number of operations needs a limit, too.
+        for (var left = 60; left > 0 && World.Now < end; left--)
+        {
+            DrawOperation(AnyReady(), isWrite: true);
+            Time.Wait(pause);
+        }
+
+        Crash(Role(_view.Primary) ?? Pick(), TimeSpan.Zero);
+    }
+}
