@@ -12,6 +12,7 @@ internal sealed class LockSearch : ClientSearch
 
     private readonly Action<int, KvClient, string> _acquire;
     private readonly Action<int, KvClient, string> _release;
+    private readonly Action _race;
 
     // The holders that wait for a lock, hold it or release it.
     private readonly List<Holder> _holders = [];
@@ -23,6 +24,7 @@ internal sealed class LockSearch : ClientSearch
     private string[]? _names;
     private int _holdersEach;
     private int _acquisitions;
+    private bool _endsWithRace;
 
     public LockSearch(KvCluster cluster)
         : base(cluster, isReliable: false)
@@ -30,6 +32,7 @@ internal sealed class LockSearch : ClientSearch
         var (number, client) = (StepWord.Number(0, HoldersOfAClient - 1), StepWord.OneOf(cluster.Clients));
         _acquire = Steps.Define("holder {} of {} acquires the lock {}", number, client, StepWord.Text, Acquire);
         _release = Steps.Define("holder {} of {} releases the lock {}", number, client, StepWord.Text, Release);
+        _race = Steps.Define("after the repair, all clients race for a new lock", () => _endsWithRace = true);
         Faults.Changed += (harm, node, begins) =>
         {
             if (harm == Harm.Crash && begins)
@@ -57,6 +60,8 @@ internal sealed class LockSearch : ClientSearch
         // A crash often takes the lock with it, and then nothing more can happen.
         if (Dice.Chance(60))
             RandomFaults.Harms = [.. RandomFaults.Harms.Select(harm => harm == Harm.Crash ? Harm.Lose : harm)];
+        if (!_endsWithRace && Dice.Chance(10))
+            _race();
     }
 
     protected override void DrawWork(KvClient? client, bool isAtPoint)
@@ -90,9 +95,27 @@ internal sealed class LockSearch : ClientSearch
             "after the end of all faults",
             Task.WhenAll(turns.Where(turn => !_lost.Contains(turn.Name)).Select(turn => turn.Done)),
             Handout.See("no-lock"));
+        if (_endsWithRace && _lost.Count == 0)
+            await RaceAsync("race");
         foreach (string name in _used.Where(name => !_lost.Contains(name)))
             await Cluster.GetsLockAsync(Cluster.Clients[^1], name);
         await (_lost.Count == 0 ? StaysQuietAsync() : Cluster.PassAsync(100.Milliseconds()));
+    }
+
+    // Each client releases the lock at once, so it is free again when the others learn that they have lost.
+    private async Task RaceAsync(string name)
+    {
+        var waiting = Cluster.Clients.Select(client => (Client: client, Has: Cluster.RunAsync(() => client.AcquireAsync(name)))).ToList();
+        var (limit, what) = (Limits.EverybodysTurn, "a lock that several clients want");
+        while (waiting.Count > 0)
+        {
+            await Cluster.WithinAsync(limit, what, $"\"{name}\"", Task.WhenAny(waiting.Select(one => one.Has)), Handout.See("no-lock"));
+            var winner = waiting.Find(one => one.Has.IsCompleted);
+            waiting.Remove(winner);
+            await Cluster.WithinAsync(
+                Limits.FreeLock, "the end of a release", $"{winner.Client}, \"{name}\"", winner.Client.ReleaseAsync(name), Handout.See("no-lock"));
+            (limit, what) = (Limits.FreeLock, "a lock that was released");
+        }
     }
 
     private Holder? Find(int number, KvClient client, string name) =>
