@@ -10,8 +10,12 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
     public async Task<IReadOnlyList<string>> ListAsync(string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
+        var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
-        return [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
+        IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
+        owner.Note("read", $"the names that begin with \"{prefix}\"", origin);
+        owner.Kernel.Gate?.Did(owner.Node, effect: null);
+        return names;
     }
 
     public async Task<string?> ReadAsync(string name)

@@ -5,6 +5,8 @@ namespace Labs.MapReduceLab.Tests;
 /// forever.</remarks>
 internal sealed class JobSearch : PlanSearch
 {
+    private const int FrequentWord = 2500;
+
     private readonly JobCluster _cluster;
     private readonly Action<TimeSpan> _run;
     private readonly Action<TimeSpan> _slowFolder;
@@ -123,8 +125,12 @@ internal sealed class JobSearch : PlanSearch
         bool isSlow = !HasStart && hasSlowTasks && dice.Chance(20);
         string first = plan.Inputs.Values.First();
         var inputs = plan.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
-        var times = inputs.Keys.ToDictionary(file => file, _ => isSlow && dice.Chance(40)
-            ? dice.Between(8.Seconds(), 16.Seconds())
+        if (!HasStart && dice.Chance(hasSlowTasks ? 1 : 8))
+            inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", FrequentWord));
+        // Workers whose maps take equally long do the same things at nearly the same time.
+        bool isEven = !HasStart && dice.Chance(20);
+        var times = inputs.Keys.ToDictionary(file => file, _ => isEven ? 100.Milliseconds()
+            : isSlow && dice.Chance(40) ? dice.Between(8.Seconds(), 16.Seconds())
             : dice.Between(10.Milliseconds(), dice.OneOf(100, 1500).Milliseconds()));
         var keyTime = (isSlow && files < 4 ? dice.OneOf(20, 2000) : dice.OneOf(1, 20, 200)).Milliseconds();
         return plan with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
