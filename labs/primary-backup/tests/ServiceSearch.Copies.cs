@@ -27,7 +27,8 @@ internal sealed partial class ServiceSearch
     // A write is on its way to the backup. Others may see it, but then it must survive the primary.
     private void Doubt()
     {
-        if (Role(_view.Primary) is not { } primary || !HasSuccessor())
+        AwaitSuccessor();
+        if (Role(_view.Primary) is not { } primary)
             return;
         AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
         for (var left = Dice.Between(1, 2); left > 0; left--)
@@ -38,6 +39,24 @@ internal sealed partial class ServiceSearch
         Crash(primary, TimeSpan.Zero);
         _awaitView(Limits.NextView);
         DrawReads(Newcomer());
+    }
+
+    // A primary answers writes that it can't send, and is replaced. Then it becomes the backup, and takes over again.
+    private void Comeback()
+    {
+        AwaitSuccessor();
+        if (Role(_view.Primary) is not { } primary)
+            return;
+        Faults.Separate([primary], [_service.ViewService, .. _service.Except(primary)], SearchFaults.Forever);
+        for (var left = Dice.Between(1, 3); left > 0; left--)
+            DrawOperation(AnyReady(), isWrite: true);
+        _awaitView(Limits.NextView);
+        DrawRecovery(100);
+        Time.Wait(2 * Pace.Death);
+        if (Dice.Chance(30))
+            DrawOperation(Newcomer(), isWrite: true, Pace.Death);
+        DrawReads(Newcomer());
+        Audit();
     }
 
     // Backups come and go. Clients write while the data is under way, and all transfers but the last may break off.

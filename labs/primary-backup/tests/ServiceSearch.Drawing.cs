@@ -26,8 +26,8 @@ internal sealed partial class ServiceSearch
                 Dice.OneOf<Action>(Backlog, Backlog, Backlog, Stream)();
             else if (Dice.Chance(4))
                 BreakTransfer();
-            else if (Dice.Chance(_asynchronous is null ? 20 : 25))
-                Dice.OneOf<Action>(Transfers, _asynchronous is null ? Doubt : Transfers)();
+            else if (Dice.Chance(_asynchronous is null ? 20 : 45))
+                Dice.OneOf<Action>(Transfers, _asynchronous is null ? Doubt : Comeback)();
             else
                 Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes, Strain)))();
             DrawRecovery(90);
@@ -194,8 +194,7 @@ internal sealed partial class ServiceSearch
     {
         DrawRecovery(100);
         _isReckless = false;
-        for (var left = 4; left > 0 && !HasSuccessor(); left--)
-            Time.Wait(3 * Pace.Ping);
+        AwaitSuccessor();
         if (Dice.Chance(60))
             DrawReads();
         if (Dice.Chance(40))
@@ -210,6 +209,12 @@ internal sealed partial class ServiceSearch
             return;
         Faults.Crash(server, duration);
         _lastCrashView = server == Role(_view.Primary) || server == Role(_view.Backup) ? _view.Number : _lastCrashView;
+    }
+
+    private void AwaitSuccessor()
+    {
+        for (var left = 4; left > 0 && !HasSuccessor(); left--)
+            Time.Wait(3 * Pace.Ping);
     }
 
     private bool HasSuccessor() =>
