@@ -30,6 +30,8 @@ internal sealed class ClerkSearch : ClientSearch
         base.DrawStyle();
         _clerks.DrawStyle();
         _active = Dice.SomeOf(Cluster.Clients);
+        if (!IsReliable && Dice.Chance(1))
+            DrawOutage();
     }
 
     protected override void DrawWork(KvClient? client, bool isAtPoint)

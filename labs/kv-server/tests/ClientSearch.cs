@@ -99,6 +99,17 @@ internal abstract class ClientSearch : PlanSearch
             _noticeLosses(Dice.Pick(Losses));
     }
 
+    /// <summary>Draws a time in which hundreds of requests of one client fail.</summary>
+    protected void DrawOutage()
+    {
+        var client = Dice.Pick(Cluster.Clients);
+        _noticeLosses(Losses[Dice.Between(0, 1)]);
+        Faults.CutOff(client.Node, SearchFaults.Forever);
+        DrawWork(client, isAtPoint: false);
+        Time.Wait(Dice.OneOf(25, 70, 70).Seconds());
+        Faults.Recover(client.Node);
+    }
+
     /// <summary>Draws a step of a client.</summary>
     /// <param name="client">The client; <see langword="null"/> for any.</param>
     /// <param name="isAtPoint">Whether the step happens in the middle of another one, where no time can pass.</param>

@@ -70,6 +70,12 @@ internal sealed class LockSearch : ClientSearch
             && Dice.Chance(30 * _holders.Count))
         {
             var holder = Dice.Pick(holding);
+            if (!isAtPoint && Dice.Chance(_holders.Count > 1 ? 15 : 70))
+            {
+                TakeAgain(holder);
+                return;
+            }
+
             _release(holder.Number, holder.Client, holder.Name);
             // The next holder needs some time to notice.
             if (!isAtPoint && Dice.Chance(70))
@@ -116,6 +122,23 @@ internal sealed class LockSearch : ClientSearch
                 Limits.FreeLock, "the end of a release", $"{winner.Client}, \"{name}\"", winner.Client.ReleaseAsync(name), Handout.See("no-lock"));
             (limit, what) = (Limits.FreeLock, "a lock that was released");
         }
+    }
+
+    // What remains of a release must not free the next turn of the same holder for a rival.
+    private void TakeAgain(Holder holder)
+    {
+        if (Dice.Chance(60))
+            (RandomFaults.Harms, RandomFaults.PerMille, RandomFaults.Left) = ([Harm.Lose], 400, 1);
+        _release(holder.Number, holder.Client, holder.Name);
+        for (int left = 8; left > 0 && _holders.Contains(holder); left--)
+            Time.Wait(30.Milliseconds());
+        if (_holders.Contains(holder) || _acquisitions++ >= AcquisitionsMax)
+            return;
+        _acquire(holder.Number, holder.Client, holder.Name);
+        if (_holders.Count > 1)
+            return;
+        _acquire(0, Dice.Pick(Cluster.Clients), holder.Name);
+        Time.Wait(Dice.OneOf(150, 400).Milliseconds());
     }
 
     private Holder? Find(int number, KvClient client, string name) =>
