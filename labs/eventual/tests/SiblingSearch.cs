@@ -29,6 +29,8 @@ internal sealed class SiblingSearch : ReplicaSearch
     protected override void DrawOperation()
     {
         var (client, key, server) = (Dice.Between(0, Clients - 1), DrawKey(), Dice.Pick(_cluster.Servers));
+        if (Dice.Chance(5))
+            DrawCrossing(key, [server, Dice.Pick(_cluster.Servers)]);
         if (Dice.Chance(_readPercent))
             _read(client, key, Dice.Pick(_cluster.Servers));
         if (Dice.Chance(80))
@@ -44,6 +46,20 @@ internal sealed class SiblingSearch : ReplicaSearch
         foreach (var server in _cluster.Servers)
             await _cluster.WriteAsync(server, "k", $"last on {server}", SeenValues.None);
         await _cluster.AgreeAsync();
+    }
+
+    // Two clients write and read on their own servers, often the same text. Then each writes on the other's server.
+    private void DrawCrossing(string key, SiblingServer[] servers)
+    {
+        string value = DrawValue();
+        for (int client = 0; client < 2; client++)
+        {
+            _write(client, Dice.Chance(80) ? value : DrawValue(), key, servers[client]);
+            _read(client, key, servers[client]);
+        }
+
+        for (int client = 0; client < 2; client++)
+            _write(client, DrawValue(), key, servers[1 - client]);
     }
 
     private SeenValues Seen(int client, string key) => _seen.GetValueOrDefault((client, key), SeenValues.None);
