@@ -177,6 +177,19 @@ public sealed class MutantsTests
     }
 
     [Test]
+    public void Variants_are_written_out_under_their_own_names()
+    {
+        using var folder = new ScratchFolder();
+
+        var outcome = LabsProcess.RunIn(folder.Path, "mutants", "echo", "--variants", "--write", "out");
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(
+            Directory.GetDirectories(Path.Combine(folder.Path, "out")).Select(Path.GetFileName),
+            Is.EquivalentTo(["counts-down", "only-the-first-answers", "only-zero", "says-nothing"]));
+    }
+
+    [Test]
     public void Variants_must_pass_each_trial_and_vacuous_solutions_must_get_no_points()
     {
         var outcome = LabsProcess.Run("mutants", "echo", "--variants", "--trials", "3");
