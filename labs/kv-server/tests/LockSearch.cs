@@ -118,8 +118,8 @@ internal sealed class LockSearch : ClientSearch
             await Cluster.WithinAsync(limit, what, $"\"{name}\"", Task.WhenAny(waiting.Select(one => one.Has)), Handout.See("no-lock"));
             var winner = waiting.Find(one => one.Has.IsCompleted);
             waiting.Remove(winner);
-            await Cluster.WithinAsync(
-                Limits.FreeLock, "the end of a release", $"{winner.Client}, \"{name}\"", winner.Client.ReleaseAsync(name), Handout.See("no-lock"));
+            var release = winner.Client.ReleaseAsync(name);
+            await Cluster.WithinAsync(Limits.FreeLock, "the end of a release", $"{winner.Client}", release, Handout.See("no-lock"));
             (limit, what) = (Limits.FreeLock, "a lock that was released");
         }
     }
