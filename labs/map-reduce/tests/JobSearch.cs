@@ -5,6 +5,7 @@ namespace Labs.MapReduceLab.Tests;
 /// forever.</remarks>
 internal sealed class JobSearch : PlanSearch
 {
+    // How often one word can occur, which is more than a solution may expect of a key.
     private const int FrequentWord = 2500;
 
     private readonly JobCluster _cluster;

@@ -150,7 +150,7 @@ internal sealed partial class RaftSearch
         }
     }
 
-    // The requests that are held for a server, among so many of the last messages.
+    // Returns the held requests to a server. It looks only at the last messages, as many as 'among' says.
     private List<SearchMessage> Held(RaftServer server, int among) =>
         [.. Messages.All.TakeLast(among).Where(message => message is { IsHeld: true, IsReply: false } && message.To == server.Node)];
 
