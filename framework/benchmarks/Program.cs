@@ -29,11 +29,15 @@ var measure = new Command("measure", "Runs the BenchmarkDotNet benchmarks, and p
     TreatUnmatchedTokensAsErrors = false,
 };
 measure.SetAction(r => { BenchmarkSwitcher.FromAssembly(typeof(Heartbeat).Assembly).Run([.. r.UnmatchedTokens]); });
+var compile = new Command("compile", "Prints how long the grader takes to compile and verify 1,000 lines, cold and warm.") { lab };
+compile.SetAction(r => CompileFigures.Print(r.GetRequiredValue(lab)));
+var students = new Option<int>("--students") { Description = "The size of the class.", DefaultValueFactory = _ => 3000 };
+var import = new Command("import", "Prints how long the grader takes to read and match a class from each platform.") { students };
+import.SetAction(r => ImportFigures.Print(r.GetValue(students)));
 
-var root = new RootCommand("Measures the framework.")
+var root = new RootCommand("Measures the framework and the grader.")
 {
-    heartbeat, scenarios, determinism, hashes, checker, weave, measure,
-    MovedCommand.Make("compile", "grader/tests/Labs.Grader.Benchmarks"),
+    heartbeat, scenarios, determinism, hashes, checker, weave, measure, compile, import,
 };
 foreach (string name in (string[])["soak", "phantoms", "record", "compare"]) root.Add(MovedCommand.Make(name, "grader"));
 return root.Parse(args).Invoke(new InvocationConfiguration { ProcessTerminationTimeout = null });

@@ -1,0 +1,111 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Repository.Tests;
+
+/// <summary>Checks that the handouts fold their hints away, and that every link into a handout ends at something visible.</summary>
+/// <remarks>A browser opens a <c>details</c> element only if it follows a link by itself. GitHub and the previews of editors scroll with a
+/// script, which can't reach a heading in it. So a failure links to a visible heading, whose section states the rule and then folds its
+/// hints. The failure's picture shows the same section unfolded.</remarks>
+[TestFixture]
+internal sealed partial class HintTests
+{
+    private const string Open = "<details>";
+    private const string Close = "</details>";
+    private const string Failures = "What failures mean";
+    private const string Folded = $"{Open}\n<summary>Hints: the steps</summary>\n\n";
+
+    private static IEnumerable<RepositoryFile> Handouts =>
+        WorkingTree.Files.Where(file => Regex.IsMatch(file.Path, @"^labs/[^/]+/README\.md$"));
+
+    [Test]
+    public void Steps_and_frequent_mistakes_are_folded_and_the_rest_is_visible()
+    {
+        Assert.That(Handouts, Is.Not.Empty);
+        Assert.That(Handouts.SelectMany(file => Faults(file.Text).Select(fault => $"{file.Path}{fault}")), Is.Empty);
+    }
+
+    [TestCase($"## Part A\n{Folded}1. Vote.\n\n{Close}\n", null)]
+    [TestCase("## Part A\n1. Vote.", "(2): fold the steps")]
+    [TestCase("## Part A\n| you see | what to write |", "(2): fold the steps")]
+    [TestCase("## Frequent mistakes\n- No vote.", "(2): fold the frequent mistakes")]
+    [TestCase($"{Folded}### Votes\n\n{Close}\n", "(4): a link can't reach a folded heading")]
+    [TestCase($"{Folded}| | limit |\n\n{Close}\n", "(4): limits must be visible")]
+    [TestCase($"## Rules\n{Folded}{Close}\n", "(2): this section must be visible")]
+    [TestCase($"## What failures mean\n### Votes\n\nVote once.\n\n{Folded}Is it saved?\n\n{Close}\n", null)]
+    [TestCase($"## What failures mean\n### Votes\n\n{Folded}{Close}\n", "(4): state the rule before its hints")]
+    [TestCase("## What failures mean\n### Votes\n\nVote once. Is it saved?", "(4): fold what to look for")]
+    [TestCase("## What failures mean\n### Votes\n\nVote once. Look for:", "(4): fold what to look for")]
+    [TestCase($"{Open}\n<summary>Hints: all</summary>\ntext\n{Close}\n", "(1): write <summary>Hints: ...</summary> and an empty line")]
+    [TestCase($"{Folded}{Close}\ntext", "(4): write an empty line after it")]
+    [TestCase($"{Folded}text", "(4): a fold is not closed")]
+    public void A_fault_of_the_form_is_found(string text, string? fault)
+    {
+        Assert.That(Faults(text).SingleOrDefault(), Is.EqualTo(fault));
+    }
+
+    [Test]
+    public void Every_link_of_a_failure_or_a_handout_names_a_heading()
+    {
+        var ofFailures =
+            from file in WorkingTree.Code
+            where file.IsIn("labs")
+            from Match see in See().Matches(file.Text)
+            select (From: file.Path, To: $"labs/{file.Path.Split('/')[1]}/README.md", Anchor: see.Groups[1].Value);
+        var ofHandouts =
+            from file in Handouts
+            from Match link in Link().Matches(file.Text)
+            let path = link.Groups[1].Value
+            select (From: file.Path, To: path.Length == 0 ? file.Path : $"{file.Path}/../{path}", Anchor: link.Groups[2].Value);
+
+        Assert.That(ofFailures.Count(), Is.GreaterThan(100));
+        Assert.That(ofFailures.Concat(ofHandouts).Distinct().Where(link => !AnchorsOf(link.To).Contains(link.Anchor)), Is.Empty);
+    }
+
+    private static IEnumerable<string> AnchorsOf(string path) =>
+        File.ReadLines(Path.GetFullPath(WorkingTree.FullPath(path)))
+            .Where(line => line.StartsWith('#'))
+            .Select(line => Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-'));
+
+    private static IEnumerable<string> Faults(string text)
+    {
+        string[] lines = text.ReplaceLineEndings("\n").Split('\n');
+        var (section, isFolded) = ("", false);
+        foreach (var (at, line) in lines.Index())
+        {
+            if (line.StartsWith("## ", StringComparison.Ordinal))
+                section = line[3..];
+            string? fault = line switch
+            {
+                Open when section is "Rules" => "this section must be visible",
+                Open when section is Failures && lines[..at] is [.., ['#', ..], ""] => "state the rule before its hints",
+                Open when lines[(at + 1)..] is not [var summary, "", ..] || !Regex.IsMatch(summary, "^<summary>Hints: .+</summary>$") =>
+                    "write <summary>Hints: ...</summary> and an empty line",
+                Close when lines[(at + 1)..] is not ["", ..] => "write an empty line after it",
+                _ => isFolded ? FaultOfFolded(line) : FaultOfVisible(line, section),
+            };
+            if (fault is not null)
+                yield return $"({at + 1}): {fault}";
+            isFolded = line == Open || (isFolded && line != Close);
+        }
+
+        if (isFolded)
+            yield return $"({lines.Length}): a fold is not closed";
+    }
+
+    private static string? FaultOfFolded(string line) =>
+        line.StartsWith('#') ? "a link can't reach a folded heading"
+        : line.EndsWith("| limit |", StringComparison.Ordinal) ? "limits must be visible"
+        : null;
+
+    private static string? FaultOfVisible(string line, string section) =>
+        section.StartsWith("Part ", StringComparison.Ordinal) && Regex.IsMatch(line, @"^(1\. |\| you see )") ? "fold the steps"
+        : section == "Frequent mistakes" && line.StartsWith("- ", StringComparison.Ordinal) ? "fold the frequent mistakes"
+        : section == Failures && Regex.IsMatch(line, @"^(?!- \*\*).*(\?( |$)|[Ll]ook for:)") ? "fold what to look for"
+        : null;
+
+    [GeneratedRegex(@"\bSee\(""([a-z0-9-]+)""\)")]
+    private static partial Regex See();
+
+    [GeneratedRegex(@"\]\(([^)#:\s]*)#([^)\s]+)\)")]
+    private static partial Regex Link();
+}

@@ -1,0 +1,132 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Repository.Tests;
+
+/// <summary>Checks the repository's own rules, which no compiler knows, and that each rule finds a violation.</summary>
+[TestFixture]
+internal sealed class TidyTests
+{
+    private const string PoolContinuations = "RunContinuationsAsynchronously";
+
+    // In two parts, so that the rules don't find their own samples.
+    private const string Mark = "TO" + "DO";
+    private const string Home = "/ho" + "me/";
+
+    private static readonly Regex Codec = new("System.Text.Json|^Json|MessagePack");
+
+    private static IEnumerable<RepositoryFile> FilesWithoutLabNames => WorkingTree.Files.Where(file =>
+        (file.IsIn("framework") || file.IsIn("grader")) && !file.IsOfTests && (file.IsCode || file.IsProject));
+
+    // LAB-AUTHORS.md creates the last one.
+    private static Regex AnyLab => new(
+        string.Join('|', WorkingTree.Labs.Append("key-cache").Select(Naming)),
+        RegexOptions.IgnoreCase);
+
+    // A lab can have an ordinary word as its name, such as 'queue'. Only its folder and its namespace certainly mean the lab.
+    // The word 'draft' doesn't name a lab.
+    private static string Naming(string lab) => lab.Contains('-', StringComparison.Ordinal) || lab is "raft" or "paxos"
+        ? $@"(?<!\bd){lab.Replace("-", "-?", StringComparison.Ordinal)}"
+        : $@"labs/{lab}\b|{lab}Lab\b";
+
+    // These two files watch over the students' own use of System.Text.Json, and encode nothing.
+    private static bool MayNameCodecs(RepositoryFile file) =>
+        file.IsIn("framework/Labs.Wire")
+        || file.Path is "framework/Labs.Simulation/JsonContent.cs" or "framework/Labs.Simulation/UnixLineEnds.cs";
+
+    [Test]
+    public void No_file_or_line_is_too_long()
+    {
+        Assert.That(WorkingTree.Code.SelectMany(TidyRules.TooLong), Is.Empty);
+        Assert.That(TidyRules.TooLong(Sample(new string('\n', 500))), Has.Exactly(1).Items);
+        Assert.That(TidyRules.TooLong(Sample("//" + new string('x', 140))), Has.Exactly(1).Items);
+        Assert.That(TidyRules.TooLong(Sample($"class C {{ string s = \"{new string('x', 140)}\"; }}")), Is.Empty);
+    }
+
+    [Test]
+    public void Only_skeletons_have_marks_of_unfinished_work()
+    {
+        var files = WorkingTree.Code.Where(file => !Regex.IsMatch(file.Path, "^labs/[^/]+/src/|/tests/.+/src/"));
+
+        Assert.That(files.SelectMany(TidyRules.Unfinished), Is.Empty);
+        Assert.That(TidyRules.Unfinished(Sample($"class C {{ }} // {Mark}: later")), Has.Exactly(1).Items);
+        Assert.That(TidyRules.Unfinished(Sample($"class C {{ string s = \"{Mark}\"; }}")), Is.Empty);
+    }
+
+    [Test]
+    public void A_file_has_at_most_one_public_type()
+    {
+        var files = WorkingTree.Code.Where(file => (file.IsIn("framework") || file.IsIn("grader")) && !file.IsOfTests);
+
+        Assert.That(files.SelectMany(TidyRules.SeveralPublicTypes), Is.Empty);
+        Assert.That(TidyRules.SeveralPublicTypes(Sample("public class A { public class B; } public enum C;")), Has.Exactly(1).Items);
+        Assert.That(TidyRules.SeveralPublicTypes(Sample("namespace N; public class A { public class B; } class C;")), Is.Empty);
+    }
+
+    [Test]
+    public void No_code_of_the_framework_or_the_grader_names_a_lab()
+    {
+        Assert.That(WorkingTree.Labs, Is.Not.Empty);
+        string lab = WorkingTree.Labs.First();
+
+        Assert.That(FilesWithoutLabNames.SelectMany(file => TidyRules.Says(file, AnyLab)), Is.Empty);
+        Assert.That(TidyRules.Says(Sample($"class C {{ string s = \"labs/{lab}/tests\"; }}"), AnyLab), Has.Exactly(1).Items);
+        Assert.That(TidyRules.Says(Sample($"// As in {lab}.\nclass C {{ }}"), AnyLab), Is.Empty);
+        Assert.That(TidyRules.Says(Sample("class EventQueue { }"), new Regex(Naming("queue"), RegexOptions.IgnoreCase)), Is.Empty);
+    }
+
+    [Test]
+    public void The_simulation_completes_no_task_through_the_thread_pool()
+    {
+        var word = new Regex(PoolContinuations);
+
+        var files = WorkingTree.Code.Where(file => file.IsIn("framework/Labs.Simulation"));
+
+        Assert.That(files.SelectMany(file => TidyRules.Says(file, word)), Is.Empty);
+        Assert.That(TidyRules.Says(Sample($"class C {{ object o = {PoolContinuations}; }}"), word), Has.Exactly(1).Items);
+    }
+
+    [Test]
+    public void Real_servers_read_no_clock_that_can_be_set()
+    {
+        var word = new Regex("UtcNow|DateTime|TickCount");
+
+        var files = WorkingTree.Code.Where(file => file.IsIn("framework/Labs.Runtime"));
+
+        Assert.That(files.SelectMany(file => TidyRules.Says(file, word)), Is.Empty);
+        Assert.That(TidyRules.Says(Sample("class C { object o = TimeProvider.System.GetUtcNow(); }"), word), Has.Exactly(1).Items);
+    }
+
+    [Test]
+    public void Only_Labs_Wire_names_a_codec()
+    {
+        string[] folders = ["framework/Labs.Framework", "framework/Labs.Simulation", "framework/Labs.Checking"];
+        var files = WorkingTree.Code.Where(file => folders.Any(file.IsIn) && !MayNameCodecs(file));
+
+        Assert.That(files.SelectMany(file => TidyRules.Says(file, Codec)), Is.Empty);
+        Assert.That(TidyRules.Says(Sample("class C { object o = JsonSerializer.Serialize(1); }"), Codec), Has.Exactly(1).Items);
+    }
+
+    [Test]
+    public void No_file_has_a_path_of_a_particular_machine()
+    {
+        Assert.That(WorkingTree.Files.SelectMany(TidyRules.MachinePaths), Is.Empty);
+        Assert.That(TidyRules.MachinePaths(Sample($"// see {Home}student/labs")), Has.Exactly(1).Items);
+    }
+
+    [Test]
+    public void Every_link_in_a_document_has_a_target()
+    {
+        // Links in a template are relative to the place where the handout puts it.
+        const string Templates = "grader/Authoring/Handouts/students/";
+        var documents = WorkingTree.Files.Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal)).Select(file =>
+            file.Path.StartsWith(Templates, StringComparison.Ordinal) ? file with { Path = file.Path[Templates.Length..] } : file);
+
+        Assert.That(documents.SelectMany(file => TidyRules.BrokenLinks(file, Exists)), Is.Empty);
+        Assert.That(TidyRules.BrokenLinks(new("README.md", "[a](nowhere.md)"), Exists), Has.Exactly(1).Items);
+        Assert.That(TidyRules.BrokenLinks(new("labs/README.md", "[a](../LICENSE) [b](#part) [c](https://example.org)"), Exists), Is.Empty);
+    }
+
+    private static bool Exists(string path) => Path.Exists(WorkingTree.FullPath(path));
+
+    private static RepositoryFile Sample(string text) => new("framework/Labs.Sample/Sample.cs", text);
+}

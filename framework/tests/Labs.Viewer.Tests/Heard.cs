@@ -1,4 +1,0 @@
-namespace Labs.Viewer.Tests;
-
-/// <summary>The answer to a <see cref="Rumor"/>.</summary>
-internal sealed record Heard(int Number);

@@ -1,0 +1,247 @@
+using System.Text.RegularExpressions;
+using Deque.AxeCore.Commons;
+using Deque.AxeCore.Playwright;
+using Labs.Testing;
+using Microsoft.Playwright;
+using NUnit.Framework;
+using static Microsoft.Playwright.Assertions;
+
+namespace Labs.Pages.Tests;
+
+/// <summary>Tests the picture of a run in the form that its reader gets: a file that is opened in a browser.</summary>
+public sealed partial class RunPageTests
+{
+    private const string Hostile = "</script><img src=x onerror=alert(1)><script>alert(2)</script>\u202e";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("labs-viewer-").FullName;
+    private IPage _page = null!;
+
+    // A new window takes more processor time than most tests.
+    [OneTimeSetUp]
+    public async Task OpenWindow() => _page = await Browser.NewPageAsync();
+
+    [OneTimeTearDown]
+    public async Task Close()
+    {
+        await _page.CloseAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Test]
+    public async Task The_page_opens_at_the_failure_and_shows_what_led_to_it()
+    {
+        var run = new SampleRun(20);
+        await Open(run);
+
+        await Expect(_page.Locator("h1")).ToContainTextAsync(run.Reason);
+        await Expect(Selected).ToContainTextAsync(run.Reason);
+        await Expect(_page.Locator(".chain").First.Locator("li").First).ToContainTextAsync("server/1 receive ← server/");
+    }
+
+    [Test]
+    public async Task The_page_opens_at_a_wrong_answer_that_was_found_later()
+    {
+        await Open(new SampleRun(20) { HasWrongAnswer = true });
+
+        await Expect(Selected).ToContainTextAsync("is told nothing");
+        await Expect(_page.Locator(".side > .text").First).ToContainTextAsync("is told nothing");
+        await Expect(_page.Locator("header").First).ToContainTextAsync("went wrong at");
+        await Expect(_page.GetByRole(AriaRole.Heading, new() { Name = "From call to return: asks for news" })).ToBeVisibleAsync();
+    }
+
+    [Test]
+    public async Task A_reloaded_page_with_a_new_run_opens_at_its_failure()
+    {
+        await Open(new SampleRun(20));
+        await _page.Keyboard.PressAsync("k");
+        var later = new SampleRun(30);
+        await using (var file = File.Create(new Uri(_page.Url).LocalPath))
+            new RunPage("Servers hear few rumors", later.Run()).Write(file);
+
+        await _page.ReloadAsync();
+
+        await Expect(Selected).ToContainTextAsync(later.Reason);
+    }
+
+    [Test]
+    public async Task A_timeout_shows_the_operation_without_an_answer()
+    {
+        await Open(new SampleRun(20) { IsStuck = true });
+
+        await Expect(_page.GetByRole(AriaRole.Heading, new() { Name = "Without an answer: asks for news" })).ToBeVisibleAsync();
+    }
+
+    [Test]
+    public async Task A_run_with_an_exception_opens_at_the_exception()
+    {
+        var run = new SampleRun(20) { HasException = true };
+        await Open(run);
+
+        await Expect(Selected).ToContainTextAsync(run.Reason);
+    }
+
+    [Test]
+    public async Task An_undecided_run_is_not_shown_as_a_failure()
+    {
+        await Open(new SampleRun(20) { IsUndecided = true });
+
+        await Expect(_page.Locator("header").First).ToContainTextAsync("inconclusive at");
+        await Expect(_page.Locator("header").First).Not.ToContainTextAsync("broken by");
+    }
+
+    [Test]
+    public async Task Servers_that_were_replaced_have_no_columns()
+    {
+        await Open(new SampleRun(20) { HasPredecessors = true });
+
+        await Expect(_page.Locator(".heads span")).ToHaveCountAsync(3);
+    }
+
+    [Test]
+    public async Task A_server_that_has_crashed_is_marked_as_down()
+    {
+        await Open(new SampleRun(20) { HasCrash = true });
+
+        await Expect(_page.Locator(".side .all")).ToContainTextAsync("server/2 (down)");
+    }
+
+    [Test]
+    public async Task Keys_move_from_event_to_event()
+    {
+        await Open(new SampleRun(20));
+        string failure = await Selected.InnerTextAsync();
+
+        await _page.Keyboard.PressAsync("k");
+        string before = await Selected.InnerTextAsync();
+        await _page.Keyboard.PressAsync("ArrowDown");
+        string again = await Selected.InnerTextAsync();
+        await _page.Keyboard.PressAsync("ArrowLeft");
+        await _page.Keyboard.PressAsync("v");
+        string end = await Selected.InnerTextAsync();
+
+        Assert.That(new[] { before == failure, again == failure, end == failure }, Is.EqualTo(new[] { false, true, true }));
+        await _page.Keyboard.PressAsync("?");
+        await Expect(_page.GetByRole(AriaRole.Dialog)).ToBeVisibleAsync();
+    }
+
+    [Test]
+    public async Task Enter_selects_the_other_end_of_a_message()
+    {
+        await Open(new SampleRun(20));
+        await _page.Locator(".row.receive").Last.ClickAsync();
+        string text = await Selected.Locator(".text").First.InnerTextAsync();
+
+        await _page.Keyboard.PressAsync("Enter");
+
+        await Expect(Selected).ToHaveClassAsync(new Regex("send"));
+        await Expect(Selected).ToContainTextAsync(text);
+    }
+
+    [Test]
+    public async Task Search_finds_events_and_the_filter_hides_them()
+    {
+        await Open(new SampleRun(20));
+        await _page.Keyboard.PressAsync("/");
+        await _page.Keyboard.TypeAsync("heard 7:");
+        await _page.Keyboard.PressAsync("Enter");
+        await Expect(Selected).ToContainTextAsync("heard 7:");
+
+        await _page.Keyboard.PressAsync("Escape");
+        await _page.GetByText("Filter").ClickAsync();
+        await _page.GetByLabel("server/2", new() { Exact = true }).UncheckAsync();
+
+        Assert.That(await _page.Locator(".row .node").AllInnerTextsAsync(), Has.Some.Contains("server/0").And.None.Contains("server/2"));
+    }
+
+    [Test]
+    public async Task A_failing_run_is_compared_with_the_nearest_passing_run()
+    {
+        await Open(new SampleRun(20), new PassingRun("server/2 is slow", new SampleRun(30).Run()));
+
+        await _page.GetByText("compare the two runs").ClickAsync();
+
+        var comparison = _page.GetByRole(AriaRole.Dialog, new() { Name = "Two runs compared" });
+        await Expect(comparison).ToContainTextAsync("Without this: server/2 is slow");
+        await Expect(comparison.Locator(".differs").First).ToContainTextAsync(new SampleRun(20).Reason);
+    }
+
+    [Test]
+    public async Task Text_from_a_submission_runs_no_script_and_loads_nothing()
+    {
+        List<string> seen = [];
+        _page.Dialog += (_, dialog) => seen.Add(dialog.Message);
+        _page.Request += (_, request) => seen.Add(request.Url);
+        _page.PageError += (_, error) => seen.Add(error);
+
+        await Open(new SampleRun(5) { Text = Hostile });
+
+        await Expect(_page.Locator("h1")).ToContainTextAsync("<img src=x onerror=alert(1)>");
+        Assert.That(await _page.Locator("img").CountAsync(), Is.Zero);
+        Assert.That(seen, Is.EqualTo(new[] { _page.Url.Split('#')[0] }));
+    }
+
+    [TestCase(ColorScheme.Light)]
+    [TestCase(ColorScheme.Dark)]
+    public async Task The_page_is_accessible(ColorScheme scheme)
+    {
+        await _page.EmulateMediaAsync(new() { ColorScheme = scheme });
+        // The check looks at each word, which takes a while.
+        await Open(new SampleRun(3));
+
+        // The two schemes differ only in their colors.
+        var result = await _page.RunAxe(scheme == ColorScheme.Light ? null : new AxeRunOptions
+        {
+            RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] },
+        });
+
+        Assert.That(result.Violations.Select(violation => $"{violation.Impact}: {violation.Help}: {violation.Nodes[0].Html}"), Is.Empty);
+    }
+
+    /// <summary>Measures the page's processor time, because elapsed time depends on the load of the machine.</summary>
+    [Test]
+    public async Task A_page_with_fifty_thousand_events_is_small_and_opens_and_scrolls_fast()
+    {
+        await _page.CloseAsync();
+        _page = await Browser.NewPageAsync();
+        var tools = await _page.Context.NewCDPSessionAsync(_page);
+        await tools.SendAsync("Performance.enable", new() { ["timeDomain"] = "threadTicks" });
+        var run = new SampleRun(3600);
+
+        await Open(run);
+        double opened = await BusySeconds(tools);
+        const int Steps = 100;
+        for (var i = 0; i < Steps; i++)
+            await _page.EvaluateAsync("() => new Promise(done => { document.querySelector('.list').scrollTop -= 100; requestAnimationFrame(() => requestAnimationFrame(done)); })");
+        double scrolled = await BusySeconds(tools) - opened;
+
+        var shown = EventCount().Match(await _page.GetByRole(AriaRole.Status).InnerTextAsync());
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(int.Parse(shown.Groups["count"].Value, null), Is.GreaterThan(50_000));
+        Assert.That(new DirectoryInfo(_folder).EnumerateFiles().Max(file => file.Length), Is.LessThan(2_000_000));
+        Assert.That(opened, Is.LessThan(1));
+        Assert.That(scrolled / Steps, Is.LessThan(1 / 60d));
+        await TestContext.Out.WriteLineAsync($"{shown.Value}, opened in {opened:0.000} s, {scrolled / Steps * 1000:0.0} ms a step");
+    }
+
+    private ILocator Selected => _page.Locator(".row[aria-selected=true]");
+
+    private static async Task<double> BusySeconds(ICDPSession tools)
+    {
+        var metrics = await tools.SendAsync("Performance.getMetrics");
+        return metrics!.Value.GetProperty("metrics").EnumerateArray()
+            .First(metric => metric.GetProperty("name").GetString() == "TaskDuration")
+            .GetProperty("value").GetDouble();
+    }
+
+    private async Task Open(SampleRun run, PassingRun? passing = null)
+    {
+        string path = Path.Combine(_folder, $"{TestContext.CurrentContext.Test.ID}.html");
+        await using (var file = File.Create(path))
+            new RunPage("Servers hear few rumors", run.Run()) { Replays = ["./lab replay rumors"], Passing = passing }.Write(file);
+        await _page.GotoAsync(new Uri(path).AbsoluteUri);
+        await Expect(Selected).ToBeVisibleAsync();
+    }
+
+    [GeneratedRegex(@"of (?<count>\d+) events", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex EventCount();
+}
