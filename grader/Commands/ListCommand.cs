@@ -16,7 +16,7 @@ internal static class ListCommand
             var catalog = LabCatalog.Find();
             var report = new ListReport(Screen.Open());
             if (parsed.GetValue(lab) is { } name) report.Print(catalog.Open(name).Suite);
-            else report.Print([.. catalog.Labs().Select(found => catalog.Open(found).Suite)]);
+            else report.Print([.. catalog.Labs().Select(catalog.LabOf)]);
             return ExitStatus.Passed;
         });
         return command;

@@ -13,21 +13,21 @@ internal static class SuiteCopy
     public static IEnumerable<HandoutFile> Of(LabCatalog catalog, string lab)
     {
         var suite = catalog.Open(lab);
-        if (SuiteBuild.IsBuiltWithGrader(catalog)) RefuseOutdated(lab, suite);
+        if (SuiteBuild.IsInClone(catalog)) RefuseOutdated(lab, suite);
         return suite.Files.Binaries()
             .Select(path => new HandoutFile(Path.GetFileName(path), File.ReadAllBytes(path)))
             .Append(HandoutFile.OfText(CourseLayout.SuiteStamp, SuiteInputs.HashOf(catalog.LabsFolder, lab)))
             .Select(file => file.In($"{CourseLayout.Suites}/{lab}"));
     }
 
-    // Only ./lab builds before it starts the grader. The symbols have the hash of each file that was compiled.
+    // A build goes by the times of files, which a copy may keep. The symbols have the hash of each file that was compiled.
     private static void RefuseOutdated(string lab, BuiltSuite suite)
     {
         var compiled = suite.Files.Binaries().Where(path => path.EndsWith(".pdb", StringComparison.Ordinal)).SelectMany(Hashes).ToHashSet();
         var changed = suite.Sources.FirstOrDefault(source => source.Path.EndsWith(".cs", StringComparison.Ordinal)
             && !compiled.Contains(Convert.ToHexString(SHA256.HashData(source.Content))));
         if (changed is not null)
-            throw new InputException($"the suite of {lab} was built without the present labs/{lab}/{changed.Path}; run ./lab handout, which builds it first");
+            throw new InputException($"the suite of {lab} was built without the present labs/{lab}/{changed.Path}; delete labs/{lab}/tests/bin and labs/{lab}/tests/obj, and try again");
     }
 
     private static List<string> Hashes(string symbols)

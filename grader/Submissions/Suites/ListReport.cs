@@ -7,18 +7,18 @@ namespace Labs.Grader.Submissions;
 internal sealed class ListReport(IAnsiConsole console)
 {
     /// <summary>Prints the labs, one per line.</summary>
-    public void Print(IReadOnlyList<Suite> suites)
+    public void Print(IReadOnlyList<Lab> labs)
     {
         var table = new Table().Border(TableBorder.Simple).AddColumns("Lab", "Title", "Parts");
         table.AddColumn(new TableColumn("Scenarios").RightAligned()).AddColumn(new TableColumn("Points").RightAligned());
-        foreach (var suite in suites)
+        foreach (var lab in labs)
         {
             table.AddRow(
-                Markup.Escape(suite.Lab.Name),
-                Markup.Escape(suite.Lab.Title),
-                string.Join(", ", suite.Lab.Parts.Select(part => part.Name)),
-                $"{suite.Scenarios.Count}",
-                $"{suite.Scenarios.Sum(scenario => scenario.Points)}");
+                Markup.Escape(lab.Name),
+                Markup.Escape(lab.Title),
+                string.Join(", ", lab.Parts.Select(part => part.Name)),
+                $"{lab.Scenarios.Count}",
+                $"{lab.Scenarios.Sum(scenario => scenario.Points)}");
         }
 
         console.Write(table);

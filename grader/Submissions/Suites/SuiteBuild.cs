@@ -1,4 +1,5 @@
 using System.Reflection;
+using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
@@ -13,6 +14,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     // A command that is still running may use an older build.
     private static readonly TimeSpan KeptFor = TimeSpan.FromDays(2);
+    private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
 
     /// <summary>The configuration in which the grader was built.</summary>
     public static string Configuration { get; } =
@@ -20,15 +22,14 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private string Tests => Path.Combine(catalog.LabsFolder, lab, "tests");
 
-    /// <summary>Whether the grader's own build has built the suites, as in a clone.</summary>
-    public static bool IsBuiltWithGrader(LabCatalog catalog) => !Installation.IsPackage && CourseLayout.VersionIn(catalog.Course) is null;
+    /// <summary>Whether the suites are built with the sources of the framework, as in a clone, and not with its packages.</summary>
+    public static bool IsInClone(LabCatalog catalog) => !Installation.IsPackage && CourseLayout.VersionIn(catalog.Course) is null;
 
     /// <summary>Returns the files of the build.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
     public SuiteFiles Find()
     {
-        if (IsBuiltWithGrader(catalog))
-            return FilesIn(Output(Configuration)) ?? throw new InputException($"the suite of {lab} is not built; start the grader with dotnet run");
+        if (IsInClone(catalog)) return InClone();
         string? version = CourseLayout.VersionIn(catalog.Course);
         if (version?.Split('-')[0] is { } release && Release.IsLater(release))
             throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
@@ -38,6 +39,19 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
             string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
             if ((HandedOut(hash) ?? Built(hash, version ?? Release.Current)) is { } files) return files;
         }
+    }
+
+    private SuiteFiles InClone()
+    {
+        var build = new CloneBuild(catalog, lab, Output(Configuration));
+        if (!build.IsCurrent())
+        {
+            // Suites share the builds of their contracts.
+            using var turn = FileLock.Take(Path.Combine(build.Clone!, ".labs", "suites", "build.lock"), BuildTimeMax);
+            if (!build.IsCurrent()) Build(Configuration, $"-p:IsFrameworkBuilt={build.Clone == Installation.Folder}");
+        }
+
+        return FilesIn(Output(Configuration)) ?? throw NotWritten(Configuration);
     }
 
     private SuiteFiles? HandedOut(string hash) => (
@@ -53,13 +67,20 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         string folder = Path.Combine(catalog.Root, ".labs", "suites", lab, $"{hash[..HashLength]}-{version}");
         if (FilesIn(folder) is { } earlier) return earlier;
 
-        Console.Error.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
-        if (Dotnet.Run(catalog.Course, "build", Project(), "-c", "Release", "-p:ForGrading=true", "-v", "q") is { } output)
-            throw new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
+        Build("Release");
         if (SuiteInputs.HashOf(catalog.LabsFolder, lab) != hash) return null;
-        Keep(FilesIn(Output("Release")) ?? throw new InputException($"{Project()} has written no suite to {Output("Release")}"), folder);
+        Keep(FilesIn(Output("Release")) ?? throw NotWritten("Release"), folder);
         return FilesIn(folder) ?? throw new InputException($"{folder} is damaged; delete it");
     }
+
+    private void Build(string configuration, params string[] options)
+    {
+        Console.Error.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
+        if (Dotnet.Run(catalog.Course, ["build", Project(), "-c", configuration, "-p:ForGrading=true", "-v", "q", .. options]) is { } output)
+            throw new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
+    }
+
+    private InputException NotWritten(string configuration) => new($"{Project()} has written no suite to {Output(configuration)}");
 
     // MSBuild prints each error twice, and its project after it.
     private static string Errors(string output)

@@ -18,10 +18,13 @@ internal static partial class SuiteInputs
         return folders;
     }
 
-    /// <summary>Hashes the sources of a suite, and those that it may use from other labs. Points are not part of it.</summary>
+    /// <summary>Lists the sources of a suite, and those that it may use from other labs. Points are not among them.</summary>
+    public static IEnumerable<string> FilesOf(string labs, string lab) =>
+        FoldersOf(labs, lab).SelectMany(folder => FilesIn(Path.Combine(labs, folder)));
+
+    /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
     public static string HashOf(string labs, string lab) => SourceHash.Of(
-        from folder in FoldersOf(labs, lab)
-        from path in FilesIn(Path.Combine(labs, folder))
+        from path in FilesOf(labs, lab)
         select new SourceFile(Path.GetRelativePath(labs, path).Replace(Path.DirectorySeparatorChar, '/'), File.ReadAllBytes(path)));
 
     private static IEnumerable<string> UsedBy(string labs, string folder)
