@@ -15,6 +15,24 @@ public sealed record TrialFailure
     /// <summary>The reason, in one line.</summary>
     public required string Reason { get; init; }
 
+    /// <summary>The reason without its cause and its link; null in a result of release 1.2.0 or earlier.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>The section of the handout that explains it, such as <c>labs/NAME/README.md#votes</c>; null if there is none.</summary>
+    public string? See { get; init; }
+
+    /// <summary>The id of the lab's rule that was broken; null if the check names none.</summary>
+    public string? Rule { get; init; }
+
+    /// <summary>The first wrong state that a probe showed before the failure; null if there was none.</summary>
+    public ProbeFinding? Cause { get; init; }
+
+    /// <summary>The submission's line that threw, looped or left the simulation; null if none is known.</summary>
+    public FailurePlace? Place { get; init; }
+
+    /// <summary>Whether no order of the clients' operations explains their results. It is not in the result file.</summary>
+    public bool IsAboutOrder { get; init; }
+
     /// <summary>The virtual time of the failure; null if the host ended the trial. It is not in the result file.</summary>
     public TimeSpan? At { get; init; }
 

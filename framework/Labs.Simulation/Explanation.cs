@@ -4,4 +4,11 @@ namespace Labs.Simulation;
 /// <remarks>It explains a failure, but never causes one.</remarks>
 /// <param name="Reason">A sentence that describes the state.</param>
 /// <param name="At">The virtual time at which it was seen.</param>
-public sealed record Explanation(string Reason, TimeSpan At);
+public sealed record Explanation(string Reason, TimeSpan At)
+{
+    /// <inheritdoc cref="Failure.Violation"/>
+    public Violation Violation { get; init => field = value ?? field; } = Violation.Read(Reason);
+
+    /// <summary>A sentence that describes the state.</summary>
+    public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value); }
+}

@@ -4,9 +4,22 @@ namespace Labs.Simulation;
 /// <remarks>Suites throw it through <c>Expect</c>.</remarks>
 public sealed class FailureException : Exception
 {
-    /// <summary>Creates the failure.</summary>
+    /// <summary>Creates the failure from a sentence, which may end with a link to the handout.</summary>
     public FailureException(FailureKind kind, string reason)
-        : base(reason) => (Kind, DependsOnEarlierFaults) = (kind, kind != FailureKind.Liveness);
+        : this(kind, Violation.Read(reason))
+    {
+    }
+
+    /// <summary>Creates the failure from its text, its section of the handout and its rule.</summary>
+    public FailureException(FailureKind kind, Violation violation)
+        : base(violation?.ToString())
+    {
+        ArgumentNullException.ThrowIfNull(violation);
+        (Kind, Violation, DependsOnEarlierFaults) = (kind, violation, kind != FailureKind.Liveness);
+    }
+
+    /// <summary>The parts of the reason.</summary>
+    public Violation Violation { get; }
 
     /// <summary>The kind of the failure.</summary>
     public FailureKind Kind { get; }

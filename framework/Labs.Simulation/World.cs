@@ -179,7 +179,23 @@ public sealed partial class World
     /// <param name="kind">The kind of the failure.</param>
     /// <param name="reason">A sentence that describes the problem.</param>
     /// <param name="details">More information, in lines.</param>
-    public void Fail(FailureKind kind, string reason, string details = "") => Kernel.Fail(kind, reason, details);
+    public void Fail(FailureKind kind, string reason, string details = "") => Fail(kind, Violation.Read(reason), details);
+
+    /// <summary>Ends the run with a failure that names its rule, or its section of the handout.</summary>
+    /// <remarks>Only the first failure counts.</remarks>
+    /// <param name="kind">The kind of the failure.</param>
+    /// <param name="violation">What the check has found.</param>
+    /// <param name="details">More information, in lines.</param>
+    public void Fail(FailureKind kind, Violation violation, string details = "")
+    {
+        ArgumentNullException.ThrowIfNull(violation);
+        Kernel.Fail(kind, violation, details);
+    }
+
+    /// <summary>Says which wait has taken too long, just before the scenario fails because of it.</summary>
+    /// <remarks>This is needed if several activities of the scenario wait at once. The clues then begin at this wait.</remarks>
+    /// <param name="what">The value that <see cref="WaitingFor"/> got when the wait began.</param>
+    public void NoteTimeout(string what) => Kernel.Waits?.TimeOut(what);
 
     /// <summary>Adds a line about the scenario to the trace.</summary>
     public void Note(string text) => Kernel.Trace.Note(Kernel.Now, "tester", "note", text);
@@ -292,7 +308,7 @@ public sealed partial class World
     private static Failure? Explained(Failure? failure, Explanation? explanation) =>
         explanation is null || !NeedsExplanation(failure)
             ? failure
-            : failure with { Reason = $"{explanation.Reason}. After that: {failure.Reason}" };
+            : failure with { Violation = failure.Violation with { Cause = explanation.Violation } };
 
     internal IReadOnlyList<SimulatedNode> GroupOf(SimulatedNode node) =>
         _groups.TryGetValue(node.Group, out var group) ? group : [node];
@@ -313,7 +329,7 @@ public sealed partial class World
                 Kernel.FailScenario(failure);
                 break;
             case FailureException failure:
-                Kernel.Fail(failure.Kind, failure.Message);
+                Kernel.Fail(failure.Kind, failure.Violation);
                 break;
             case InconclusiveException inconclusive:
                 Kernel.End(inconclusive.Message);

@@ -9,6 +9,8 @@ namespace Labs.Testing;
 /// <summary>The checks of a suite. Each method fails the run with a certain <see cref="FailureKind"/>.</summary>
 public static class Expect
 {
+    private const string CheckTraffic = "check which node sends too much";
+
     private static readonly TimeSpan DefaultInterval = 10.Milliseconds();
 
     /// <summary>Fails the run if something happened that must never happen.</summary>
@@ -70,6 +72,7 @@ public static class Expect
 
             if (world.Now - start >= bound)
             {
+                world.NoteTimeout(what);
                 throw new FailureException(
                     FailureKind.Liveness,
                     $"timed out after {TraceText.Seconds(bound)}, waiting for {what}; check what each server did from {TraceText.Time(start)} on");
@@ -87,13 +90,16 @@ public static class Expect
     /// <param name="otherwise">The end of the message: what to check.</param>
     /// <exception cref="FailureException">More was used.</exception>
     public static void Budget(
-        World world, long used, long limit, string what, string otherwise = "check which node sends too much")
+        World world, long used, long limit, string what, string otherwise = CheckTraffic)
     {
         ArgumentNullException.ThrowIfNull(world);
         world.NoteMargin(what, used, limit);
         if (used > limit)
         {
-            throw new FailureException(FailureKind.Budget, $"{used:N0} {what}, but at most {limit:N0} are allowed; {otherwise}");
+            // A number of messages can't be larger than that of all requests and replies.
+            var traffic = used > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;
+            var violation = Violation.Read($"{used:N0} {what}, but at most {limit:N0} are allowed; {otherwise}");
+            throw new FailureException(FailureKind.Budget, otherwise == CheckTraffic ? violation with { Topic = traffic } : violation);
         }
     }
 
@@ -174,10 +180,11 @@ public static class Expect
 
         found?.Invoke(result.Contradictions[0]);
         string reason = $"{result.Contradictions[0].InOneSentence(Time)}; {otherwise}";
+        var violation = Violation.Read(reason) with { Topic = ViolationTopic.Order };
         // The failure also counts while the run is being shrunk, because no fault excuses it.
         var evidence = result.Contradictions.SelectMany(contradiction => contradiction.Tell(time: Time));
-        world.Fail(FailureKind.Safety, reason, string.Join('\n', evidence));
-        throw new FailureException(FailureKind.Safety, reason);
+        world.Fail(FailureKind.Safety, violation, string.Join('\n', evidence));
+        throw new FailureException(FailureKind.Safety, violation);
 
         static string Time(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
     }

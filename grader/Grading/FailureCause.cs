@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -11,7 +12,19 @@ internal static class FailureCause
 
     /// <summary>Returns the cause of a failure, which is equal for failures to report together.</summary>
     public static object Of(TrialFailure failure) =>
-        IsJudgement(failure) ? (failure.Kind, failure.Reason) : FailureMark.Of(failure.Kind, failure.Reason);
+        IsJudgement(failure) ? (failure.Kind, failure.Reason) : MarkOf(failure);
+
+    /// <summary>Returns what is equal for failures that probably have the same bug.</summary>
+    public static FailureMark MarkOf(TrialFailure failure) => FailureMark.Of(failure.Kind, ViolationOf(failure));
+
+    /// <summary>Returns the parts of a failure's reason. A result of an earlier release has only the sentence.</summary>
+    public static Violation ViolationOf(TrialFailure failure) => failure.Text is null
+        ? Violation.Read(failure.Reason)
+        : new Violation(failure.Text, failure.See, failure.Rule)
+        {
+            Cause = failure.Cause is { } cause ? new Violation(cause.Text, cause.See, cause.Rule) : null,
+            Topic = failure.IsAboutOrder ? ViolationTopic.Order : ViolationTopic.Other,
+        };
 
     /// <summary>Whether a check of the suite found the failure, not the student's code itself.</summary>
     public static bool IsJudgement(TrialFailure failure) => Judgements.Contains(failure.Kind);

@@ -98,8 +98,16 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite)
         SuiteHash = _file.SuiteHash,
         SubmissionHash = request.Submission.FormerHashes.Contains(_file.SubmissionHash) ? _file.SubmissionHash : now.SubmissionHash,
         Notes = _file.Notes,
-        Tests = [.. now.Tests.Zip(_file.Tests, AsInFile)],
+        Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) => WithMembersOf(stored, AsInFile(test, stored)))],
     };
+
+    // Up to release 1.2.0, a failure had its reason only as a sentence.
+    private static TestResult WithMembersOf(TestResult stored, TestResult now) => stored.Failures is [{ Text: null }, ..]
+        ? now with { Failures = [.. now.Failures.Select(AsSentence)] }
+        : now;
+
+    private static TrialFailure AsSentence(TrialFailure failure) =>
+        failure with { Text = null, See = null, Rule = null, Cause = null, Place = null };
 
     private TestResult AsInFile(TestResult now, TestResult stored) => !HasOwnPoints ? now : now with
     {

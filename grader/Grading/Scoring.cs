@@ -61,12 +61,21 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)
     {
         var failure = result.Run.Failure;
+        var found = (failure?.Violation ?? new(result.Run.Inconclusive ?? "")).WithTexts(Line);
         return new TrialFailure
         {
             Trial = trial,
             Seed = result.Seed,
             Kind = failure is null ? "inconclusive" : FailureReport.Word(failure.Kind),
-            Reason = SourcePaths.InRepository(PlainText.Line(failure?.Reason ?? result.Run.Inconclusive ?? "")),
+            Reason = Line(failure?.Reason ?? result.Run.Inconclusive ?? ""),
+            Text = found.Text,
+            See = found.See,
+            Rule = found.Rule,
+            Cause = found.Cause is { } cause ? new ProbeFinding { Text = cause.Text, See = cause.See, Rule = cause.Rule } : null,
+            Place = failure?.Place is { } place
+                ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
+                : null,
+            IsAboutOrder = found.Topic == ViolationTopic.Order,
             At = HostEnded.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
             IsUnwritten = FailureReport.SaysUnwritten(failure?.Details ?? ""),
@@ -74,4 +83,6 @@ internal static class Scoring
             Replay = replay.For(scenario, result.Seed),
         };
     }
+
+    private static string Line(string text) => SourcePaths.InRepository(PlainText.Line(text));
 }

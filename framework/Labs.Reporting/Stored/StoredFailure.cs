@@ -18,6 +18,21 @@ internal sealed record StoredFailure
     [Description("What went wrong. The wording can change between releases.")]
     public required string Reason { get; init; }
 
+    [Description("The reason without its cause and its link. Results of release 1.2.0 and earlier lack this member and the next four.")]
+    public string? Text { get; init; }
+
+    [Description("The section of the handout that explains the failure, such as labs/NAME/README.md#votes.")]
+    public string? See { get; init; }
+
+    [Description("The id of the lab's rule that was broken.")]
+    public string? Rule { get; init; }
+
+    [Description("The first wrong state that a probe showed before the failure.")]
+    public ProbeFinding? Cause { get; init; }
+
+    [Description("The submission's line that threw, looped or left the simulation.")]
+    public FailurePlace? Place { get; init; }
+
     [Description("True if the submission lacks code that the scenario needs.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unwritten { get; init; }
@@ -35,6 +50,11 @@ internal sealed record StoredFailure
         Seed = failure.Seed,
         Kind = failure.Kind,
         Reason = failure.Reason,
+        Text = failure.Text,
+        See = failure.See,
+        Rule = failure.Rule,
+        Cause = failure.Cause,
+        Place = failure.Place,
         Unwritten = failure.IsUnwritten,
         TraceHash = failure.TraceHash,
         Replay = failure.Replay,
@@ -46,6 +66,11 @@ internal sealed record StoredFailure
         Seed = Seed,
         Kind = Kind,
         Reason = Reason,
+        Text = Text,
+        See = See,
+        Rule = Rule,
+        Cause = Cause,
+        Place = Place,
         IsUnwritten = Unwritten,
         TraceHash = TraceHash,
         Replay = Replay,

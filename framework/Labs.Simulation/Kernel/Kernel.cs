@@ -135,14 +135,17 @@ internal sealed partial class Kernel
 
     /// <summary>Ends the run with a failure.</summary>
     /// <remarks>Only the first failure counts, because later ones are its consequences.</remarks>
-    public void Fail(FailureKind kind, string reason, string details = "")
+    public void Fail(FailureKind kind, string text, string details = "") => Fail(kind, new Violation(text), details);
+
+    /// <inheritdoc cref="Fail(FailureKind, string, string)"/>
+    public void Fail(FailureKind kind, Violation violation, string details = "")
     {
         if (_isOver)
             return;
-        Failure = new Failure(kind, ExceptionText.Shorten(reason), TimeSpan.FromTicks(Now), ExceptionText.Shorten(details));
+        Failure = Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(Now), ExceptionText.Shorten(details));
         if (kind == FailureKind.Liveness)
-            Waits?.Note(reason);
-        Trace.Note(Now, "world", "failure", reason);
+            Waits?.Note();
+        Trace.Note(Now, "world", "failure", violation.ToString());
         _isOver = true;
         // The failed code may be in an endless loop, which need not use up its whole budget.
         StepBudget.Limit(StepsAfterFailure);
@@ -156,7 +159,7 @@ internal sealed partial class Kernel
         if ((before ?? SuppressedFault?.ToString()) is { } suppressed)
             End($"the failure may depend on something that was left out ({suppressed}): {failure.Message}");
         else
-            Fail(failure.Kind, failure.Message);
+            Fail(failure.Kind, failure.Violation);
     }
 
     public void End(string? inconclusive = null)
@@ -390,7 +393,7 @@ internal sealed partial class Kernel
             }
             catch (FailureException failure)
             {
-                Fail(failure.Kind, failure.Message);
+                Fail(failure.Kind, failure.Violation);
             }
             catch (InconclusiveException inconclusive)
             {
@@ -436,11 +439,10 @@ internal sealed partial class Kernel
             }
             catch (Exception found)
             {
-                var reason = found is FailureException
-                    ? found.Message
-                    : $"the probe of {node.Address} can't be read: {found.GetType().Name}: {ExceptionText.Message(found)}";
-                Explanation = new Explanation(ExceptionText.Shorten(reason), TimeSpan.FromTicks(Now));
-                Trace.Note(Now, "world", "explanation", reason);
+                var violation = (found as FailureException)?.Violation
+                    ?? new($"the probe of {node.Address} can't be read: {found.GetType().Name}: {ExceptionText.Message(found)}");
+                Explanation = new Explanation("", TimeSpan.FromTicks(Now)) { Violation = violation.WithTexts(ExceptionText.Shorten) };
+                Trace.Note(Now, "world", "explanation", violation.ToString());
                 _explanations.Clear();
             }
         }

@@ -13,6 +13,7 @@ internal sealed class OpenWaits(Kernel kernel)
     private readonly List<Wait> _waits = [];
     private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
     private TraceEvent? _current;
+    private TraceEvent? _overdue;
     private int _waitsKept = 64;
     private (Task? Task, string Text) _named;
 
@@ -23,6 +24,9 @@ internal sealed class OpenWaits(Kernel kernel)
         if (_current is not null)
             _expected[_current.Text] = _current;
     }
+
+    /// <summary>Records which of the scenario's waits has taken too long.</summary>
+    public void TimeOut(string what) => _overdue = _expected.GetValueOrDefault(what);
 
     /// <summary>Describes a task that a node's code is about to await, such as <c>a delay of 3 s</c>.</summary>
     public void Name(Task task, string text) => _named = (task, text);
@@ -45,12 +49,9 @@ internal sealed class OpenWaits(Kernel kernel)
             Add(returned, node, new TraceEvent(default, "", "pending", "the scenario calls this node, and never gets a result")));
 
     /// <summary>Adds the waits that have not ended to the trace, except short ones on nodes that the scenario doesn't wait for.</summary>
-    /// <param name="reason">The reason of the failure.</param>
-    public void Note(string reason)
+    public void Note()
     {
-        // Several activities of the scenario can wait at once. The reason names the wait that took too long.
-        var expected = _expected.Values.Where(wait => reason.Contains($"waiting for {wait.Text}", StringComparison.Ordinal))
-            .MaxBy(wait => wait.Id) ?? _current;
+        var expected = _overdue ?? _current;
         var now = TimeSpan.FromTicks(kernel.Now);
         var least = (now - (expected?.At ?? TimeSpan.Zero)) / 4;
         TraceEvent[] open = [.. _waits.Where(wait => wait.IsOpen).Select(wait => wait.Event)];

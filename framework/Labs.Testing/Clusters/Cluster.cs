@@ -136,7 +136,10 @@ public abstract class Cluster
         var start = World.Now;
         World.WaitingFor = $"{what} ({of})";
         if (await Task.WhenAny(task, World.Tester.Delay(Limit(within), ended.Token)) != task)
+        {
+            World.NoteTimeout($"{what} ({of})");
             throw TimedOut(within, $"{what} ({of})", see);
+        }
 
         ended.Cancel();
         World.WaitingFor = null;
@@ -207,7 +210,11 @@ public abstract class Cluster
         while (!holds())
         {
             if (World.Now - start >= Limit(within))
+            {
+                World.NoteTimeout($"{what} ({of})");
                 throw timedOut();
+            }
+
             await PassAsync(PollInterval);
         }
 

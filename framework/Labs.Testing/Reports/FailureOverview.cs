@@ -1,3 +1,5 @@
+using Labs.Simulation;
+
 namespace Labs.Testing;
 
 /// <summary>The failed scenarios of one run, with the one to look at first and a line for each of the others.</summary>
@@ -85,12 +87,11 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 
     private static bool IsPlain(FailureReport failure) => IsFrequent(failure) && !failure.IsSearch;
 
-    // The linearizability check begins its reason with these words.
-    private static bool IsAboutOrder(FailureReport failure) => failure.Reason.StartsWith("no order ", StringComparison.Ordinal);
+    private static bool IsAboutOrder(FailureReport failure) => failure.Violation is { Topic: ViolationTopic.Order, Cause: null };
 
-    private static FailureMark RuleOf(FailureReport failure) => FailureMark.Of(failure.Kind, failure.Reason);
+    private static FailureMark RuleOf(FailureReport failure) => FailureMark.Of(failure.Kind, failure.Violation);
 
     // Many bugs break one rule, and many lines throw one exception. So the words and the line must be equal, too.
     private static (FailureMark Rule, FailureMark Words, string Code) MessageOf(FailureReport failure) =>
-        (RuleOf(failure), FailureMark.Of(failure.Kind, failure.ReasonText), failure.Frame());
+        (RuleOf(failure), FailureMark.Of(failure.Kind, new Violation(failure.ReasonText)), failure.Frame());
 }

@@ -15,6 +15,12 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     private const string Undecided = "inconclusive";
     private const string NotWritten = "not written yet";
 
+    /// <summary>The parts of the reason.</summary>
+    public Violation Violation { get; init; } = Violation.Read(Reason);
+
+    /// <summary>A description of the failure.</summary>
+    public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value); }
+
     /// <summary>The trial's seed.</summary>
     public ulong Seed { get; init; }
 
@@ -63,7 +69,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public string Title => TraceText.Plain(Scenario.Replace('_', ' '));
 
     /// <summary>The reason on one line, without the references to the handout.</summary>
-    public string ReasonText => TraceText.Plain(ReadMore().Replace(Reason, ""));
+    public string ReasonText => TraceText.Plain(Violation.WithoutLinks());
 
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
@@ -88,9 +94,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         ArgumentNullException.ThrowIfNull(scenario);
         ArgumentNullException.ThrowIfNull(result);
         var (run, failure) = (result.Run, result.Run.Failure);
-        return new FailureReport(
-            scenario.Part, scenario.Name, failure is null ? Undecided : Word(failure.Kind), failure?.Reason ?? run.Inconclusive ?? "")
+        return new FailureReport(scenario.Part, scenario.Name, failure is null ? Undecided : Word(failure.Kind), "")
         {
+            Violation = failure?.Violation ?? new Violation(run.Inconclusive ?? ""),
             Seed = result.Seed,
             Details = failure?.Details ?? "",
             At = failure is { Kind: FailureKind.Hang or FailureKind.Memory or FailureKind.Worker } ? null : failure?.At ?? run.VirtualTime,
@@ -133,7 +139,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         Add(after, "why", TraceText.Plain(Why?.Text ?? ""));
         Add(after, "code", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line}" : Frame());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
-        Add(after, "read", ReadMore().Match(Reason) is { Success: true } place ? place.Groups["place"].Value : Explanation());
+        Add(after, "read", Violation.FirstSection() ?? Explanation());
         Add(after, "picture", Picture ?? "");
         foreach (string command in Commands)
             Add(after, "run", command);
@@ -175,17 +181,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     }
 
     /// <summary>Finds the submission's innermost frame with a line number; empty if there is none.</summary>
-    internal string Frame()
-    {
-        var frame = Details.Split('\n').Where(StudentFrames.Has)
-            .Select(line => StackFrame().Match(line))
-            .FirstOrDefault(match => match.Success);
-        return frame is null
-            ? ""
-            : $"{PathFor(frame.Groups["file"].Value)}:{frame.Groups["line"].Value} in {LastTwo(frame.Groups["method"].Value)}";
-    }
-
-    private static string LastTwo(string method) => string.Join('.', method.Split('.').TakeLast(2));
+    internal string Frame() => CodePlace.In(Details) is { } place ? $"{place with { File = PathFor(place.File) }}" : "";
 
     private string[] Shorten(string[] evidence, int linesMax) => evidence.Length <= linesMax
         ? evidence
@@ -199,14 +195,6 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     [GeneratedRegex("(?<!^)[A-Z]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Capital();
-
-    [GeneratedRegex(@"[;,:]?\s+see (?<place>labs/[\w./-]+#[\w-]+)(?:\.?$|(?=\. After that: ))",
-        RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex ReadMore();
-
-    [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).* in (?<file>.+):line (?<line>\d+)\s*$",
-        RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex StackFrame();
 
     [GeneratedRegex(@" in (?<file>.+):line (?=\d+$)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Place();

@@ -13,20 +13,24 @@ public sealed partial record FailureMark(string Kind, string Rule)
     public static FailureMark Of(Failure failure)
     {
         ArgumentNullException.ThrowIfNull(failure);
-        return Of(FailureReport.Word(failure.Kind), failure.Reason);
+        return Of(FailureReport.Word(failure.Kind), failure.Violation);
     }
 
-    /// <summary>Returns the mark of a failure in a result file.</summary>
+    /// <summary>Returns the mark of a failure of which only the sentence is known.</summary>
     /// <param name="kind">The kind's word.</param>
     /// <param name="reason">The reason of the failure.</param>
-    public static FailureMark Of(string kind, string reason)
-    {
-        var place = Place().Match(reason);
-        return new FailureMark(kind, place.Success ? place.Value : List().Replace(Particular().Replace(reason, "#"), "#"));
-    }
+    public static FailureMark Of(string kind, string reason) => Of(kind, Violation.Read(reason));
 
-    [GeneratedRegex(@"see labs/[\w./-]+#[\w-]+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Place();
+    /// <summary>Returns the mark of a failure.</summary>
+    /// <param name="kind">The kind's word.</param>
+    /// <param name="violation">What the check has found.</param>
+    public static FailureMark Of(string kind, Violation violation)
+    {
+        ArgumentNullException.ThrowIfNull(violation);
+        return new FailureMark(kind, violation.FirstSection() is { } section
+            ? $"see {section}"
+            : List().Replace(Particular().Replace(violation.WithoutLinks(), "#"), "#"));
+    }
 
     // Matches a node's address, text in quotation marks (but no apostrophe, as in "didn't"), or a number.
     [GeneratedRegex("""\b[a-z]+/\d+\b|"[^"]*"|(?<!\w)'.*?'(?!\w)|-?\d+(?:[.,]\d+)*""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

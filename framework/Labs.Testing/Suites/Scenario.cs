@@ -124,7 +124,7 @@ public sealed class Scenario
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
             var failure = MyTests.FailureOf(error, trial.World.Now);
-            trial.World.Fail(failure.Kind, failure.Reason, failure.Details);
+            trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }
 

@@ -7,13 +7,13 @@ internal static partial class HandoutSection
 {
     /// <summary>Returns the heading, and then each paragraph and each item of a list as one line of Markdown, without folds and links.
     /// Returns nothing if the handout lacks the section.</summary>
-    /// <param name="reason">The reason of the failure.</param>
+    /// <param name="section">The handout's path and the anchor, with <c>#</c> between them.</param>
     /// <param name="folder">The repository's root, or a folder in it.</param>
-    public static IEnumerable<string> For(string reason, string folder)
+    public static IEnumerable<string> For(string? section, string folder)
     {
-        if (Place().Match(reason) is not { Success: true } place)
+        if (section?.Split('#') is not [var path, var anchor])
             return [];
-        string[] lines = [.. Read(place.Groups["path"].Value, folder).SkipWhile(line => AnchorOf(line) != place.Groups["anchor"].Value)];
+        string[] lines = [.. Read(path, folder).SkipWhile(line => AnchorOf(line) != anchor)];
         if (lines is not [var heading, .. var rest])
             return [];
         var body = rest.TakeWhile(line => AnchorOf(line) is null).Where(line => !Fold().IsMatch(line));
@@ -42,9 +42,6 @@ internal static partial class HandoutSection
 
     private static string? AnchorOf(string line) =>
         line.StartsWith('#') ? Punctuation().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-') : null;
-
-    [GeneratedRegex(@"; see (?<path>labs/[\w-]+/README\.md)#(?<anchor>[\w-]+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Place();
 
     [GeneratedRegex("^</?(?:details|summary)>", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Fold();

@@ -29,10 +29,13 @@ internal sealed class RunData(RunPage page)
         string verdict = run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{page.Result.Verdict}".ToLowerInvariant();
         json.WriteString("verdict", verdict);
         var code = new SourceExcerpts(page);
-        string reason = run.Failure?.Reason ?? run.Inconclusive ?? "";
-        json.WriteString("reason", code.WithPaths(reason));
+        var violation = (run.Failure?.Violation ?? new Violation(run.Inconclusive ?? "")).WithTexts(code.WithPaths);
+        json.WriteString("reason", (violation.Cause ?? violation).Text);
+        json.WriteString("after", violation.Cause is null ? "" : violation.Text);
+        json.WriteString("see", violation.FirstSection() ?? "");
+        json.WriteString("topic", $"{violation.Topic}");
         json.WriteString("details", code.WithPaths(run.Failure?.Details ?? ""));
-        Write(json, "hint", page.SourceFolder is { } folder ? HandoutSection.For(reason, folder) : []);
+        Write(json, "hint", page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : []);
         json.WriteString("console", page.Result.Console);
         json.WriteString("hash", run.TraceHash.ToString("x16"));
         json.WriteString("without", page.Passing?.Without ?? "");

@@ -8,7 +8,7 @@
  * @property {number} breaking The event of a server or client that caused the failure.
  * @property {boolean} isBrokenByEvent
  * @property {boolean} isLate
- * @property {string} reason
+ * @property {string} topic What the failure is about.
  * @property {string} details
  * @property {string} console
  * @property {(event: number) => string} kindOf
@@ -44,7 +44,7 @@ function showDetails(page) {
   if (isStart) page.showOperations();
   page.showLogs();
   if (isStart && run.isLate) page.showSilentLinks();
-  if (isStart && run.reason.includes('check which node sends')) page.showTraffic();
+  if (isStart && (run.topic === 'Calls' || run.topic === 'Bytes')) page.showTraffic();
   if (isStart || isClue) page.showStates();
   if (isClue) page.showOperations();
   if (!isTimeout) page.showCauses();

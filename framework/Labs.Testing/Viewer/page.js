@@ -40,7 +40,7 @@ class Page {
 
   makeHead(app) {
     const { run } = this;
-    const [, reason, where, after] = /^(.*?)(?:; see (\S+?))?(?:\. After that: (.*?)(?:; see \S+)?)?$/s.exec(run.reason);
+    const { reason, see: where, after } = run;
     const broke = run.breaking;
     // The run ends when a check notices the failure, which may be much later.
     const wrong = run.seconds[run.violation];
@@ -341,7 +341,7 @@ class Page {
       rows.set(what, [what, number + 1, bytes + run.size[i]]);
     }
     if (!rows.size) return;
-    const column = / bytes /.test(run.reason) ? 2 : 1;
+    const column = run.topic === 'Bytes' ? 2 : 1;
     const most = [...rows.values()].sort((a, b) => b[column] - a[column]).slice(0, TrafficMax);
     this.showTable('Messages of the whole run', ['sent by', 'number', 'bytes'],
       most.map(row => element('tr', {}, ...row.map(cell => element('td', {}, cell.toLocaleString('en'))))));

@@ -167,7 +167,7 @@ class Run {
     };
     const [explanation, failure, conflict, story] = [last('explanation'), last('failure'), last('conflict'), last('story')];
     // The reason begins with the wrong state, unless the failure explains itself, as an exception does.
-    if (explanation >= 0 && failure >= 0 && this.reason.includes('. After that: ')) return explanation;
+    if (explanation >= 0 && failure >= 0 && this.after) return explanation;
     if (failure >= 0 && conflict >= 0 && this.kindOf(this.causeOf[conflict]) === 'return') return this.causeOf[conflict];
     if (failure >= 0 && this.causeOf[failure] < 0) this.causeOf[failure] = story;
     return failure >= 0 ? failure : this.count - 1;

@@ -15,7 +15,7 @@ internal static class FailureDetails
         return report with
         {
             Handout = $"labs/{replay.Lab}/README.md",
-            Reason = submission.FromHere(report.Reason),
+            Violation = report.Violation.WithTexts(submission.FromHere),
             PathFor = submission.FromHere,
             Commands = report.IsUnwritten ? [replay.Watch()]
                 : report.CanShrink ? [replay.Shrink(report.Scenario, report.Seed), again]

@@ -168,8 +168,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     // A failure that names a line of the student's code is the easiest to fix.
     private FailureReport Report(TestResult test) => test.Failures
-        .Select(failure => new FailureReport(test.Part, test.Name, failure.Kind, failure.Reason)
+        .Select(failure => new FailureReport(test.Part, test.Name, failure.Kind, "")
         {
+            Violation = FailureCause.ViolationOf(failure),
             Seed = failure.Seed,
             Details = failure.Details,
             At = failure.At,

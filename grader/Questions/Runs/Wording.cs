@@ -9,8 +9,6 @@ namespace Labs.Grader.Questions;
 /// <remarks>If there is only one group of servers, they are called <c>server 1</c>, as in the suite's messages.</remarks>
 internal sealed partial class Wording
 {
-    private const string Continuation = ". After that: ";
-
     private readonly string[] _nodes;
     private readonly bool _hasOneGroup;
 
@@ -41,8 +39,7 @@ internal sealed partial class Wording
     }
 
     /// <summary>Returns a failure's reason without the handout's section, and without what a probe has already said.</summary>
-    public static string Reason(Failure failure) =>
-        PlainText.Line(string.Join(Continuation, Section().Replace(failure.Reason, "").Split(Continuation).Distinct()), 330);
+    public static string Reason(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), 330);
 
     /// <summary>Whether the first node that a text names is this one; null if it names none.</summary>
     public static bool? IsAbout(string text, string node) => Mention().Match(text) is { Success: true } first
@@ -115,7 +112,4 @@ internal sealed partial class Wording
         RegexOptions.None,
         matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Mention();
-
-    [GeneratedRegex(@"[;,]? see labs/\S*[^\s.]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Section();
 }

@@ -1,3 +1,4 @@
+using Labs.Simulation;
 using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Reports;
@@ -77,8 +78,9 @@ public sealed class FailureOverviewTests
     [Test]
     public void A_specific_wrong_result_comes_before_a_history_that_no_order_explains()
     {
-        const string NoOrder = "no order of the operations explains this: client 0 got \"a\"; see labs/toy/README.md#order";
-        FailureReport[] unordered = [new("A", "One", "safety", NoOrder), new("A", "Two", "safety", NoOrder)];
+        var noOrder = new Violation("client 0 got \"a\"", "labs/toy/README.md#order") { Topic = ViolationTopic.Order };
+        FailureReport[] unordered =
+            [new("A", "One", "safety", "") { Violation = noOrder }, new("A", "Two", "safety", "") { Violation = noOrder }];
         var specific = new FailureReport("A", "Three", "safety", "a get returned without a majority; see labs/toy/README.md#majority");
 
         Assert.That(new FailureOverview([.. unordered, Other, specific]).First, Is.SameAs(specific));

@@ -1,5 +1,5 @@
+using Labs.Grader.Grading;
 using Labs.Reporting;
-using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -18,7 +18,7 @@ internal sealed record FailureGroup(
             .SelectMany(result => result.Tests.Index(), (result, test) => (result.Submission, test.Index, Test: test.Item))
             .Where(one => !one.Test.IsLeftOut)
             .SelectMany(one => one.Test.Failures, (one, failure) => (one.Submission, one.Index, one.Test.Name, Failure: failure))
-            .GroupBy(found => FailureMark.Of(found.Failure.Kind, found.Failure.Reason))
+            .GroupBy(found => FailureCause.MarkOf(found.Failure))
             .Select(alike => new FailureGroup(
                 alike.Key.Kind,
                 alike.First().Failure.Reason,

@@ -74,7 +74,8 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
             + Handout.See(isGivenUp ? "several-puts" : hasTransactions ? "not-serializable" : "not-linearizable");
         if (hasTransactions)
             _world.NoteOperation(blocked.Client.Node, "conflict", reason, blocked.Puts[0].Key, blocked.Events.Began, blocked.Events.Ended);
-        _world.Fail(FailureKind.Safety, reason, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
+        var violation = Violation.Read(reason) with { Topic = ViolationTopic.Order };
+        _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
         throw new FailureException(FailureKind.Safety, reason);
     }
 

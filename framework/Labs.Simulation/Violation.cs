@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Simulation;
+
+/// <summary>The finding of a check, in parts. <see cref="ToString"/> joins them to the reason of a failure.</summary>
+/// <param name="Text">What was seen, without a link, such as 'term 3 has two leaders: servers 0 and 2'.</param>
+/// <param name="See">The section of the handout that explains it, such as <c>labs/NAME/README.md#votes</c>; <see langword="null"/> if
+/// there is none.</param>
+/// <param name="Rule">The id of the lab's rule that was broken; <see langword="null"/> if the check names none.</param>
+public sealed partial record Violation(string Text, string? See = null, string? Rule = null)
+{
+    private const string Continuation = ". After that: ";
+
+    /// <summary>The first wrong state that a probe showed before; <see langword="null"/> if there was none.</summary>
+    public Violation? Cause { get; init; }
+
+    /// <summary>The topic of the check, which decides how the failure is shown.</summary>
+    public ViolationTopic Topic { get; init; }
+
+    /// <summary>Reads a reason that exists only as a sentence: in a stored file, or from a check that writes its own link.</summary>
+    /// <remarks>This is the only code that reads a reason.</remarks>
+    public static Violation Read(string reason)
+    {
+        ArgumentNullException.ThrowIfNull(reason);
+        return reason.Split(Continuation, 2) is [var cause, var rest] ? WithLink(rest) with { Cause = WithLink(cause) } : WithLink(reason);
+
+        static Violation WithLink(string text) =>
+            Link().Match(text) is { Success: true } link ? new(text[..link.Index], link.Groups["see"].Value) : new(text);
+    }
+
+    /// <summary>Returns the section to read first: that of the cause, or else the check's own.</summary>
+    public string? FirstSection() => Cause?.See ?? See;
+
+    /// <summary>Returns a copy in which the texts are converted, for example to change their paths.</summary>
+    public Violation WithTexts(Func<string, string> convert)
+    {
+        ArgumentNullException.ThrowIfNull(convert);
+        return this with { Text = convert(Text), Cause = Cause?.WithTexts(convert) };
+    }
+
+    /// <summary>Returns the reason without its links. If the cause has the same text, it appears only once.</summary>
+    public string WithoutLinks() => Cause is null || Cause.Text == Text ? Text : $"{Cause.Text}{Continuation}{Text}";
+
+    /// <summary>Returns the reason: the cause, and then the text, each with its link.</summary>
+    public override string ToString() => $"{(Cause is null ? "" : $"{Cause}{Continuation}")}{Text}{(See is null ? "" : $"; see {See}")}";
+
+    [GeneratedRegex(@"[;,:]? see (?<see>labs/[\w./-]+#[\w-]+)\.?\z", RegexOptions.RightToLeft, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Link();
+}
