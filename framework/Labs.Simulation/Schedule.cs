@@ -12,4 +12,10 @@ public sealed record Schedule(IReadOnlyList<string>? Keys, int Variation = 0)
 {
     /// <summary>A schedule that allows all deviations, so that the run lists them.</summary>
     public static Schedule Everything { get; } = new(Keys: null);
+
+    /// <summary>Whether the run of a search lists the steps by which an exhaustive search can continue its plan.</summary>
+    public bool ListsChoices { get; init; }
+
+    /// <summary>Whether the schedule allows every deviation of a kind. A search draws its plan if all steps are allowed.</summary>
+    public bool AllowsAll(string kind) => Keys is null || Keys.Contains(kind);
 }

@@ -20,6 +20,8 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     /// <summary>The key of the first injected fault that was left out.</summary>
     public string? FirstSuppressedFault { get; private set; }
 
+    public Schedule Schedule => schedule;
+
     /// <summary>The keys of the schedule; null if it allows everything.</summary>
     public IReadOnlyList<string>? Keys => schedule.Keys;
 

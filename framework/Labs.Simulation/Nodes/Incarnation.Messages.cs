@@ -97,6 +97,8 @@ internal sealed partial class Incarnation
     {
         if (IsAlive && IsOnThread() && !_handlers.TryAdd(request, handler))
             throw new InvalidOperationException($"{request.Name} already has a handler; call node.Handle only once for each type of request.");
+        if (IsOnThread())
+            Node.World.Network.Handled.Add(request);
     }
 
     // If no line is known to have made the reply, the one that registered the handler stands for it.

@@ -6,6 +6,9 @@ public sealed record SearchNotes
     /// <summary>Each named situation of the search, and whether the run reached it; empty unless the run read the probes.</summary>
     public IReadOnlyDictionary<string, bool> Situations { get; init; } = new Dictionary<string, bool>();
 
+    /// <summary>Each kind of step of the search; empty unless the run read the probes and reached the end of its plan.</summary>
+    public IReadOnlyList<StepNote> Steps { get; init; } = [];
+
     /// <summary>The steps by which an exhaustive search can continue the run's plan; empty unless the schedule asks for them.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 

@@ -82,9 +82,9 @@ public abstract class PlanSearch
         kernel.Gate = _gate;
         if (kernel.Explains)
             (World.Search, _run.Look) = (new() { Situations = _situations }, Look);
-        if (kernel.Deviations?.Keys is { } keys && !keys.Contains(PlanStep.Kind))
+        if (kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind))
         {
-            _run.Follow(keys, () => _starts.ForEach(start => start()));
+            _run.Follow(schedule, () => _starts.ForEach(start => start()));
         }
         else
         {
@@ -93,6 +93,8 @@ public abstract class PlanSearch
         }
 
         kernel.Gate = null;
+        if (kernel.Explains)
+            World.Search = World.Search! with { Steps = [.. _run.Forms.Select(form => new StepNote($"{form}", form.Example, _run.Occurred.Contains(form)))] };
         return FinishAsync();
     }
 

@@ -53,7 +53,9 @@ public sealed class SearchFaults
     /// <summary>The step that cuts all links between two groups for a time. The model must allow cuts of the first group.</summary>
     public Action<IReadOnlyList<SimulatedNode>, IReadOnlyList<SimulatedNode>, TimeSpan> Separate { get; }
 
-    /// <summary>The step that ends the crash, the pause and the cuts of a node.</summary>
+    /// <summary>The step that ends the crash and the pause of a node, and the cuts that it owns.</summary>
+    /// <remarks>A cut belongs to the first node that its step names and that the model allows to be cut off. After <c>separate a, b from
+    /// c</c>, only <c>recover a</c> joins the two sides.</remarks>
     public Action<SimulatedNode> Recover { get; }
 
     /// <summary>The step that lets a node's clock run up to 10 % fast, or slow if the number is negative.</summary>

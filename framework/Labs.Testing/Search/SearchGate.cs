@@ -5,7 +5,8 @@ namespace Labs.Testing;
 /// <summary>Turns messages and effects into the points of a plan.</summary>
 internal sealed class SearchGate(World world, PlanRun run) : IGate
 {
-    private static readonly string[] Effects = ["request", "reply", "save", "callback", "start", "write", "rename"];
+    /// <summary>The names of the effects in plans: those of each <see cref="EffectKind"/>, and a read of the shared folder.</summary>
+    public static readonly string[] Effects = ["request", "reply", "save", "callback", "start", "write", "rename", "read"];
 
     private readonly HashSet<ulong> _seen = [];
     private readonly Dictionary<SimulatedNode, ulong> _changes = [];
@@ -50,7 +51,7 @@ internal sealed class SearchGate(World world, PlanRun run) : IGate
     }
 
     public void Did(SimulatedNode node, EffectKind? effect) =>
-        Reach(node, effect is { } kind ? Effects[(int)kind] : "read", effect is EffectKind.Send or EffectKind.Reply && _isLastIdle);
+        Reach(node, effect is { } kind ? Effects[(int)kind] : Effects[^1], effect is EffectKind.Send or EffectKind.Reply && _isLastIdle);
 
     public void Reach(SimulatedNode node, string what, bool isIdle)
     {

@@ -41,7 +41,12 @@ public sealed class SearchMessages
         _deliver = steps.Define(
             "deliver {}",
             new StepWord<(PointName Name, int Step)>(
-                "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'"),
+                "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
+            {
+                Examples = from node in world.Nodes.Take(1)
+                           from type in world.Network.Handled.Select(type => type.Name).Order(StringComparer.Ordinal).Take(1)
+                           select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
+            },
             at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.Name == at.Name)));
     }
 
@@ -74,6 +79,9 @@ public sealed class SearchMessages
 
     /// <summary>The messages that are being held, oldest first.</summary>
     public IReadOnlyList<SearchMessage> Held => _held;
+
+    /// <summary>The last held message that was let through to a node that could still use it; <see langword="null"/> if there is none.</summary>
+    public SearchMessage? LastDelivered { get; private set; }
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
     public bool WasCutShort { get; private set; }
@@ -146,6 +154,13 @@ public sealed class SearchMessages
             _world.Network.Lose(message.Transit);
     }
 
+    private void Release(SearchMessage message)
+    {
+        Unhold(message);
+        LastDelivered = message.IsAwaited || !message.IsReply ? message : LastDelivered;
+        _world.Network.Deliver(message.Transit);
+    }
+
     private void Unhold(SearchMessage message)
     {
         message.IsHeld = false;
@@ -174,8 +189,7 @@ public sealed class SearchMessages
         _releases[message] = _faults.Begin(harm, message.Caller, duration, () =>
         {
             _releases.Remove(message);
-            Unhold(message);
-            _world.Network.Deliver(message.Transit);
+            Release(message);
         });
         Keep(message);
     }
@@ -211,8 +225,7 @@ public sealed class SearchMessages
         }
         else if (message.IsHeld)
         {
-            Unhold(message);
-            _world.Network.Deliver(message.Transit);
+            Release(message);
         }
         else if (!message.IsReply && CanBeLate(message) && _faults.Allows(Harm.Duplicate, message.Caller))
         {

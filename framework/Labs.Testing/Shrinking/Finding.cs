@@ -9,6 +9,9 @@ public sealed record Finding(Attempt Attempt, TrialResult Result)
 {
     public Failure Failure => Result.Run.Failure!;
 
+    /// <summary>The attempt as it was run, before its schedule was replaced by the deviations that happened.</summary>
+    public Attempt Tried { get; private init; } = Attempt;
+
     /// <summary>The number of operations, which shrinking can leave out.</summary>
     public int Operations => Keys.Count(DeviationKinds.IsOperation);
 
@@ -24,6 +27,6 @@ public sealed record Finding(Attempt Attempt, TrialResult Result)
         ArgumentNullException.ThrowIfNull(attempt);
         ArgumentNullException.ThrowIfNull(result);
         string[] keys = [.. result.Run.Deviations.Select(deviation => deviation.Key)];
-        return new Finding(attempt with { Schedule = attempt.Schedule with { Keys = keys } }, result);
+        return new Finding(attempt with { Schedule = attempt.Schedule with { Keys = keys } }, result) { Tried = attempt };
     }
 }

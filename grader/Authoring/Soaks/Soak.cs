@@ -13,6 +13,8 @@ namespace Labs.Grader.Authoring;
 /// <param name="Servers">The number of servers; null for the number that each scenario asks for.</param>
 internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets, int? Servers)
 {
+    private const int PlansMax = 100;
+
     private static readonly int[] Shares = [0, 10, 50, 90, 100];
 
     /// <summary>Runs the trials. If the work is canceled, it prints those that have ended.</summary>
@@ -41,10 +43,20 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
                 tally.Print(scenario.Name, Stopwatch.GetElapsedTime(start));
             }
 
-            havePassed &= tally.HavePassed;
+            havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(scenario));
         }
 
         return havePassed;
+    }
+
+    private bool CanSavePlans(Scenario search)
+    {
+        var check = new PlanCheck(search, Subject);
+        string? problem = check.Run([.. Enumerable.Range(0, Math.Min(Trials, PlansMax)).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
+        Console.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
+        foreach (string step in check.Unchecked.Where(_ => problem is null))
+            Console.WriteLine($"  not checked, because it was never drawn and one of its words has no Examples: {step}");
+        return problem is null;
     }
 
     private IEnumerable<TrialResult> Runs(Scenario scenario, ulong seed) =>

@@ -65,7 +65,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
                 Passed++;
                 from.Passed[^1]++;
                 progressed();
-                if (Faults == 0) from.Points = choices.Select(choice => choice.Split(": ")[0]).Distinct().Count();
+                if (Faults == 0) from.Points = choices.Select(choice => new PlanStep(0, choice).Point).Distinct().Count();
                 if (result.Verdict == Verdict.Passed && (nextRuns += choices.Count) <= RunsMax)
                     next.Add(plan.Index, new Branch(from, plan.Item.Faults, [.. choices.Select(Shared)]));
                 return true;

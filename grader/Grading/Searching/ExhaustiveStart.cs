@@ -27,7 +27,7 @@ internal sealed class ExhaustiveStart(Scenario scenario, string step, ulong seed
     public static Attempt Plan(Scenario scenario, ulong seed, IEnumerable<string> steps, bool listsChoices)
     {
         var keys = steps.Select((text, i) => new PlanStep(i + 1, text).Key);
-        return new Attempt(seed, scenario.UsualServers, new Schedule([.. listsChoices ? keys.Append(PlanStep.ListChoices) : keys]));
+        return new Attempt(seed, scenario.UsualServers, new Schedule([.. keys]) { ListsChoices = listsChoices });
     }
 
     /// <summary>Returns the run with some faults.</summary>

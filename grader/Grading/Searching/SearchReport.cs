@@ -64,7 +64,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         }
 
         Print("");
-        var faults = search.Choices.Select(choice => Address().Replace(choice.Split(": ", 2)[^1], "the node"))
+        var faults = search.Choices.Select(choice => Address().Replace(new PlanStep(0, choice).Action, "the node"))
             .Distinct().Order(StringComparer.Ordinal);
         if (search.Choices.Count > 0) Print($"The faults, at most one at each point: {PlainText.Line(string.Join("; ", faults), 2000)}.");
         Print("A point is the arrival of a message, or the moment after an effect, such as a save. Repeated heartbeats are not points.");

@@ -54,8 +54,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
         foreach (string line in Story.Of(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
         foreach (string line in Stall.In(smallest.Run)?.Lines() ?? []) Print(fromHere(PlainText.Line(line, LineMax)));
         Print("");
-        if (smallest.Run.TraceHash != after.Result.Run.TraceHash)
-            Print("A second run in a new process differed: the submission is not deterministic.");
+        if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }
 
     /// <summary>Prints the path of the saved run, and the command that repeats it.</summary>

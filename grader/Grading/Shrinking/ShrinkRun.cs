@@ -20,6 +20,9 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <summary>The smallest failing run, with its events.</summary>
     public TrialResult? Traced { get; private set; }
 
+    /// <summary>Whether two runs with the same seed and the same schedule have differed.</summary>
+    public bool IsNondeterministic { get; private set; }
+
     /// <summary>The reason why the search ended early, for the user; null if it didn't.</summary>
     public string? CutShort { get; private set; }
 
@@ -29,6 +32,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <param name="cancel">Ends the search; the smallest run so far is the result.</param>
     /// <param name="check">A further check of the failing trial's result.</param>
     /// <exception cref="InputException">The trial does not fail, or its kind of failure can't be shrunk.</exception>
+    /// <exception cref="GraderException">The list of a run's faults doesn't repeat the run.</exception>
     public Shrinker Run(Attempt failing, Action<Finding, int> progressed, CancellationToken cancel, Action<TrialResult>? check = null)
     {
         _watch.Start();
@@ -47,6 +51,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         // This run is the purpose of the whole search, so it isn't canceled when the time is up.
         var order = TrialOrder.For(scenario, shrinker.Best.Attempt, keepTrace: true);
         Traced = pool.RunAlone(job, order, CancellationToken.None);
+        IsNondeterministic = Divergence.IsOfSubmission(
+            shrinker.Best, Traced, attempt => pool.RunAlone(job, TrialOrder.For(scenario, attempt), cancel));
         _watch.Stop();
         return shrinker;
 

@@ -6,6 +6,7 @@ internal sealed partial class RaftSearch : RaftSteps
     private readonly Action<IReadOnlyList<RaftServer>> _leaveOut;
     private readonly Action<int, RaftServer, IReadOnlyList<RaftServer>> _proposeLong;
     private readonly Action<int, RaftServer> _proposeMany;
+    private readonly Dictionary<SearchMessage, int> _termsOfCallers = [];
     private IReadOnlyList<RaftServer> _absent = [];
     private int _longCommands;
     private int _batched;
@@ -74,11 +75,18 @@ internal sealed partial class RaftSearch : RaftSteps
         });
     }
 
+    private bool HasLateReplyArrived()
+    {
+        foreach (var reply in Messages.Held.Where(held => held is { IsReply: true, IsAwaited: true }))
+            _termsOfCallers.TryAdd(reply, _all[reply.To.Id].Term);
+        return Messages.LastDelivered is { IsReply: true } arrived && _termsOfCallers.Remove(arrived, out int term)
+            && _all[arrived.To.Id] is { Leads: true } caller && caller.Term > term;
+    }
+
     private void NameSituations()
     {
         Sometimes("two servers believe that they lead", _ => _all.Count(server => server.Leads) > 1);
-        Sometimes("a reply arrives after its caller's next election", point => point?.Message is null && Messages.Held.Any(
-            message => message is { IsReply: true, IsAwaited: true } && _all[message.To.Id].Leads && message.Step < Messages.All[^1].Step));
+        Sometimes("a reply arrives after its caller's next election", _ => HasLateReplyArrived());
         if (!_has.Commands)
             return;
         Sometimes("a leader reaches a follower whose log conflicts with its own", point => point?.Message is { IsReply: false } message

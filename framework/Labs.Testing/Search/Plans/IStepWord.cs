@@ -7,5 +7,9 @@ internal interface IStepWord
 
     string Expected { get; }
 
+    IEnumerable<string> Examples { get; }
+
+    string Write(object? value);
+
     bool TryRead(string text, out object? value);
 }

@@ -10,7 +10,7 @@ internal sealed class PlanRun(World world)
     private readonly Kernel _kernel = world.Kernel;
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _context = new((Incarnation)world.Tester);
-    private readonly List<StepForm> _forms = [];
+    private readonly HashSet<string> _pointKinds = new(SearchGate.Effects, StringComparer.Ordinal);
     private readonly Dictionary<PointName, int> _counts = [];
     private List<Given> _planned = [];
     private List<string>? _choices;
@@ -42,33 +42,31 @@ internal sealed class PlanRun(World world)
     /// <summary>The callback that sees each point before any step happens at it, and null after each step.</summary>
     public Action<SearchPoint?>? Look { get; set; }
 
-    /// <summary>Whether a step that is called now needs its text.</summary>
-    public bool NeedsText => _isListing || (_depth == 0 && _kernel.Deviations is not null) || (_depth <= 1 && _kernel.Trace.IsKept);
+    /// <summary>The kinds of step of the search.</summary>
+    public List<StepForm> Forms { get; } = [];
 
-    public void Define(StepForm form) => _forms.Add(form);
+    /// <summary>The kinds of the steps that were recorded.</summary>
+    public HashSet<StepForm> Occurred { get; } = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Begins a step, and returns whether to do it. If so, <see cref="End"/> must follow.</summary>
-    /// <param name="text">The step's text, if <see cref="NeedsText"/>.</param>
-    public bool Begin(string? text)
+    /// <summary>Does a step that the search calls. It is recorded, unless it is a part of another step.</summary>
+    public void Call(StepCall call)
     {
         if (_isListing)
         {
-            _choices!.Add(WithPoint(text!));
-            return false;
+            _choices!.Add(WithPoint(call));
         }
-
-        if (_depth == 0)
-            Record(++_recorded, text is null ? null : WithPoint(text));
-        else if (TellsParts && _depth == 1 && Point is null && text is not null)
-            world.Tell(text);
-        _depth++;
-        return true;
-    }
-
-    public void End()
-    {
-        if (--_depth == 0 && Point is null)
-            Look?.Invoke(null);
+        else if (_depth == 0)
+        {
+            Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
+        }
+        else
+        {
+            if (TellsParts && _depth == 1 && Point is null && _kernel.Trace.IsKept)
+                world.Tell(call.ToString());
+            _depth++;
+            call.Perform();
+            _depth--;
+        }
     }
 
     /// <summary>Gives a point its number within the current step.</summary>
@@ -97,13 +95,15 @@ internal sealed class PlanRun(World world)
     }
 
     /// <summary>Does the steps of the schedule.</summary>
-    /// <param name="keys">The keys of the schedule.</param>
+    /// <param name="schedule">The schedule.</param>
     /// <param name="listStarts">Calls each step with which an exhaustive search can begin.</param>
     /// <exception cref="InconclusiveException">A step is wrong.</exception>
-    public void Follow(IReadOnlyList<string> keys, Action listStarts)
+    public void Follow(Schedule schedule, Action listStarts)
     {
-        var steps = new Queue<Given>(PlanStep.In(keys).Select(Read));
-        if (keys.Contains(PlanStep.ListChoices))
+        var reader = new StepReader(Forms, world.Nodes);
+        List<Given> all = [.. PlanStep.In(schedule.Keys!).Select(step => Read(reader, step))];
+        var steps = new Queue<Given>(all);
+        if (schedule.ListsChoices || schedule.Keys!.Contains(PlanStep.ListChoices))
             world.Search = (world.Search ?? new()) with { Choices = _choices = [] };
         if (_choices is not null && steps.Count == 0)
             Listing(listStarts);
@@ -114,10 +114,14 @@ internal sealed class PlanRun(World world)
             _planned = [.. steps.TakeWhile(next => next.Point is not null)];
             Do(step);
         }
+
+        all.ForEach(CheckNames);
     }
 
     private void DoAt(SearchPoint point)
     {
+        if (Draw is null)
+            _pointKinds.Add(point.What);
         if (Draw is not null)
         {
             Draw(point);
@@ -147,13 +151,20 @@ internal sealed class PlanRun(World world)
     private void Do(Given step)
     {
         _recorded++;
-        Record(step.Step.Number, step.Step.Text);
-        _depth++;
-        step.Perform();
-        End();
+        Do(step.Call, step.Step.Number, step.Step.Text);
     }
 
-    private string WithPoint(string text) => Point is null ? text : $"{Point.Name.AsTime}: {text}";
+    private void Do(StepCall call, int number, string? text)
+    {
+        Record(number, text);
+        Occurred.Add(call.Form);
+        _depth++;
+        call.Perform();
+        if (--_depth == 0 && Point is null)
+            Look?.Invoke(null);
+    }
+
+    private string WithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
     private void Record(int number, string? text)
     {
@@ -178,22 +189,41 @@ internal sealed class PlanRun(World world)
             _kernel.Trace.BeginPart(deviations.Noted);
     }
 
-    private Given Read(PlanStep step)
+    private Given Read(StepReader reader, PlanStep step)
     {
         try
         {
-            if (!step.IsAtPoint)
-                return new(step, null, StepForm.Read(_forms, step.Text));
-            return step.Text.Split(' ', 2)[1].Split(": ", 2) is [var when, var what] && PointName.Read(when, world.Nodes) is { } point
-                ? new(step, point, StepForm.Read(_forms, what))
-                : throw new FormatException($"write a point, a colon and a step; a point is {PointName.Examples}");
+            var (point, call) = reader.Read(step);
+            return new Given(step, point, call);
         }
         catch (FormatException error)
         {
-            world.Search = new() { WrongStep = step.Number };
-            throw new InconclusiveException(error.Message);
+            throw Wrong(step, error.Message);
         }
     }
 
-    private sealed record Given(PlanStep Step, PointName? Point, Action Perform);
+    // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
+    // words of its own points, so an unknown effect is wrong only if it looks like a known one.
+    private void CheckNames(Given step)
+    {
+        var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
+        foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
+        {
+            string[] types = [.. world.Network.Handled.Select(type => type.Name).Distinct().Order(StringComparer.Ordinal)];
+            if (_pointKinds.Contains(name.What) || types.Contains(name.What))
+                continue;
+            if (name.From is not null)
+                throw Wrong(step.Step, $"no node handles a request named '{name.What}'; {StepReader.Suggestion(name.What, types)}write one of {string.Join(", ", types)}");
+            if (Spelling.Nearest(name.What, _pointKinds.Order(StringComparer.Ordinal)) is { } effect)
+                throw Wrong(step.Step, $"there is no effect named '{name.What}'; did you mean '{effect}'?");
+        }
+    }
+
+    private InconclusiveException Wrong(PlanStep step, string message)
+    {
+        world.Search = new() { WrongStep = step.Number };
+        return new InconclusiveException(message);
+    }
+
+    private sealed record Given(PlanStep Step, PointName? Point, StepCall Call);
 }

@@ -1,16 +1,18 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Labs.Testing;
 
 /// <summary>One step of a plan, as text. In a schedule, it is a deviation whose key is <c>step NUMBER TEXT</c>.</summary>
 /// <param name="Number">The number by which later steps refer to it. It stays the same if other steps are left out.</param>
 /// <param name="Text">What happens, such as <c>crash raft/1 for 250 ms</c>.</param>
-public sealed record PlanStep(int Number, string Text)
+public sealed partial record PlanStep(int Number, string Text)
 {
     /// <summary>The kind of these deviations.</summary>
     public const string Kind = "step";
 
-    /// <summary>The key in a schedule that makes a run list the steps by which an exhaustive search can continue it.</summary>
+    /// <summary>A key that has the effect of <see cref="Simulation.Schedule.ListsChoices"/>, for programs that were written for release
+    /// 1.2.0.</summary>
     public const string ListChoices = "choices";
 
     /// <summary>The words before the number of another step, at the end of a step's text.</summary>
@@ -20,8 +22,13 @@ public sealed record PlanStep(int Number, string Text)
     public string Key => $"{Kind} {Number} {Text}";
 
     /// <summary>Whether the step happens at a point within the step before it, such as the arrival of a message.</summary>
-    public bool IsAtPoint =>
-        Text.StartsWith("at the ", StringComparison.Ordinal) || Text.StartsWith("after the ", StringComparison.Ordinal);
+    public bool IsAtPoint => Point is not null;
+
+    /// <summary>The step's point, such as <c>the 2nd save of raft/1</c>; <see langword="null"/> if it is at none.</summary>
+    public string? Point => AtPoint().Match(Text) is { Success: true } match ? match.Groups["point"].Value : null;
+
+    /// <summary>What happens, without the point.</summary>
+    public string Action => Text[AtPoint().Match(Text).Length..];
 
     /// <summary>Returns the step that a key stands for; <see langword="null"/> for another deviation.</summary>
     public static PlanStep? Of(string key)
@@ -35,4 +42,7 @@ public sealed record PlanStep(int Number, string Text)
 
     /// <summary>Returns the steps among the keys of a schedule, in order.</summary>
     public static IReadOnlyList<PlanStep> In(IEnumerable<string> keys) => [.. keys.Select(Of).OfType<PlanStep>()];
+
+    [GeneratedRegex(@"\A(?:at|after) (?<point>the [0-9]+[a-z]{2} .*?): ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex AtPoint();
 }

@@ -27,8 +27,13 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
         int ordinal = int.Parse(parts["ordinal"].Value, CultureInfo.InvariantCulture);
         return new(parts["what"].Value, Find("node"), parts["from"].Success ? Find("from") : null, parts["reply"].Success, ordinal);
 
-        SimulatedNode Find(string part) => nodes.FirstOrDefault(node => node.Address == parts[part].Value) ?? throw new FormatException(
-            $"there is no node '{parts[part].Value}'; write one of {string.Join(", ", nodes.Select(node => node.Address))}");
+        SimulatedNode Find(string part) => nodes.FirstOrDefault(node => node.Address == parts[part].Value) ?? throw NoSuchNode(parts[part].Value);
+
+        FormatException NoSuchNode(string wrong)
+        {
+            string[] all = [.. nodes.Select(node => node.Address)];
+            return new($"there is no node '{wrong}'; {StepReader.Suggestion(wrong, all)}write one of {string.Join(", ", all)}");
+        }
     }
 
     public override string ToString()
@@ -39,7 +44,7 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
     }
 
     [GeneratedRegex(
-        @"\Athe (?<ordinal>[1-9][0-9]{0,6})(?:st|nd|rd|th) (?:(?<reply>reply to )?(?<what>\S+) from (?<from>\S+) to|(?<what>.+) of) (?<node>\S+)\z",
+        @"\Athe (?<ordinal>[1-9][0-9]{0,6})(?:st|nd|rd|th) (?:(?<reply>reply to )?(?<what>\S+) from (?<from>.+) to|(?<what>.+) of) (?<node>.+)\z",
         RegexOptions.None,
         matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Form();

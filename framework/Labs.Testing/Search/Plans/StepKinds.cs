@@ -16,72 +16,45 @@ public sealed class StepKinds
     /// <summary>Defines a step without values.</summary>
     public Action Define(string sentence, Action perform)
     {
-        _run.Define(new(sentence, [], _ => perform()));
-        return () =>
-        {
-            if (!_run.Begin(_run.NeedsText ? sentence : null))
-                return;
-            perform();
-            _run.End();
-        };
+        var form = Add(sentence, [], _ => perform());
+        return () => _run.Call(new(form, []));
     }
 
     /// <summary>Defines a step with one value.</summary>
     public Action<T1> Define<T1>(string sentence, StepWord<T1> first, Action<T1> perform)
     {
-        _run.Define(new(sentence, [first], values => perform((T1)values[0]!)));
-        return one =>
-        {
-            if (!_run.Begin(_run.NeedsText ? StepForm.Fill(sentence, first.Write(one)) : null))
-                return;
-            perform(one);
-            _run.End();
-        };
+        var form = Add(sentence, [first], values => perform((T1)values[0]!));
+        return one => _run.Call(new(form, [one]));
     }
 
     /// <summary>Defines a step with two values.</summary>
     public Action<T1, T2> Define<T1, T2>(string sentence, StepWord<T1> first, StepWord<T2> second, Action<T1, T2> perform)
     {
-        _run.Define(new(sentence, [first, second], values => perform((T1)values[0]!, (T2)values[1]!)));
-        return (one, two) =>
-        {
-            if (!_run.Begin(_run.NeedsText ? StepForm.Fill(sentence, first.Write(one), second.Write(two)) : null))
-                return;
-            perform(one, two);
-            _run.End();
-        };
+        var form = Add(sentence, [first, second], values => perform((T1)values[0]!, (T2)values[1]!));
+        return (one, two) => _run.Call(new(form, [one, two]));
     }
 
     /// <summary>Defines a step with three values.</summary>
     public Action<T1, T2, T3> Define<T1, T2, T3>(
         string sentence, StepWord<T1> first, StepWord<T2> second, StepWord<T3> third, Action<T1, T2, T3> perform)
     {
-        _run.Define(new(sentence, [first, second, third], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!)));
-        return (one, two, three) =>
-        {
-            if (!_run.Begin(_run.NeedsText
-                ? StepForm.Fill(sentence, first.Write(one), second.Write(two), third.Write(three))
-                : null))
-                return;
-            perform(one, two, three);
-            _run.End();
-        };
+        var form = Add(sentence, [first, second, third], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!));
+        return (one, two, three) => _run.Call(new(form, [one, two, three]));
     }
 
     /// <summary>Defines a step with four values.</summary>
     public Action<T1, T2, T3, T4> Define<T1, T2, T3, T4>(
         string sentence, StepWord<T1> first, StepWord<T2> second, StepWord<T3> third, StepWord<T4> fourth, Action<T1, T2, T3, T4> perform)
     {
-        _run.Define(new(
-            sentence, [first, second, third, fourth], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!, (T4)values[3]!)));
-        return (one, two, three, four) =>
-        {
-            if (!_run.Begin(_run.NeedsText
-                ? StepForm.Fill(sentence, first.Write(one), second.Write(two), third.Write(three), fourth.Write(four))
-                : null))
-                return;
-            perform(one, two, three, four);
-            _run.End();
-        };
+        var form = Add(
+            sentence, [first, second, third, fourth], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!, (T4)values[3]!));
+        return (one, two, three, four) => _run.Call(new(form, [one, two, three, four]));
+    }
+
+    private StepForm Add(string sentence, IStepWord[] words, Action<object?[]> perform)
+    {
+        var form = new StepForm(sentence, words, perform);
+        _run.Forms.Add(form);
+        return form;
     }
 }

@@ -10,7 +10,8 @@ public static partial class StepWord
     private const int SecondsMax = 10_000;
 
     /// <summary>A time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>
-    public static StepWord<TimeSpan> Time { get; } = new("TIME", Write, ReadTime, () => "a time such as 250 ms or 1.5 s");
+    public static StepWord<TimeSpan> Time { get; } =
+        new("TIME", Write, ReadTime, () => "a time such as 250 ms or 1.5 s") { Examples = ["250 ms"] };
 
     /// <summary>The length of a fault: <c>for a moment</c> (zero), <c>for 250 ms</c>, or <c>forever</c>.</summary>
     public static StepWord<TimeSpan> Duration { get; } = new(
@@ -22,14 +23,20 @@ public static partial class StepWord
             "forever" => (true, SearchFaults.Forever),
             _ => text.StartsWith("for ", StringComparison.Ordinal) ? ReadTime(text[4..]) : default,
         },
-        () => "'for a moment', 'for 250 ms' or 'forever'");
+        () => "'for a moment', 'for 250 ms' or 'forever'")
+    {
+        Examples = ["for 250 ms"],
+    };
 
     /// <summary>Any text, in quotation marks.</summary>
     public static StepWord<string> Text { get; } = new(
         "\"TEXT\"",
         text => $"\"{Special().Replace(text, special => special.Value is "\"" or "\\" ? $"\\{special.Value}" : $"\\u{(int)special.Value[0]:x4}")}\"",
         text => Quoted().IsMatch(text) ? (true, Regex.Unescape(text[1..^1])) : (false, ""),
-        () => "a text in quotation marks");
+        () => "a text in quotation marks")
+    {
+        Examples = ["\"k\""],
+    };
 
     /// <summary>Creates a word for a whole number from a range, which includes both ends.</summary>
     public static StepWord<int> Number(int min, int max) => new(
@@ -38,7 +45,10 @@ public static partial class StepWord
         text => int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
             ? (number >= min && number <= max, number)
             : default,
-        () => $"a number from {min} to {max}");
+        () => $"a number from {min} to {max}")
+    {
+        Examples = [min.ToString(CultureInfo.InvariantCulture)],
+    };
 
     /// <summary>Creates a word for one of these nodes, which is written as its address.</summary>
     public static StepWord<SimulatedNode> OneOf(IReadOnlyList<SimulatedNode> nodes) => Choice("NODE", nodes, node => node.Address);
@@ -55,7 +65,10 @@ public static partial class StepWord
         name,
         write,
         text => values.Where(value => write(value) == text).Select(value => (true, value)).FirstOrDefault(),
-        () => $"one of {string.Join(", ", values.Select(write))}");
+        () => $"one of {string.Join(", ", values.Select(write))}")
+    {
+        Examples = values.Select(write),
+    };
 
     /// <summary>Creates a word for a list of different values, separated by commas.</summary>
     /// <param name="word">The word for each value.</param>
@@ -71,7 +84,10 @@ public static partial class StepWord
                 var read = text == none ? [] : text.Split(',', StringSplitOptions.TrimEntries).Select(word.Read).ToList();
                 return (read.TrueForAll(one => one.IsRight) && read.Distinct().Count() == read.Count, read.ConvertAll(one => one.Value));
             },
-            () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}");
+            () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}")
+        {
+            Examples = word.Examples,
+        };
     }
 
     private static string Write(TimeSpan time) => time >= TimeSpan.FromSeconds(1)

@@ -10,7 +10,13 @@ namespace Labs.Testing;
 public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string, (bool IsRight, T Value)> Read, Func<string> Expected)
     : IStepWord
 {
+    /// <summary>Some right texts. <c>labs soak</c> tries the first in steps that were never drawn. If there are several, a misspelled value
+    /// gets the nearest one as a suggestion.</summary>
+    public IEnumerable<string> Examples { get; init; } = [];
+
     string IStepWord.Expected => Expected();
+
+    string IStepWord.Write(object? value) => Write((T)value!);
 
     bool IStepWord.TryRead(string text, out object? value)
     {

@@ -108,7 +108,7 @@ public sealed class PlanSearchTests
         Assert.That(Choices("start: one addition", afterTheRequest[1]), Is.EqualTo(afterTheRequest[2..]));
 
         static IReadOnlyList<string> Choices(params string[] steps) =>
-            Run(new Schedule([.. Plan(steps).Keys!, PlanStep.ListChoices]), harms: Harm.Crash | Harm.Lose).Search!.Choices;
+            Run(Plan(steps) with { ListsChoices = true }, harms: Harm.Crash | Harm.Lose).Search!.Choices;
     }
 
     [Test]
@@ -129,16 +129,40 @@ public sealed class PlanSearchTests
 
     [TestCase("dance", "'dance' is not a step of this search; write one of these:\n  wait TIME\n  crash NODE DURATION\n")]
     [TestCase("wait a while", "'a while' doesn't fit into 'wait TIME'; write a time such as 250 ms or 1.5 s")]
-    [TestCase("crash server/7 forever", "'server/7' doesn't fit into 'crash NODE DURATION'; write one of server/0, client/0")]
+    [TestCase("crash server/7 forever", "'server/7' doesn't fit into 'crash NODE DURATION'; did you mean 'server/0'? If not, write one of server/0, client/0")]
+    [TestCase("separate server/0, node 0 from client/0 forever", "'server/0, node 0' doesn't fit into 'separate NODE, ... from NODE, ... DURATION'; did you mean 'server/0'?")]
+    [TestCase("cut the lnk from server/0 to client/0 forever", "'cut the lnk from server/0 to client/0 forever' is not a step of this search; did you mean 'cut the link from NODE to NODE DURATION'?")]
+    [TestCase("at the 1st Add from client 0 to server/0: lose it", "there is no node 'client 0'; did you mean 'client/0'?")]
     [TestCase("crash server/0 for good", "'for good' doesn't fit into 'crash NODE DURATION'; write 'for a moment', 'for 250 ms' or 'forever'")]
     [TestCase("at the first Add: lose it", "write a point, a colon and a step; a point is 'the 2nd save of NODE'")]
-    [TestCase("after the 1st save of disk/0: add", "there is no node 'disk/0'; write one of server/0, client/0")]
+    [TestCase("after the 1st save of disk/0: add", "there is no node 'disk/0'; did you mean 'server/0'? If not, write one of server/0, client/0")]
     public void A_wrong_step_is_named_before_any_step_runs(string step, string message)
     {
         var run = Run(Plan("add", step));
 
         Assert.That((run.Search?.WrongStep, run.Calls), Is.EqualTo((2, 0)));
         Assert.That(run.Inconclusive, Does.StartWith(message));
+    }
+
+    [TestCase("at the 1st Knok from client/0 to server/0: lose it", "no node handles a request named 'Knok'; did you mean 'Knock'?")]
+    [TestCase("deliver the 1st Ad from client/0 to server/0 of step 1", "no node handles a request named 'Ad'; did you mean 'Add'?")]
+    [TestCase("after the 1st safe of server/0: crash server/0 forever", "there is no effect named 'safe'; did you mean 'save'?")]
+    public void A_misspelled_message_or_effect_does_not_pass(string step, string message)
+    {
+        var run = Run(Plan("add", step));
+
+        Assert.That(run.Search?.WrongStep, Is.EqualTo(2));
+        Assert.That(run.Inconclusive, Does.StartWith(message));
+    }
+
+    [TestCase("after the repair, nothing happens: really", null, "after the repair, nothing happens: really")]
+    [TestCase("after the 2nd save of raft/1: crash raft/1 forever", "the 2nd save of raft/1", "crash raft/1 forever")]
+    [TestCase("at the 1st Put from a/0 to b/0: a/0 gets \"x: y\"", "the 1st Put from a/0 to b/0", "a/0 gets \"x: y\"")]
+    public void A_step_knows_its_point(string text, string? point, string action)
+    {
+        var step = new PlanStep(1, text);
+
+        Assert.That((step.Point, step.Action), Is.EqualTo((point, action)));
     }
 
     private static string Said(RunResult run) => run.Failure?.Reason ?? run.Inconclusive ?? string.Join(", ", run.Trace

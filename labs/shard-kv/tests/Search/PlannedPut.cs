@@ -27,7 +27,10 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
         "\"VALUE\" in \"KEY\"",
         put => $"{(put.Value is null ? Nothing : Quote(put.Value))} in {Quote(put.Key)}{Endings[put.Offset]}",
         Read,
-        () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Endings[Old].Trim()}' or '{Endings[TooHigh].Trim()}'");
+        () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Endings[Old].Trim()}' or '{Endings[TooHigh].Trim()}'")
+    {
+        Examples = ["\"x\" in \"k1\""],
+    };
 
     // Commas separate the puts of a transaction.
     private static string Quote(string text) => StepWord.Text.Write(text).Replace(",", "\\u002c", StringComparison.Ordinal);

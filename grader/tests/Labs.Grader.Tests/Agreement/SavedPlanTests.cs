@@ -1,0 +1,60 @@
+using Labs.Simulation;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that a saved plan gives the same run: one of this release, and one of an earlier release.</summary>
+/// <remarks>The name of a sample ends with the trace hash of its run on the reference solution.</remarks>
+public sealed class SavedPlanTests
+{
+    private const int Plans = 10;
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void Every_step_of_every_search_can_be_written_and_read(BuiltLab lab)
+    {
+        HashSet<string> all = [], read = [];
+        foreach (var search in lab.Suite.Scenarios.Where(scenario => scenario.IsSearch))
+        {
+            var check = new PlanCheck(search, lab.Subject);
+
+            Assert.That(check.Run([.. Enumerable.Range(0, Plans).Select(i => Seeds.Derive(1, search.SeedName, i))]), Is.Null, search.Name);
+            all.UnionWith(check.Unchecked);
+            read.UnionWith(check.Checked);
+        }
+
+        // A search without clients can't have their steps, but another search of the lab has them.
+        Assert.That(all.Except(read), Is.Empty);
+    }
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void A_plan_of_an_earlier_release_gives_the_same_run(BuiltLab lab)
+    {
+        var samples = Samples(lab, "*" + PlanFile.Extension).ToDictionary(path => path, path => PlanFile.Read(File.ReadAllText(path)));
+
+        Assert.That(samples, Is.Not.Empty);
+        foreach (var (path, plan) in samples)
+        {
+            var result = Run(lab, lab.Suite.Find(plan.Scenario)!, plan.Attempt);
+
+            Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), $"{path}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
+            Assert.That(Path.GetFileNameWithoutExtension(path), Does.EndWith(Seeds.Format(result.Run.TraceHash)));
+        }
+    }
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void Every_step_of_an_earlier_release_is_still_defined(BuiltLab lab)
+    {
+        var defined = lab.Suite.Scenarios.Where(scenario => scenario.IsSearch)
+            .SelectMany(search => Run(lab, search, new Attempt(1, search.Servers, new Schedule([]))).Run.Search!.Steps);
+
+        Assert.That(Samples(lab, "steps.txt").SelectMany(File.ReadLines).Distinct(), Is.Not.Empty.And.SubsetOf(defined.Select(step => step.Sentence)));
+    }
+
+    private static IEnumerable<string> Samples(BuiltLab lab, string pattern) =>
+        Directory.EnumerateDirectories(Path.Combine(BuiltLab.RootFolder, "grader", "tests", "releases"))
+            .Select(release => Path.Combine(release, "plans", lab.Name)).Where(Directory.Exists)
+            .SelectMany(folder => Directory.EnumerateFiles(folder, pattern));
+
+    private static TrialResult Run(BuiltLab lab, Scenario search, Attempt attempt) => TrialRunner.Run(
+        search, lab.Subject, attempt.Seed, new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always });
+}
