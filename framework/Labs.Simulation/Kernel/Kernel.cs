@@ -350,10 +350,10 @@ internal sealed partial class Kernel
 
     private bool MoveTime(long time)
     {
-        if (time > _options.TimeLimit.Ticks)
+        if (time > TimeLimit)
         {
-            Now = _options.TimeLimit.Ticks;
-            FailScenario(new(FailureKind.Liveness, $"the scenario was still waiting{Awaited()} after {_options.TimeLimit.TotalSeconds} s, the limit of a run{Before()}"));
+            Now = TimeLimit;
+            FailScenario(new(FailureKind.Liveness, $"the scenario was still waiting{Awaited()} after {TimeSpan.FromTicks(Now).TotalSeconds} s, the limit of a run{Before()}"));
             return false;
         }
 

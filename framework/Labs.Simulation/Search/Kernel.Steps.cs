@@ -9,7 +9,10 @@ internal sealed partial class Kernel
     public IGate? Gate { get; set; }
 
     /// <summary>The longest virtual time of the run, in ticks.</summary>
-    public long TimeLimit => _options.TimeLimit.Ticks;
+    public long TimeLimit => _options.TimeLimit.Ticks + ExtraTime;
+
+    /// <summary>The ticks that the steps of a large trial have added to its time limit.</summary>
+    public long ExtraTime { get; set; }
 
     /// <summary>Whether the run reads probes.</summary>
     public bool Explains => _options.Explains;
