@@ -56,7 +56,7 @@ public abstract class Cluster
 
     /// <summary>Whether the servers are real processes. A busy machine may then delay any message, so only safety counts, and waits never
     /// time out.</summary>
-    public bool IsReal => Subject.RealRun is not null;
+    public bool IsReal => Subject.StandIns is not null;
 
     /// <summary>The time between two checks of a waiting scenario.</summary>
     protected virtual TimeSpan PollInterval => 10.Milliseconds();

@@ -15,7 +15,7 @@ namespace Labs.Testing;
 /// </remarks>
 /// <param name="deployment">Creates the objects that replace the student's.</param>
 /// <param name="servers">The processes.</param>
-public sealed class RealRun(Deployment deployment, IRealServers servers)
+public sealed class RealRun(Deployment deployment, IRealServers servers) : IStandIns
 {
     private static readonly TimeSpan Step = 1.Milliseconds();
     private static readonly State FirstState = new(1, false);
@@ -71,10 +71,10 @@ public sealed class RealRun(Deployment deployment, IRealServers servers)
         }
     }
 
-    internal object CreateStandIn(Type contract, object[] arguments) => deployment.CreateStandIn(contract, arguments, this);
+    object IStandIns.Create(Type contract, object[] arguments) => deployment.CreateStandIn(contract, arguments, this);
 
     /// <summary>Starts an activity of the tester that keeps the world's time equal to real time.</summary>
-    internal void Begin(World world) => world.Tester.Start(async () =>
+    void IStandIns.Begin(World world) => world.Tester.Start(async () =>
     {
         var clock = Stopwatch.StartNew();
         while (true)

@@ -1,6 +1,5 @@
 using System.IO.Enumeration;
 using System.Reflection;
-using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -10,13 +9,10 @@ namespace Labs.Testing;
 public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Plans)
 {
     /// <summary>The folder's name.</summary>
-    public const string Folder = "my-tests";
+    public const string Folder = MyPlan.Folder;
 
     private const string SuiteSuffix = ".Tests";
     private const string Suffix = ".MyTests";
-
-    /// <summary>Every failure of a student's own test counts.</summary>
-    internal static Tolerance NoTolerance { get; } = new(0, 1);
 
     /// <summary>Returns the name of the assembly, to which the lab's suite shows its internal members.</summary>
     /// <param name="suite">The name of the suite's assembly, such as <c>Labs.Raft.Tests</c>.</param>
@@ -68,7 +64,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     {
         List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite.Lab)];
         var known = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
-        mine.AddRange(plans.Select(plan => SearchOf(plan, known).Following(plan)));
+        mine.AddRange(plans.Select(plan => ScenarioOf(plan, known)));
         // Commands find a scenario by its name in any case, and its picture is a file.
         var names = suite.Scenarios.SelectMany(scenario => scenario.Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return mine.Find(scenario => !names.Add(scenario.Name)) is { } twice
@@ -83,10 +79,6 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
             ? Path.ChangeExtension(name, SuiteSuffix)
             : null;
 
-    /// <summary>Describes an exception that a student's scenario threw.</summary>
-    internal static Failure FailureOf(Exception error, TimeSpan at) =>
-        new(FailureKind.Exception, $"your scenario threw {error.GetType().Name}: {error.Message.Trim()}", at, error.ToString());
-
     private static Scenario[] ScenariosIn(Assembly assembly, Lab lab)
     {
         try
@@ -96,7 +88,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
                 .. Suite.Methods(assembly).Values.OrderBy(one => one.Method.MetadataToken).Select(one => Scenario.From(
                     one.Method,
                     one.Attribute,
-                    new LabScenario(one.Method.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), NoTolerance),
+                    new LabScenario(one.Method.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
                     isMine: true)),
             ];
         }
@@ -106,9 +98,21 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         }
     }
 
-    private static Scenario SearchOf(MyPlan file, Suite suite)
+    private static PlanFile Parse(MyPlan file)
     {
-        var plan = file.Parse();
+        try
+        {
+            return PlanFile.Read(file.Text);
+        }
+        catch (FormatException error)
+        {
+            throw new LabException($"{file.Path}, {error.Message}");
+        }
+    }
+
+    private static Scenario ScenarioOf(MyPlan file, Suite suite)
+    {
+        var plan = Parse(file);
         if (plan.Lab != suite.Lab.Name)
             throw new LabException($"{file.Path} is a plan of {plan.Lab}; move it to labs/{plan.Lab}/{Folder}.");
         if (suite.Find(plan.Scenario) is not { IsSearch: true } search)
@@ -118,7 +122,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         }
 
         return plan.Attempt.Servers <= search.Servers
-            ? search
+            ? search.Following(file, plan.Attempt, plan.Lines)
             : throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
     }
 }

@@ -12,13 +12,13 @@ public sealed class Subject
     private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
     /// <summary>Creates a subject whose code runs in real processes. The objects that it creates only forward calls.</summary>
-    internal Subject(RealRun realRun) => RealRun = realRun;
+    internal Subject(IStandIns standIns) => StandIns = standIns;
 
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
     public string Name => _assemblies[0].GetName().Name ?? "";
 
-    /// <summary>The run on real processes; null in the simulation.</summary>
-    internal RealRun? RealRun { get; }
+    /// <summary>The source of the objects that replace the student's; null in the simulation.</summary>
+    internal IStandIns? StandIns { get; }
 
     /// <summary>Loads a submission from bytes, with the step budget and the stack probe woven in.</summary>
     /// <param name="assembly">The compiled submission.</param>
@@ -50,7 +50,7 @@ public sealed class Subject
     }
 
     /// <summary>Whether a class of the submission implements a contract, even a class that is not usable.</summary>
-    public bool Implements(Type contract) => RealRun is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;
+    public bool Implements(Type contract) => StandIns is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;
 
     /// <summary>Creates an object of the student's class that implements a contract.</summary>
     /// <remarks>Exactly one public class must implement the contract, with a constructor that takes the arguments in this order. Exceptions
@@ -60,8 +60,8 @@ public sealed class Subject
         where TContract : class
     {
         ArgumentNullException.ThrowIfNull(arguments);
-        if (RealRun is not null)
-            return (TContract)RealRun.CreateStandIn(typeof(TContract), arguments);
+        if (StandIns is not null)
+            return (TContract)StandIns.Create(typeof(TContract), arguments);
         // The constructor is cached, because finding it takes longer than creating an object.
         var constructor = _constructors.GetOrAdd(
             (typeof(TContract), arguments.Length),

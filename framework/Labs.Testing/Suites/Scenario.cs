@@ -47,6 +47,9 @@ public sealed class Scenario
     /// <summary>The plan in <c>my-tests</c> that decides the scenario's only trial; null if the seed decides.</summary>
     public MyPlan? Plan { get; private init; }
 
+    /// <summary>The trial that <see cref="Plan"/> describes, and the line of each step in its file; null if there is no plan.</summary>
+    internal (Attempt Attempt, IReadOnlyDictionary<int, int> Lines)? Planned { get; private init; }
+
     /// <summary>The interface of the optional part that the scenario belongs to; null if it needs none.</summary>
     public Type? Needs { get; }
 
@@ -102,16 +105,21 @@ public sealed class Scenario
     }
 
     /// <summary>Creates the scenario that runs one plan of this search.</summary>
-    internal Scenario Following(MyPlan plan) =>
-        new(_method, _attribute, new LabScenario(plan.Name, 0, 1, MyTests.NoTolerance), _suite, _cluster)
+    internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines) =>
+        new(_method, _attribute, new LabScenario(plan.Name, 0, 1, Tolerance.None), _suite, _cluster)
         {
             IsMine = true,
             Plan = plan,
+            Planned = (attempt, lines),
         };
 
-    /// <summary>Creates the cluster and runs the scenario's method.</summary>
     internal static bool NamesSearch(string name) => name.StartsWith("Search_", StringComparison.Ordinal);
 
+    /// <summary>Describes an exception that a student's scenario threw.</summary>
+    internal static Failure FailureOf(Exception error, TimeSpan at) =>
+        Failure.Of(FailureKind.Exception, new($"your scenario threw {error.GetType().Name}: {error.Message.Trim()}"), at, error.ToString());
+
+    /// <summary>Creates the cluster and runs the scenario's method.</summary>
     internal Task RunAsync(Trial trial) => IsMine && Plan is null ? RunMineAsync(trial) : InvokeAsync(trial);
 
     // An exception in the lab's scenario leaves the trial undecided. In the student's own, it is a failure with a line and a picture.
@@ -123,7 +131,7 @@ public sealed class Scenario
         }
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
-            var failure = MyTests.FailureOf(error, trial.World.Now);
+            var failure = FailureOf(error, trial.World.Now);
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }

@@ -1,8 +1,5 @@
 using Labs.Simulation;
 using NUnit.Framework;
-using NUnit.Framework.Interfaces;
-using NUnit.Framework.Internal;
-using NUnit.Framework.Internal.Commands;
 
 namespace Labs.Testing;
 
@@ -10,7 +7,7 @@ namespace Labs.Testing;
 /// <remarks>The method has one parameter, usually the lab's cluster. Its type needs a constructor that takes a <see cref="Trial"/>.
 /// <c>dotnet test</c> and the grader run scenarios with the same code.</remarks>
 [AttributeUsage(AttributeTargets.Method)]
-public sealed class ScenarioAttribute : NUnitAttribute, ITestBuilder, IWrapTestMethod, IApplyToTest, IImplyFixture
+public sealed partial class ScenarioAttribute : NUnitAttribute
 {
     /// <summary>The part of the lab: a capital letter.</summary>
     public required string Part { get; init; }
@@ -31,30 +28,4 @@ public sealed class ScenarioAttribute : NUnitAttribute, ITestBuilder, IWrapTestM
 
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; init; } = TimeLimits.ScenarioSeconds;
-
-    /// <summary>Creates NUnit's test, which is a single one for all trials.</summary>
-    public IEnumerable<TestMethod> BuildFrom(IMethodInfo method, Test? suite)
-    {
-        var test = new TestMethod(method, suite);
-        test.Properties.Add(PropertyNames.Category, Part);
-        int place = HandoutOrder.Of(method.MethodInfo);
-        if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int first || first > place))
-            suite.Properties.Set(PropertyNames.Order, place);
-        return [test];
-    }
-
-    /// <summary>Gives the test the order of the handout, because NUnit would sort it by name.</summary>
-    public void ApplyToTest(Test test)
-    {
-        ArgumentNullException.ThrowIfNull(test);
-        if (test.Method is { } method)
-            test.Properties.Set(PropertyNames.Order, HandoutOrder.Of(method.MethodInfo));
-    }
-
-    /// <summary>Replaces NUnit's call of the method with the trials.</summary>
-    public TestCommand Wrap(TestCommand command)
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        return new ScenarioCommand(command.Test);
-    }
 }

@@ -31,7 +31,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         var needed = methods.Where(one => one.Value.Attribute.Needs is null || lab.Parts.Any(part => part.Name == one.Value.Attribute.Part))
             .Select(one => one.Key);
         if (needed.Except(lab.Scenarios.Select(s => s.Name)).Order(StringComparer.Ordinal).FirstOrDefault() is { } unlisted)
-            throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. If it is a test of your own, move it to labs/{lab.Name}/{MyTests.Folder}, where it needs no entry. If it should give points, add it.");
+            throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.");
         return new Suite(lab, [.. lab.Scenarios.Select(listed => Make(listed, lab, methods, path, assembly))]);
     }
 

@@ -8,6 +8,9 @@ namespace Labs.Testing;
 /// <param name="Trials">The denominator; positive.</param>
 public readonly record struct Tolerance(int Failures, int Trials)
 {
+    /// <summary>No failure is allowed, as in a student's own tests.</summary>
+    internal static Tolerance None { get; } = new(0, 1);
+
     /// <summary>One in a hundred.</summary>
     public static Tolerance Default { get; } = new(1, 100);
 

@@ -16,9 +16,13 @@ public static class TrialRunner
         if (OptionalPart.IsMissing(scenario, subject))
             return OptionalPart.Result(scenario, seed);
         options ??= new TrialOptions();
-        return scenario.Plan is { } plan
-            ? plan.Run(run => RunExplained(scenario, subject, run.Seed, options with { Schedule = run.Schedule, Servers = run.Servers }))
-            : RunExplained(scenario, subject, seed, options);
+        if (scenario is not { Plan: { } plan, Planned: var (run, lines) })
+            return RunExplained(scenario, subject, seed, options);
+        var result = RunExplained(scenario, subject, run.Seed, options with { Schedule = run.Schedule, Servers = run.Servers });
+        if (result.Run.Search is not { WrongStep: > 0 and int step })
+            return result;
+        string reason = $"{plan.Path}, line {lines.GetValueOrDefault(step)}: {result.Run.Inconclusive}";
+        return result with { Run = result.Run with { Inconclusive = reason } };
     }
 
     private static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
@@ -50,7 +54,7 @@ public static class TrialRunner
             var run = world.Run(() =>
             {
                 StudentConsole.Current = console;
-                subject.RealRun?.Begin(world);
+                subject.StandIns?.Begin(world);
                 return scenario.RunAsync(new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed)));
             });
             return new TrialResult(seed, VerdictOf(run), run, console.ToString());
@@ -61,7 +65,7 @@ public static class TrialRunner
         }
         catch (SuiteException broken) when (scenario is { IsMine: true, Plan: null })
         {
-            return TrialResult.WithoutRun(seed, MyTests.FailureOf(broken.InnerException!, world.Now));
+            return TrialResult.WithoutRun(seed, Scenario.FailureOf(broken.InnerException!, world.Now));
         }
         catch (SuiteException broken)
         {

@@ -79,6 +79,26 @@ internal sealed class DependencyTests
         Assert.That(DependencyRules.GraderViolations(new RepositoryFile(path, text)), Has.Exactly(1).Items);
     }
 
+    [TestCase("framework/Labs.Testing", ". Traces Subjects Suites Trials Clusters Search Stalls Reports Shrinking Viewer MyTests Deployments NUnit")]
+    public void Each_subfolder_uses_only_those_before_it(string parent, string order)
+    {
+        Assert.That(FolderLayers.Violations(WorkingTree.Code, parent, order), Is.Empty);
+    }
+
+    [TestCase("class Low { High _next; }", 1)]
+    [TestCase("class Low { object Make() => new High(); }", 1)]
+    [TestCase("class Low { void Go() => this.Lift(); }", 1)]
+    [TestCase("class Low { Low High { get; } Low Next => High; }", 0)]
+    public void A_use_of_a_later_subfolder_is_found(string low, int violations)
+    {
+        RepositoryFile[] files =
+            [new("any/A/Low.cs", low), new("any/B/High.cs", "class High { } static class Lifts { public static void Lift(this Low low) { } }")];
+
+        Assert.That(FolderLayers.Violations(files, "any", "A B"), Has.Exactly(violations).Items);
+        Assert.That(FolderLayers.Violations(files, "any", "B A"), Has.Exactly(1).Items);
+        Assert.That(FolderLayers.Violations(files, "any", "A"), Has.One.Contains("any/B is not in the order"));
+    }
+
     private static Project Parse(string project, string reference, string package, string attributes) => Project.Parse(new RepositoryFile(
         project,
         "<Project><ItemGroup>"
