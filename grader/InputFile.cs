@@ -12,14 +12,14 @@ internal static class InputFile
 
     /// <summary>Reads a text file, in the encoding that <see cref="TextDecoder"/> finds.</summary>
     /// <exception cref="InputException">The file does not exist, can't be read, or is too large.</exception>
-    public static string ReadText(string path, int bytesMax = BytesMax) => TextDecoder.Decode(Read(path, bytesMax)).Text;
+    public static string ReadText(UserPath path, int bytesMax = BytesMax) => TextDecoder.Decode(Read(path, bytesMax)).Text;
 
     /// <summary>Reads a whole file.</summary>
     /// <param name="path">The path, as given by the user.</param>
     /// <param name="bytesMax">The largest size, in whole megabytes.</param>
     /// <param name="fix">What to do about a larger file.</param>
     /// <exception cref="InputException">The file does not exist, can't be read, or is too large.</exception>
-    public static byte[] Read(string path, int bytesMax = BytesMax, string fix = "check that it is the right file")
+    public static byte[] Read(UserPath path, int bytesMax = BytesMax, string fix = "check that it is the right file")
     {
         Check(path);
         try
@@ -54,7 +54,7 @@ internal static class InputFile
     /// <summary>Checks that a file exists.</summary>
     /// <param name="path">The path, as given by the user.</param>
     /// <exception cref="InputException">The file does not exist, or is a folder.</exception>
-    public static void Check(string path)
+    public static void Check(UserPath path)
     {
         if (Directory.Exists(path)) throw new InputException($"{path} can't be read: it is a folder; name a file in it");
         if (!File.Exists(path)) throw new InputException($"{path} can't be read: the file does not exist");

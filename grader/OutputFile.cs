@@ -11,7 +11,7 @@ internal static class OutputFile
 
     /// <summary>Checks that a file can be written, before any work begins.</summary>
     /// <exception cref="InputException">The folder does not exist, the path is a folder, or writing there is not permitted.</exception>
-    public static void Check(string path)
+    public static void Check(UserPath path)
     {
         string full = Path.GetFullPath(path);
         if (Directory.Exists(full)) throw new InputException($"{path} can't be written: it is a folder");
@@ -28,7 +28,7 @@ internal static class OutputFile
 
     /// <summary>Creates a folder for new files, if it does not exist.</summary>
     /// <exception cref="InputException">The folder can't be created.</exception>
-    public static void CreateFolder(string path)
+    public static void CreateFolder(UserPath path)
     {
         try
         {
@@ -43,13 +43,13 @@ internal static class OutputFile
     /// <summary>Writes a file.</summary>
     /// <remarks>On an error, the old content stays.</remarks>
     /// <exception cref="InputException">The file can't be written.</exception>
-    public static void Write(string path, Action<Stream> write)
+    public static void Write(UserPath path, Action<Stream> write)
     {
         using var content = new MemoryStream();
         write(content);
         try
         {
-            Write(path, content.ToArray());
+            Write(path.Full, content.ToArray());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

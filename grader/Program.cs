@@ -1,5 +1,6 @@
 using Labs.Grader.Commands;
 using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Running;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -11,5 +12,15 @@ return args switch
     [Compiler.Verb, var orders, var reports] => CompilerSide.Run(orders, reports),
     [NodeSide.Verb, var orders, var reports] => NodeSide.Run(orders, reports),
     [SourceList.Verb] => SourceList.Run(),
-    _ => CommandLine.Run(args),
+    _ => RunCommand(args),
 };
+
+static int RunCommand(string[] arguments)
+{
+    using var interrupt = new Interrupt();
+    var context = CommandContext.OfProcess(interrupt.Token);
+    // Without a repository, the commands that reports print can't begin with ./lab.
+    if (Installation.IsPackage && LabCatalog.Find(context).IsBuiltIn) AppContext.SetData("Labs.Launcher", "labs");
+    if (arguments is ["run", ..]) ParentWatch.Start();
+    return CommandLine.Run(arguments, context);
+}

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
@@ -8,14 +9,14 @@ namespace Labs.Grader.Commands;
 internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
 {
     /// <summary>Creates all commands. A command can be for several kinds of users.</summary>
-    public static IReadOnlyList<Audience> All(CancellationToken cancel)
+    public static IReadOnlyList<Audience> All(CommandContext context)
     {
-        var quiz = QuizCommand.Make(cancel);
+        var quiz = QuizCommand.Make(context);
         return
         [
-            new("students", StudentCommands.Make(quiz, cancel)),
-            new("instructors", InstructorCommands.Make(quiz, cancel)),
-            new("lab authors", AuthorCommands.Make(cancel)),
+            new("students", StudentCommands.Make(quiz, context)),
+            new("instructors", InstructorCommands.Make(quiz, context)),
+            new("lab authors", AuthorCommands.Make(context)),
         ];
     }
 

@@ -1,17 +1,18 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>The commands for lab authors.</summary>
 internal static class AuthorCommands
 {
-    public static IReadOnlyList<Command> Make(CancellationToken cancel) =>
+    public static IReadOnlyList<Command> Make(CommandContext context) =>
     [
-        NewCommand.Make(),
-        new SoakCommands(cancel).MakeSoak(),
-        MutantsCommand.Make(cancel),
-        new SoakCommands(cancel).MakePhantoms(),
-        new SoakCommands(cancel).MakeRecord(),
-        new SoakCommands(cancel).MakeCompare(),
+        NewCommand.Make(context),
+        new SoakCommands(context).MakeSoak(),
+        MutantsCommand.Make(context),
+        new SoakCommands(context).MakePhantoms(),
+        new SoakCommands(context).MakeRecord(),
+        new SoakCommands(context).MakeCompare(),
     ];
 }

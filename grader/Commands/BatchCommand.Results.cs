@@ -39,12 +39,13 @@ internal sealed partial class BatchCommand
     private Option[] ResultOptions => [_regrade, _deadline, _gradeFile, _gradeColumn, _feedback];
 
     // The platforms' grade files, which also list the students.
-    private IEnumerable<string> GradeFiles(ParseResult parsed) => parsed.GetValue(_gradeFile) is { } file ? [file] : [];
+    private IEnumerable<UserPath> GradeFiles(ParseResult parsed) =>
+        _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : [];
 
     private CourseRules Rules(ParseResult parsed, Suite suite, Authorship authorship, IReadOnlyList<Student> students)
     {
-        var adjustments = parsed.GetValue(_out) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
-        var deadline = parsed.GetValue(_deadline) is { } rule ? Deadline.Read(rule) : null;
+        var adjustments = _context.PathOf(parsed.GetValue(_out)) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
+        var deadline = _context.PathOf(parsed.GetValue(_deadline)) is { } rule ? Deadline.Read(rule) : null;
         return new CourseRules(authorship, students, deadline, adjustments)
         {
             Rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments),
@@ -53,11 +54,16 @@ internal sealed partial class BatchCommand
 
     // Reports problems with the grade file now, not after hours of grading.
     private GradeFile? ReadGradeFile(ParseResult parsed, BatchRequest request) =>
-        GradeFile.ReadIfGiven(parsed.GetValue(_gradeFile), request.Suite.Suite.Lab.Name, parsed.GetValue(_gradeColumn));
+        GradeFile.ReadIfGiven(
+            _context.PathOf(parsed.GetValue(_gradeFile)), request.Suite.Suite.Lab.Name, parsed.GetValue(_gradeColumn));
 
     private ClassFiles OpenResults(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
-        var files = new ClassFiles(request, results) { GradeFile = ReadGradeFile(parsed, request), Feedback = parsed.GetValue(_feedback) };
+        var files = new ClassFiles(request, results)
+        {
+            GradeFile = ReadGradeFile(parsed, request),
+            Feedback = _context.PathOf(parsed.GetValue(_feedback)),
+        };
         new KeptResults(request, results).Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
         return files;
     }

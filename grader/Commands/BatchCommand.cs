@@ -61,13 +61,13 @@ internal sealed partial class BatchCommand
     private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
     private readonly Option<bool> _quiet = Inputs.Quiet();
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private BatchCommand(CancellationToken cancel) => _cancel = cancel;
+    private BatchCommand(CommandContext context) => _context = context;
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var batch = new BatchCommand(cancel);
+        var batch = new BatchCommand(context);
         var command = new Command("batch", "Grades a class, and writes each student's result, a gradebook and an overview.")
         {
             batch._lab, batch._class, batch._out, batch._dryRun, batch._resume, batch._only,
@@ -84,12 +84,12 @@ internal sealed partial class BatchCommand
 
     private int Run(ParseResult parsed)
     {
-        string? folder = parsed.GetValue(_out);
+        var folder = _context.PathOf(parsed.GetValue(_out));
         if (folder is null && !parsed.GetValue(_dryRun)) throw new InputException("--out is missing; add --out DIR, the folder for the results");
-        var results = new ResultsFolder(folder ?? Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
+        var results = new ResultsFolder(folder ?? (UserPath)Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
         var (import, request) = Read(parsed, results);
-        var matching = new ImportReport(import, request, _cancel);
-        var report = new BatchReport(Screen.Open(), request, results.Folder, parsed.GetValue(_quiet));
+        var matching = new ImportReport(import, request, _context.Cancel);
+        var report = new BatchReport(Screen.Open(_context), request, results.Folder.Shown, parsed.GetValue(_quiet));
         if (parsed.GetValue(_dryRun))
         {
             ReadGradeFile(parsed, request);
@@ -101,7 +101,8 @@ internal sealed partial class BatchCommand
         var files = OpenResults(parsed, request, results);
         // Without a deadline, the time zone doesn't matter.
         var facts = request.Rules.Deadline is null ? import.Facts() : matching.Facts;
-        foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder)).Concat(files.Notes())) report.Print(line);
+        foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown)).Concat(files.Notes()))
+            report.Print(line);
         if (request.Shard is null) matching.Write(results);
         import.Listing.Copies.Write();
         return Grade(parsed, request, results, files, report);
@@ -112,9 +113,9 @@ internal sealed partial class BatchCommand
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)
-            report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, _cancel)));
-        report.Watch(() => run.Run(report.Finished, _cancel));
-        foreach (var (student, reason) in run.Failed) Console.Error.WriteLine($"labs: {student}: {PlainText.Lines(reason)}");
+            report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, _context.Cancel)));
+        report.Watch(() => run.Run(report.Finished, _context.Cancel));
+        foreach (var (student, reason) in run.Failed) _context.Error.WriteLine($"labs: {student}: {PlainText.Lines(reason)}");
         var rows = run.Rows();
         if (request.Shard is null)
         {
@@ -159,15 +160,16 @@ internal sealed partial class BatchCommand
 
     private (ClassImport Import, BatchRequest Request) Read(ParseResult parsed, ResultsFolder results)
     {
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(_context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
         var lab = suite.Suite.Lab;
         var skeleton = new SubmissionChoice(catalog, Given: null, parsed.GetValue(_withReference) ?? []);
         // Otherwise, a wrong name would cost all students their points.
         skeleton.CheckReferences(lab);
         string unchanged = SubmissionCheck.HashOf(skeleton, lab);
-        var settings = _classOptions.Read(parsed, lab.Name, GradeFiles(parsed)) with { Decisions = Decisions.Read(results.Folder) };
-        var import = ClassImport.Read(parsed.GetRequiredValue(_class), results, settings, IsUntouched);
+        var settings = _classOptions.Read(parsed, _context, lab.Name, GradeFiles(parsed))
+            with { Decisions = Decisions.Read(results.Folder) };
+        var import = ClassImport.Read(_context.PathOf(parsed.GetRequiredValue(_class)), results, settings, IsUntouched);
         return (import, Request(parsed, suite, skeleton, unchanged, import));
 
         // Only a repository is handed in without any change.
@@ -178,9 +180,9 @@ internal sealed partial class BatchCommand
     private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice skeleton, string unchanged, ClassImport import)
     {
         var catalog = skeleton.Catalog;
-        var secret = SeedSecret.Choose(parsed.GetValue(_seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
         // An earlier release may have read the same file as another secret.
-        if (parsed.GetValue(_out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
+        if (_context.PathOf(parsed.GetValue(_out)) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;
         return new BatchRequest
         {

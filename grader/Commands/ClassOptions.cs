@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Labs.Grader.Classes;
 using Labs.Grader.Files;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
@@ -38,9 +39,10 @@ internal sealed class ClassOptions
 
     /// <summary>Reads the options, and the roster.</summary>
     /// <param name="parsed">The command line.</param>
+    /// <param name="context">The command's context.</param>
     /// <param name="lab">The lab's name.</param>
     /// <param name="gradeFiles">The platforms' grade files, which add ids to the roster, or are the roster if there is no other.</param>
-    public ImportSettings Read(ParseResult parsed, string lab, IEnumerable<string> gradeFiles)
+    public ImportSettings Read(ParseResult parsed, CommandContext context, string lab, IEnumerable<UserPath> gradeFiles)
     {
         var options = new RosterOptions
         {
@@ -48,7 +50,7 @@ internal sealed class ClassOptions
             Encoding = parsed.GetValue(_encoding) is { } encoding ? Encodings.Named(encoding) : null,
             Sheet = parsed.GetValue(_sheet),
         };
-        string? file = parsed.GetValue(_roster);
+        var file = context.PathOf(parsed.GetValue(_roster));
         if (file is null && (options.Columns.Count > 0 || options.Sheet is not null))
             throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -13,17 +14,22 @@ internal static class CommandLine
 
     /// <summary>Runs the command that the arguments name.</summary>
     /// <returns>The process's exit status.</returns>
-    public static int Run(string[] arguments)
+    public static int Run(string[] arguments, CommandContext context)
     {
-        using var interrupt = new Interrupt();
         try
         {
-            var root = Root(interrupt.Token);
+            var root = Root(context);
             var parsed = root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
             if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments));
             RefuseEmpty(parsed);
-            RefuseOptions(parsed);
-            return parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+            RefuseOptions(parsed, context);
+            return parsed.Invoke(new InvocationConfiguration
+            {
+                Output = context.Output,
+                Error = context.Error,
+                EnableDefaultExceptionHandler = false,
+                ProcessTerminationTimeout = null,
+            });
         }
         catch (InputException error)
         {
@@ -50,22 +56,22 @@ internal static class CommandLine
         {
             return Fail($"the grader failed: {error}", ExitStatus.GraderFailed);
         }
+
+        int Fail(string message, int status)
+        {
+            // A compiler's message may quote a student's text, which may contain control characters.
+            context.Error.WriteLine($"labs: {PlainText.Lines(message, MessageMax)}");
+            return status;
+        }
     }
 
-    private static RootCommand Root(CancellationToken cancel)
+    private static RootCommand Root(CommandContext context)
     {
         var root = new RootCommand("Grades labs in distributed systems.");
-        var audiences = Audience.All(cancel);
+        var audiences = Audience.All(context);
         foreach (var command in Audience.CommandsOf(audiences)) root.Add(command);
         root.Options.OfType<HelpOption>().Single().Action = new Overview(audiences);
         return root;
-    }
-
-    private static int Fail(string message, int status)
-    {
-        // A compiler's message may quote a student's text, which may contain control characters.
-        Console.Error.WriteLine($"labs: {PlainText.Lines(message, MessageMax)}");
-        return status;
     }
 
     // An empty value usually comes from an unset variable in a script.
@@ -85,12 +91,13 @@ internal static class CommandLine
     }
 
     // Without this, an unknown option would be treated as a file.
-    private static void RefuseOptions(ParseResult parsed)
+    private static void RefuseOptions(ParseResult parsed, CommandContext context)
     {
         var values = parsed.CommandResult.Children.OfType<ArgumentResult>()
             .SelectMany(argument => argument.Tokens)
-            .Select(token => token.Value);
-        if (values.FirstOrDefault(value => value.StartsWith("--", StringComparison.Ordinal) && !Path.Exists(value)) is { } unknown)
+            .Select(token => token.Value)
+            .Where(value => value.StartsWith("--", StringComparison.Ordinal));
+        if (values.FirstOrDefault(value => !Path.Exists(context.PathOf(value))) is { } unknown)
             throw new InputException(ExplainUnknown(parsed.CommandResult.Command, unknown));
     }
 

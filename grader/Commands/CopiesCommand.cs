@@ -1,13 +1,14 @@
 using System.CommandLine;
 using Labs.Grader.Classes;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs copies LAB DIR --out DIR</c>: finds similar submissions.</summary>
-internal sealed class CopiesCommand
+internal sealed class CopiesCommand(CommandContext context)
 {
     private const int PagesMax = 50;
     private const int PercentMin = 20;
@@ -28,9 +29,9 @@ internal sealed class CopiesCommand
         Description = "Also write the lab's files of each submission to this folder, for other tools such as JPlag",
     };
 
-    public static Command Make()
+    public static Command Make(CommandContext context)
     {
-        var copies = new CopiesCommand();
+        var copies = new CopiesCommand(context);
         var command = new Command("copies", "Finds submissions that are alike although names, comments and layout differ.")
         {
             copies._lab, copies._class, copies._out, copies._against, copies._sources,
@@ -42,37 +43,37 @@ internal sealed class CopiesCommand
 
     private int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(context);
         string name = parsed.GetRequiredValue(_lab);
         catalog.Require(name);
         var lab = catalog.LabOf(name);
-        var results = new ResultsFolder(parsed.GetRequiredValue(_out));
+        var results = new ResultsFolder(context.PathOf(parsed.GetRequiredValue(_out)));
         if (results.HasBatch)
-            throw new InputException($"{parsed.GetRequiredValue(_out)} contains the results of 'labs batch'; choose another folder with --out");
+            throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
         var known = Fingerprints.AllOf(skeleton);
-        var settings = _classOptions.Read(parsed, name, gradeFiles: []);
+        var settings = _classOptions.Read(parsed, context, name, gradeFiles: []);
         ComparedSubmission[] submissions =
         [
-            .. Read(catalog, lab, parsed.GetRequiredValue(_class), results, settings, known),
-            .. from folder in parsed.GetValue(_against) ?? []
+            .. Read(catalog, lab, context.PathOf(parsed.GetRequiredValue(_class)), results, settings, known),
+            .. from folder in (parsed.GetValue(_against) ?? []).Select(given => context.PathOf(given))
                let place = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
                from old in Read(catalog, lab, folder, results, new ImportSettings { Encoding = settings.Encoding }, known)
                select old with { Name = $"{place}/{old.Name}", Folder = $"{place}-{old.Folder}", IsKnown = true },
         ];
         var pairs = SimilarPair.Among(submissions);
         int shown = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
-        OutputFile.CreateFolder(parsed.GetRequiredValue(_out));
+        OutputFile.CreateFolder(results.Folder);
         for (int i = 0; i < shown; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
         results.Write("index.html", CopyPages.List(lab.Title, pairs, shown));
-        if (parsed.GetValue(_sources) is { } sources) Write(sources, skeleton, submissions);
-        string list = Path.Combine(parsed.GetRequiredValue(_out), "index.html");
-        Console.WriteLine($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
+        if (context.PathOf(parsed.GetValue(_sources)) is { } sources) Write(sources, skeleton, submissions);
+        var list = results.Folder.Combine("index.html");
+        context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
         return ExitStatus.Passed;
     }
 
-    private static IEnumerable<ComparedSubmission> Read(
-        LabCatalog catalog, Lab lab, string folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
+    private IEnumerable<ComparedSubmission> Read(
+        LabCatalog catalog, Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
     {
         var (_, listing, authorship) = ClassImport.Read(folder, results, settings);
         listing.Copies.Write();
@@ -86,7 +87,7 @@ internal sealed class CopiesCommand
             }
             catch (InputException error)
             {
-                Console.Error.WriteLine($"labs: {student.Name} is left out: {PlainText.Line(error.Message)}");
+                context.Error.WriteLine($"labs: {student.Name} is left out: {PlainText.Line(error.Message)}");
                 continue;
             }
 
@@ -101,14 +102,14 @@ internal sealed class CopiesCommand
         }
     }
 
-    private static void Write(string folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
+    private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
     {
         var folders = submissions.Select(one => ($"submissions/{one.Folder}", one.Files)).Append(("skeleton", skeleton));
         foreach (var (name, files) in folders)
         {
             foreach (var file in files)
             {
-                string path = Path.Combine([folder, .. name.Split('/'), .. file.Path.Split('/')]);
+                var path = folder.Combine([.. name.Split('/'), .. file.Path.Split('/')]);
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
                 OutputFile.Write(path, stream => stream.Write(file.Content));
             }

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs course FILE --out DIR</c>: adds up the results of several labs.</summary>
-internal sealed class CourseCommand
+internal sealed class CourseCommand(CommandContext context)
 {
     private const string TotalsName = "totals.csv";
     private const int LateDaysMax = 365;
@@ -34,9 +35,9 @@ internal sealed class CourseCommand
         Description = "The name or number of the assignment in the grade file (default: the one named Labs)",
     };
 
-    public static Command Make()
+    public static Command Make(CommandContext context)
     {
-        var course = new CourseCommand();
+        var course = new CourseCommand(context);
         var command = new Command("course", "Adds up the results of several labs, with weights and shared late days.")
         {
             course._course, course._out, course._lateDays, course._gradeFile, course._gradeColumn,
@@ -47,23 +48,23 @@ internal sealed class CourseCommand
 
     private int Run(ParseResult parsed)
     {
-        var (folder, lateDays, export) = (parsed.GetRequiredValue(_out), parsed.GetValue(_lateDays), parsed.GetValue(_gradeFile));
+        var (course, folder) = (context.PathOf(parsed.GetRequiredValue(_course)), context.PathOf(parsed.GetRequiredValue(_out)));
+        var (lateDays, export) = (parsed.GetValue(_lateDays), context.PathOf(parsed.GetValue(_gradeFile)));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
-        var gradebook = new CourseGradebook(CourseLab.ReadAll(parsed.GetRequiredValue(_course)), lateDays);
+        var gradebook = new CourseGradebook(CourseLab.ReadAll(course), lateDays);
         var filled = GradeFile.ReadIfGiven(export, "labs", parsed.GetValue(_gradeColumn))?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);
         Write(TotalsName, Encoding.UTF8.GetBytes(gradebook.Write()));
         if (filled is not null) Write(filled.Name, filled.Content);
-        foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Console.WriteLine(note);
-        Console.WriteLine($"{Path.Combine(folder, TotalsName)} has the totals.");
+        foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) context.Print(note);
+        context.Print($"{folder.Combine(TotalsName)} has the totals.");
         return ExitStatus.Passed;
 
         void Write(string name, byte[] content)
         {
-            string path = Path.Combine(folder, name);
-            if (new[] { parsed.GetRequiredValue(_course), export }.OfType<string>()
-                .Any(input => Path.GetFullPath(input) == Path.GetFullPath(path)))
+            var path = folder.Combine(name);
+            if (new[] { course, export }.OfType<UserPath>().Any(input => Path.GetFullPath(input) == Path.GetFullPath(path)))
                 throw new InputException($"{path} would be overwritten; choose another folder with --out");
             OutputFile.Write(path, stream => stream.Write(content));
         }

@@ -38,18 +38,18 @@ internal sealed class GradeCommand
 
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
 
-    private readonly ReportFiles _files = new();
+    private readonly ReportFiles _files;
     private readonly Option<string?> _journal = new("--journal") { HelpName = "FILE", Description = "Save each trial's result in this file as soon as it ends" };
     private readonly Option<bool> _resume = Inputs.Resume("Resume the grading that the journal has recorded");
     private readonly Option<Shard?> _shard = Inputs.Shard("Run only every N-th scenario, starting with the I-th; 'labs merge' combines the results");
     private readonly Option<bool> _quiet = Inputs.Quiet();
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private GradeCommand(CancellationToken cancel) => _cancel = cancel;
+    private GradeCommand(CommandContext context) => (_context, _files) = (context, new ReportFiles(context));
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var grade = new GradeCommand(cancel);
+        var grade = new GradeCommand(context);
         var command = new Command("grade", "Grades a submission.")
         {
             grade._lab, grade._submission, grade._part, grade._scenario, grade._trials, grade._seed, grade._jobs, grade._timeLimit,
@@ -66,23 +66,23 @@ internal sealed class GradeCommand
         if (parsed.GetValue(_mine) && Inputs.FirstGiven(parsed, [_verify, _seedSecret, _journal, _shard, .. _files.Options]) is { } other)
             throw new InputException($"your own tests give no points, so they have no result for {other.Name}; remove that option or --mine");
         _files.Check(parsed);
-        var catalog = LabCatalog.Find();
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        var catalog = LabCatalog.Find(_context);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         var saved = ReadSaved(parsed);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        var check = saved is null ? null : new ResultCheck(saved, suite);
+        var check = saved is null ? null : new ResultCheck(saved, suite, _context.Output);
         if (check is not null && check.PrintNeededRelease()) return ExitStatus.PointsLost;
         var request = Request(parsed, suite, choice, check);
         request = check?.Apply(request) ?? request;
         using var journal = Journal(parsed, request);
-        if (journal?.Notice is { } notice) Console.WriteLine(notice);
+        if (journal?.Notice is { } notice) _context.Print(notice);
         request = request with { Journal = journal };
-        var report = new GradeReport(Screen.Open(), catalog, request, parsed.GetValue(_quiet));
+        var report = new GradeReport(Screen.Open(_context), catalog, request, parsed.GetValue(_quiet));
         using var run = new GradingRun(request, report.Finished);
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
-            report.Watch(run.Trials, () => run.Run(_cancel, report.TrialToShow));
+            report.Watch(run.Trials, () => run.Run(_context.Cancel, report.TrialToShow));
         }
         catch (OperationCanceledException)
         {
@@ -105,12 +105,12 @@ internal sealed class GradeCommand
     private void Publish(ParseResult parsed, StudentReport report, string? root)
     {
         _files.Write(parsed, report);
-        if (!parsed.GetValue(_quiet)) JobLog.Annotate(report, root);
+        if (!parsed.GetValue(_quiet)) JobLog.Annotate(_context, report, root);
     }
 
     private SavedResult? ReadSaved(ParseResult parsed)
     {
-        if (parsed.GetValue(_verify) is not { } path) return null;
+        if (_context.PathOf(parsed.GetValue(_verify)) is not { } path) return null;
         if (Inputs.FirstGiven(parsed, _part, _scenario, _trials, _seed, _shard) is { } other)
             throw new InputException($"--verify takes its settings from the file; remove {other.Name}");
         return SavedResult.Read(path);
@@ -118,7 +118,8 @@ internal sealed class GradeCommand
 
     private TrialJournal? Journal(ParseResult parsed, GradeRequest request)
     {
-        if (parsed.GetValue(_journal) is { } path) return new TrialJournal(path, request.Identity, parsed.GetValue(_resume));
+        if (_context.PathOf(parsed.GetValue(_journal)) is { } path)
+            return new TrialJournal(path, request.Identity, parsed.GetValue(_resume));
         return parsed.GetValue(_resume) ? throw new InputException("--resume needs the journal of the interrupted grading; add --journal FILE") : null;
     }
 
@@ -126,21 +127,21 @@ internal sealed class GradeCommand
     {
         var shard = parsed.GetValue(_shard);
         using var compiler = new Compiler(CompilerLimits.Default);
-        var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, _cancel) : null;
+        var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, _context.Cancel) : null;
         var (parts, pattern) = (parsed.GetValue(_part), parsed.GetValue(_scenario));
         var scenarios = mine is not null
             ? ScenarioChoice.Choose(mine.Require(), parts, pattern)
             : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);
         string? all = shard is null ? null : Shard.HashOf(scenarios, parsed.GetValue(_trials));
         scenarios = shard?.Of(scenarios) ?? scenarios;
-        var secret = SeedSecret.Choose(parsed.GetValue(_seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
         if (check is not null && secret is not null)
             secret = secret.For(check.BaseSeed) ?? throw new InputException("the result was graded with the seeds of another secret");
         ulong baseSeed = secret?.SetId ?? check?.BaseSeed ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name);
         var submission = Load(parsed, suite, choice, compiler, reason =>
             Refusal.Result(suite, scenarios, choice.Name, baseSeed, reason) with
             {
-                SubmissionHash = compiler.HashOf(choice, suite.Suite.Lab.Name, _cancel),
+                SubmissionHash = compiler.HashOf(choice, suite.Suite.Lab.Name, _context.Cancel),
                 Shard = shard?.ToString(),
                 ShardOf = all,
             });
@@ -169,7 +170,7 @@ internal sealed class GradeCommand
     {
         try
         {
-            return LoadedSubmission.Load(compiler, suite, choice, _cancel);
+            return LoadedSubmission.Load(compiler, suite, choice, _context.Cancel);
         }
         catch (InputException error)
         {

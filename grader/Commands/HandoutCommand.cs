@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs handout DIR</c>: writes the students' repository.</summary>
-internal sealed class HandoutCommand
+internal sealed class HandoutCommand(CommandContext context)
 {
     private readonly Argument<string?> _students = new("DIR")
     {
@@ -33,9 +34,9 @@ internal sealed class HandoutCommand
         Description = "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed",
     };
 
-    public static Command Make()
+    public static Command Make(CommandContext context)
     {
-        var handout = new HandoutCommand();
+        var handout = new HandoutCommand(context);
         var command = new Command("handout", "Writes the students' repository: the labs without solutions, and the grader as a package.")
         {
             handout._students, handout._labs, handout._gradescope, handout._feed, handout._packages,
@@ -46,12 +47,12 @@ internal sealed class HandoutCommand
 
     private int Run(ParseResult parsed)
     {
-        var (students, bundles) = (parsed.GetValue(_students), parsed.GetValue(_gradescope));
-        var (source, folder) = (parsed.GetValue(_feed), parsed.GetValue(_packages));
+        var (students, bundles) = (context.PathOf(parsed.GetValue(_students)), context.PathOf(parsed.GetValue(_gradescope)));
+        var (source, folder) = (context.PathOf(parsed.GetValue(_feed)), context.PathOf(parsed.GetValue(_packages)));
         bool hasHandout = students is not null || bundles is not null;
         if (!hasHandout && (folder is null || source is not null))
             throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(context);
         var course = new CourseFiles(catalog);
         var labs = course.Choose([.. (parsed.GetValue(_labs) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))]);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
@@ -61,38 +62,38 @@ internal sealed class HandoutCommand
             var files = new HandoutFiles(catalog, feed);
             if (students is not null) WriteStudents(students, files.ForStudents(labs), labs);
             if (bundles is not null) WriteBundles(bundles, files, labs);
-            if (source is not null) Console.WriteLine($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
+            if (source is not null) context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
         }
 
         if (folder is not null) WritePackages(folder, packages.Value);
         if (SuiteBuild.Configuration != "Release")
-            Console.WriteLine("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
+            context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
         return ExitStatus.Passed;
     }
 
-    private static void WriteStudents(string folder, IReadOnlyList<HandoutFile> files, IReadOnlyList<string> labs)
+    private void WriteStudents(UserPath folder, IReadOnlyList<HandoutFile> files, IReadOnlyList<string> labs)
     {
         HandoutFolder.Write(folder, files);
-        Console.WriteLine(
+        context.Print(
             $"{folder}: {files.Count:N0} files for students, with the labs {string.Join(", ", labs)}; release {CourseRelease.Of(folder)}.");
     }
 
-    private static void WriteBundles(string folder, HandoutFiles handout, IReadOnlyList<string> labs)
+    private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs)
     {
         foreach (string lab in labs)
         {
             var files = handout.ForGradescope(lab);
-            string bundle = Path.Combine(folder, lab);
+            var bundle = folder.Combine(lab);
             HandoutFolder.Write(bundle, files);
-            OutputFile.Write(bundle + ".zip", stream => HandoutFolder.WriteArchive(stream, files));
-            Console.WriteLine($"{bundle}.zip: {files.Count:N0} files for Gradescope to grade {lab}.");
+            OutputFile.Write(bundle.Change(path => path + ".zip"), stream => HandoutFolder.WriteArchive(stream, files));
+            context.Print($"{bundle}.zip: {files.Count:N0} files for Gradescope to grade {lab}.");
         }
     }
 
-    private static void WritePackages(string folder, PackageSet packages)
+    private void WritePackages(UserPath folder, PackageSet packages)
     {
         OutputFile.CreateFolder(folder);
-        foreach (var file in packages.Files) OutputFile.Write(Path.Combine(folder, file.Path), stream => stream.Write(file.Content));
-        Console.WriteLine($"{Path.GetFullPath(folder)}: {packages.Files.Count} packages of Labs {packages.Version}.");
+        foreach (var file in packages.Files) OutputFile.Write(folder.Combine(file.Path), stream => stream.Write(file.Content));
+        context.Print($"{Path.GetFullPath(folder)}: {packages.Files.Count} packages of Labs {packages.Version}.");
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Running;
+using Labs.Grader.Terminal;
 using Labs.Simulation;
 
 namespace Labs.Grader.Commands;
@@ -7,7 +8,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs history FILE --model NAME</c>: checks a recorded history.</summary>
 internal static class HistoryCommand
 {
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
         var file = new Argument<string>("FILE")
         {
@@ -23,13 +24,13 @@ internal static class HistoryCommand
         };
         command.SetAction(parsed =>
         {
-            string path = parsed.GetRequiredValue(file);
-            string? picture = parsed.GetValue(html);
+            var path = context.PathOf(parsed.GetRequiredValue(file));
+            var picture = context.PathOf(parsed.GetValue(html));
             if (picture is not null) OutputFile.Check(picture);
             var named = parsed.GetValue(model) is { } name ? Find(name) : null;
-            var text = HistoryText.Read(path, cancel);
+            var text = HistoryText.Read(path, context.Cancel);
             named ??= Find(text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {names}"));
-            return named.Check(text, picture, parsed.GetValue(timeLimit) ?? TimeLimits.History, cancel);
+            return named.Check(text, picture, parsed.GetValue(timeLimit) ?? TimeLimits.History, context);
         });
         return command;
     }

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Labs.Grader.Questions;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
@@ -21,13 +22,13 @@ internal sealed class HuntCommand
         Description = "Write the picture of the run to this file, and open no browser (default: a file in .labs/)",
     };
 
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private HuntCommand(CancellationToken cancel) => _cancel = cancel;
+    private HuntCommand(CommandContext context) => _context = context;
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var hunt = new HuntCommand(cancel);
+        var hunt = new HuntCommand(context);
         var command = new Command("hunt", "Plants a bug in a hidden copy of your solution, shows a run that fails, and asks for the line.")
         {
             hunt._lab, hunt._part, hunt._seed, hunt._submission, hunt._withReference, hunt._html,
@@ -37,11 +38,11 @@ internal sealed class HuntCommand
     }
 
     // Without a desktop, the system might start a browser in this terminal.
-    private static void Open(string path)
+    private void Open(string path)
     {
         bool hasDesktop = !OperatingSystem.IsLinux()
-            || ((string[])["DISPLAY", "WAYLAND_DISPLAY"]).Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
-        if (Console.IsInputRedirected || Console.IsOutputRedirected || !hasDesktop) return;
+            || ((string[])["DISPLAY", "WAYLAND_DISPLAY"]).Any(name => _context.Variable(name) is { Length: > 0 });
+        if (!_context.IsInteractive || !hasDesktop) return;
         try
         {
             Process.Start(new ProcessStartInfo(path) { UseShellExecute = true })?.Dispose();
@@ -54,19 +55,19 @@ internal sealed class HuntCommand
 
     private int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(_context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
         var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null);
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         choice.CheckReferences(suite.Suite.Lab);
-        string picture = parsed.GetValue(_html) ?? Path.Combine(catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");
+        var picture = _context.PathOf(parsed.GetValue(_html)) ?? (UserPath)Path.Combine(catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");
         if (parsed.GetValue(_html) is null) OutputFile.CreateFolder(Path.GetDirectoryName(picture)!);
         OutputFile.Check(picture);
         ulong seed = parsed.GetValue(_seed) ?? Seeds.Parse("random");
-        var dialogue = Dialogue.OnConsole(_cancel);
+        var dialogue = Dialogue.On(_context);
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
-        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed), _cancel);
+        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed), _context);
         OutputFile.Write(picture, hunt.Draw);
         dialogue.Say($"\nOne line was changed, and this run of '{hunt.Failing.Scenario.Title}' now fails:\n");
         foreach (string line in Story.Of(hunt.Failing.Result.WithoutCode().Run)) dialogue.Say(line);

@@ -1,17 +1,18 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>The commands for instructors.</summary>
 internal static class InstructorCommands
 {
-    public static IReadOnlyList<Command> Make(Command quiz, CancellationToken cancel) =>
+    public static IReadOnlyList<Command> Make(Command quiz, CommandContext context) =>
     [
-        HandoutCommand.Make(),
-        BatchCommand.Make(cancel),
-        CourseCommand.Make(),
-        CopiesCommand.Make(),
+        HandoutCommand.Make(context),
+        BatchCommand.Make(context),
+        CourseCommand.Make(context),
+        CopiesCommand.Make(context),
         quiz,
-        MergeCommand.Make(),
+        MergeCommand.Make(context),
     ];
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
@@ -6,7 +7,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs merge RESULT... --json FILE</c>: combines the results of several shares.</summary>
 internal static class MergeCommand
 {
-    public static Command Make()
+    public static Command Make(CommandContext context)
     {
         var files = new Argument<string[]>("RESULT")
         {
@@ -25,11 +26,11 @@ internal static class MergeCommand
         };
         command.SetAction(parsed =>
         {
-            string path = parsed.GetRequiredValue(json);
+            var path = context.PathOf(parsed.GetRequiredValue(json));
             OutputFile.Check(path);
-            var result = Merge([.. parsed.GetRequiredValue(files).Select(Read)]);
+            var result = Merge([.. parsed.GetRequiredValue(files).Select(file => Read(context.PathOf(file)))]);
             OutputFile.Write(path, stream => ResultFile.Write(stream, result));
-            Console.WriteLine($"{result.Lab}, {PlainText.Line(result.Submission)}: {result.Score} of {result.MaxScore} points.");
+            context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {result.Score} of {result.MaxScore} points.");
             return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
         });
         return command;
@@ -47,7 +48,7 @@ internal static class MergeCommand
         }
     }
 
-    private static LabResult Read(string path)
+    private static LabResult Read(UserPath path)
     {
         try
         {

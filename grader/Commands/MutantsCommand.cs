@@ -66,13 +66,13 @@ internal sealed class MutantsCommand
     };
 
     private readonly Option<bool> _quiet = new("--quiet") { Description = "Print only the summary line" };
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private MutantsCommand(CancellationToken cancel) => _cancel = cancel;
+    private MutantsCommand(CommandContext context) => _context = context;
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var mutants = new MutantsCommand(cancel);
+        var mutants = new MutantsCommand(context);
         var command = new Command("mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
         {
             mutants._lab, mutants._mutant, mutants._generated, mutants._variants, mutants._part, mutants._scenario, mutants._trials,
@@ -94,8 +94,8 @@ internal sealed class MutantsCommand
         string[] labs = parsed.GetRequiredValue(_lab).Split(',');
         if (labs.Length > 1 && Inputs.FirstGiven(parsed, _mutant, _json, _write) is { } single)
             throw new InputException($"{single.Name} works with only one lab; run the command for each");
-        if (parsed.GetValue(_json) is { } json) OutputFile.Check(json);
-        var catalog = LabCatalog.Find();
+        if (_context.PathOf(parsed.GetValue(_json)) is { } json) OutputFile.Check(json);
+        var catalog = LabCatalog.Find(_context);
         List<BuiltSuite> suites = [.. labs.Select(catalog.Open)];
         // A failure in one lab doesn't stop the others.
         var results = suites.ConvertAll(suite => Passes(parsed, catalog, suite));
@@ -113,11 +113,11 @@ internal sealed class MutantsCommand
         var (isGenerated, areVariants) = (parsed.GetValue(_generated), parsed.GetValue(_variants));
         string lab = suite.Suite.Lab.Name;
         var bank = MutantBank.Open(catalog, suite.Suite.Lab);
-        string? folder = parsed.GetValue(_write);
-        var report = new MutantsReport(Screen.Open(), areVariants, parsed.GetValue(_quiet));
+        var folder = _context.PathOf(parsed.GetValue(_write));
+        var report = new MutantsReport(Screen.Open(_context), areVariants, parsed.GetValue(_quiet));
         var mutants = isGenerated ? GeneratedMutants.Of(bank.Reference)
             : areVariants ? bank.Variants()
-            : Choose(bank, parsed.GetValue(_mutant), folder is not null);
+            : Choose(bank, _context.PathOf(parsed.GetValue(_mutant)), folder is not null);
         if (isGenerated && folder is null) mutants = Sift(bank, mutants, report);
         if (parsed.GetValue(_expect) is { } expected) mutants = Expecting(mutants, expected);
         if (parsed.GetValue(_sample) is { } count) mutants = MutantSample.Of(mutants, count, parsed.GetValue(_sampleKey) ?? "");
@@ -131,7 +131,7 @@ internal sealed class MutantsCommand
         var watch = Stopwatch.StartNew();
         var plan = Plan(parsed, suite.Suite, stopsAtDeath: isGenerated || parsed.GetValue(_untilDead));
         var compiler = new MutantCompiler(suite, catalog, hasRules: areVariants);
-        var compiled = isGenerated ? compiler.Some(mutants, _cancel) : compiler.All(mutants, kind, _cancel);
+        var compiled = isGenerated ? compiler.Some(mutants, _context.Cancel) : compiler.All(mutants, kind, _context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
         var matrix = RunAll(parsed, plan, compiled, report, kind);
         if (areVariants)
@@ -146,7 +146,7 @@ internal sealed class MutantsCommand
             report.PrintSummary(matrix, lab, watch.Elapsed);
         }
 
-        if (parsed.GetValue(_json) is { } file)
+        if (_context.PathOf(parsed.GetValue(_json)) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab, plan.BaseSeed, matrix, isComplete: !plan.StopsAtDeath));
         return areVariants ? matrix.Results.All(result => result.Unexpected.Count == 0) : matrix.Survivors.Count == 0;
     }
@@ -166,7 +166,7 @@ internal sealed class MutantsCommand
         report.PrintDetail(
             $"{Quantity.Count(compiled.Length, kind)}, {plan.Scenarios.Count:N0} scenarios, {plan.TrialsOfAll:N0} trials for each, "
             + $"base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, () => runner.Run(compiled, report.Tried, Finish, _cancel));
+        report.Watch(plan.TrialsOfAll * compiled.Length, () => runner.Run(compiled, report.Tried, Finish, _context.Cancel));
         return new KillMatrix(plan.Scenarios, results);
 
         void Finish(int index, MutantResult result)
@@ -176,7 +176,7 @@ internal sealed class MutantsCommand
         }
     }
 
-    private static IReadOnlyList<Mutant> Choose(MutantBank bank, string? nameOrFile, bool isWritten)
+    private static IReadOnlyList<Mutant> Choose(MutantBank bank, UserPath? nameOrFile, bool isWritten)
     {
         if (nameOrFile is null) return bank.All();
         return [isWritten && MutantBank.IsSubmission(nameOrFile) ? bank.Submission(nameOrFile) : bank.Find(nameOrFile)];
@@ -197,7 +197,7 @@ internal sealed class MutantsCommand
         return [.. mutants.Where(mutant => !equivalent.ContainsKey(mutant.Name))];
     }
 
-    private static void Write(IReadOnlyList<Mutant> mutants, string folder, bool areGenerated)
+    private void Write(IReadOnlyList<Mutant> mutants, UserPath folder, bool areGenerated)
     {
         for (int i = 0; i < mutants.Count; i++)
         {
@@ -205,12 +205,12 @@ internal sealed class MutantsCommand
             string name = areGenerated ? $"{i:0000}" : mutants[i].Name;
             foreach (var file in mutants[i].Files)
             {
-                string path = Path.Combine(folder, name, file.Path);
+                var path = folder.Combine(name, file.Path);
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
                 OutputFile.Write(path, stream => stream.Write(file.Content));
             }
 
-            Console.WriteLine($"{Path.Combine(folder, name)}: {mutants[i].Name}");
+            _context.Print($"{folder.Combine(name)}: {mutants[i].Name}");
         }
     }
 }

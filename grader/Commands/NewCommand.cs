@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
@@ -8,7 +9,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs new NAME</c>: creates a new lab.</summary>
 internal static class NewCommand
 {
-    public static Command Make()
+    public static Command Make(CommandContext context)
     {
         var name = new Argument<string>("NAME")
         {
@@ -21,17 +22,17 @@ internal static class NewCommand
         command.SetAction(parsed =>
         {
             var lab = LabName.Parse(parsed.GetRequiredValue(name));
-            var catalog = LabCatalog.Find();
+            var catalog = LabCatalog.Find(context);
             if (catalog.IsBuiltIn)
             {
                 NewCourse.Write(catalog.Root);
-                Console.WriteLine($"{catalog.Root} is now a course that uses the packages of Labs, with these files of its first lab:");
-                catalog = new LabCatalog(catalog.Root);
+                context.Print($"{catalog.Root} is now a course that uses the packages of Labs, with these files of its first lab:");
+                catalog = catalog with { BuiltIn = null };
             }
 
             var written = new Scaffold(catalog).Write(lab);
-            foreach (string path in written) Console.WriteLine($"  {path}");
-            Console.WriteLine($"""
+            foreach (string path in written) context.Print($"  {path}");
+            context.Print($"""
 
                 labs/README.md and Labs.sln list it. See it work, then make it yours (framework/LAB-AUTHORS.md in Labs says how):
 

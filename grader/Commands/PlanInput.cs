@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
@@ -8,7 +9,7 @@ namespace Labs.Grader.Commands;
 /// <param name="Path">The file.</param>
 /// <param name="Plan">Its content.</param>
 /// <param name="Scenario">Its scenario.</param>
-internal sealed record PlanInput(string Path, PlanFile Plan, Scenario Scenario)
+internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
     /// <summary>Creates the option.</summary>
     public static Option<string?> Option(string description) => new("--plan") { HelpName = "FILE", Description = description };
@@ -23,13 +24,15 @@ internal sealed record PlanInput(string Path, PlanFile Plan, Scenario Scenario)
 
     /// <summary>Reads the plan, if the option is given.</summary>
     /// <param name="parsed">The command line.</param>
+    /// <param name="context">The command's context.</param>
     /// <param name="option">The option.</param>
     /// <param name="scenarios">The lab's scenarios.</param>
     /// <param name="replaced">The options that a plan replaces.</param>
     /// <exception cref="InputException">The file can't be read, is not a plan, or doesn't belong to a search of the suite.</exception>
-    public static PlanInput? Read(ParseResult parsed, Option<string?> option, ScenarioSource scenarios, params Option[] replaced)
+    public static PlanInput? Read(
+        ParseResult parsed, CommandContext context, Option<string?> option, ScenarioSource scenarios, params Option[] replaced)
     {
-        if (parsed.GetValue(option) is not { } path) return null;
+        if (context.PathOf(parsed.GetValue(option)) is not { } path) return null;
         if (Inputs.FirstGiven(parsed, replaced) is { } other)
             throw new InputException($"a plan names its own scenario and seed; remove {other.Name}, or change the plan");
         PlanFile plan;

@@ -4,6 +4,7 @@ using Labs.Grader.Grading;
 using Labs.Grader.Processes;
 using Labs.Grader.Questions;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
@@ -47,15 +48,15 @@ internal sealed class QuizCommand
     private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<ulong?> _seed = Inputs.Seed("Practise with the questions of this seed (default: new questions)");
     private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private QuizCommand(CancellationToken cancel) => _cancel = cancel;
+    private QuizCommand(CommandContext context) => _context = context;
 
     private Option[] OptionsOfClass => [_out, _seedSecret, _resume, .. _classOptions.All, _gradeFile, _jobs, _requireIsolation];
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var quiz = new QuizCommand(cancel);
+        var quiz = new QuizCommand(context);
         var command = new Command("quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")
         {
             quiz._lab, quiz._class,
@@ -68,14 +69,14 @@ internal sealed class QuizCommand
 
     private int Run(ParseResult parsed)
     {
-        string? download = parsed.GetValue(_class);
+        var download = _context.PathOf(parsed.GetValue(_class));
         if (download is null && Inputs.FirstGiven(parsed, OptionsOfClass) is { } forClass)
             throw new InputException($"{forClass.Name} is for a class; name its folder or download after the lab");
         if (download is not null && Inputs.FirstGiven(parsed, _seed, _submission) is { } forPractice)
             throw new InputException($"{forPractice.Name} is for practice, and can't be combined with a class; remove it");
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(_context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
         Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, pattern: null).Where(scenario => scenario.IsSearch)];
@@ -88,20 +89,20 @@ internal sealed class QuizCommand
 
     private int Practise(BuiltSuite suite, SubmissionChoice choice, Scenario[] searches, ulong seed)
     {
-        var dialogue = Dialogue.OnConsole(_cancel);
+        var dialogue = Dialogue.On(_context);
         dialogue.Say($"Making questions from runs of your code. To repeat this quiz, add --seed {Seeds.Format(seed)}.");
-        var questions = Runner.Use(suite, choice, runner => Quiz.Make(runner, searches, seed), _cancel);
+        var questions = Runner.Use(suite, choice, runner => Quiz.Make(runner, searches, seed), _context);
         int right = Practice.Run(dialogue, questions);
         dialogue.Say($"\nRight answers: {right} of {questions.Count}.");
         return right == questions.Count ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private int Write(ParseResult parsed, string download, BuiltSuite suite, SubmissionChoice course, Scenario[] searches)
+    private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice course, Scenario[] searches)
     {
         var lab = suite.Suite.Lab;
-        string path = parsed.GetValue(_out) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
+        var path = _context.PathOf(parsed.GetValue(_out)) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
         var secret = SeedSecret.Read(
-            parsed.GetValue(_seedSecret) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
+            _context.PathOf(parsed.GetValue(_seedSecret)) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
             lab.Name);
         var results = new ResultsFolder(path);
         var import = Import(parsed, download, results, course, lab);
@@ -116,20 +117,20 @@ internal sealed class QuizCommand
         };
         var folder = new QuizFolder(path, lab);
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
-        foreach (string line in import.Facts().Concat(import.Warnings())) Console.WriteLine(PlainText.Lines(line));
+        foreach (string line in import.Facts().Concat(import.Warnings())) _context.Print(PlainText.Lines(line));
         ReportCases(import, results);
         import.Listing.Copies.Write();
 
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
-        Console.WriteLine($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
-        quiz.Write(folder, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Finished, _cancel);
+        _context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
+        quiz.Write(folder, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Finished, _context.Cancel);
         foreach (var (student, reason) in quiz.Failed)
-            Console.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
+            _context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
         int kept = done - made - quiz.Failed.Count;
-        Console.WriteLine($"Wrote {Count(made, "sheet")}" + (empty > 0 ? $" ({empty:N0} without questions)" : "")
+        _context.Print($"Wrote {Count(made, "sheet")}" + (empty > 0 ? $" ({empty:N0} without questions)" : "")
             + (kept > 0 ? $", and kept {kept:N0}." : ".")
-            + (made + kept > 0 ? $" Print {Path.Combine(path, QuizFolder.PrintName)}, and keep {Path.Combine(path, "keys")} to yourself." : ""));
+            + (made + kept > 0 ? $" Print {path.Combine(QuizFolder.PrintName)}, and keep {path.Combine("keys")} to yourself." : ""));
         if (!quiz.Failed.IsEmpty) return ExitStatus.GraderFailed;
         return import.Authorship.Unresolved.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
 
@@ -141,30 +142,31 @@ internal sealed class QuizCommand
                 if (sheet is null) return;
                 (made, empty) = (made + 1, empty + (sheet.Questions.Count == 0 ? 1 : 0));
                 string outcome = sheet.Questions.Count == 0 ? $"no questions: {sheet.Problem}" : Count(sheet.Questions.Count, "question");
-                Console.WriteLine($"[{done}/{quiz.Students.Count}] {PlainText.Line(sheet.Student.Label)}: {outcome}");
+                _context.Print($"[{done}/{quiz.Students.Count}] {PlainText.Line(sheet.Student.Label)}: {outcome}");
             }
         }
     }
 
-    private ClassImport Import(ParseResult parsed, string download, ResultsFolder results, SubmissionChoice course, Lab lab)
+    private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
         string unchanged = SubmissionCheck.HashOf(course, lab);
-        var settings = _classOptions.Read(parsed, lab.Name, parsed.GetValue(_gradeFile) is { } file ? [file] : []);
+        var settings = _classOptions.Read(
+            parsed, _context, lab.Name, _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : []);
         return ClassImport.Read(download, results, settings with { Decisions = Decisions.Read(results.Folder) }, IsUntouched);
 
         bool IsUntouched(Student student) => student is { IsCopy: false, Refusal: null } && unchanged.Length > 0
             && Directory.Exists(student.Path) && SubmissionCheck.HashOf(course with { Given = student.Path }, lab) == unchanged;
     }
 
-    private static void ReportCases(ClassImport import, ResultsFolder results)
+    private void ReportCases(ClassImport import, ResultsFolder results)
     {
         var cases = import.Authorship.Unresolved;
         if (cases.Count == 0) return;
         var questions = cases.SelectMany(one => one.Submissions, (one, student) => (student.Name, one.Problem));
         if (import.Settings.Decisions.With(questions) is { } decisions) results.Write(Decisions.FileName, decisions);
-        Console.WriteLine($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
-        foreach (var one in cases) Console.WriteLine($"  {PlainText.Line(one.Problem)}.");
-        Console.WriteLine($"To decide, open {Path.Combine(results.Folder, Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
+        _context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
+        foreach (var one in cases) _context.Print($"  {PlainText.Line(one.Problem)}.");
+        _context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
             + "write the login beside each submission that counts, or 'ignore'. Then repeat the command with --resume.");
     }
 }

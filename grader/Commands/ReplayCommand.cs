@@ -33,17 +33,17 @@ internal sealed class ReplayCommand
     };
 
     private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private ReplayCommand(CancellationToken cancel)
+    private ReplayCommand(CommandContext context)
     {
-        _cancel = cancel;
+        _context = context;
         _scenario.Required = false;
     }
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var replay = new ReplayCommand(cancel);
+        var replay = new ReplayCommand(context);
         var command = new Command("replay", "Repeats one trial and shows its events.")
         {
             replay._lab, replay._scenario, replay._seed, replay._release, replay._submission, replay._withReference,
@@ -64,49 +64,51 @@ internal sealed class ReplayCommand
 
     private int Run(ParseResult parsed)
     {
-        string? trace = parsed.GetValue(_trace);
+        var trace = _context.PathOf(parsed.GetValue(_trace));
         if (trace is not null) OutputFile.Check(trace);
-        string? html = parsed.GetValue(_html);
+        var html = _context.PathOf(parsed.GetValue(_html));
         if (html is not null) OutputFile.Check(html);
-        var catalog = LabCatalog.Find();
-        var scenarios = new ScenarioSource(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), _cancel);
-        var plan = PlanInput.Read(parsed, _plan, scenarios, _scenario, _seed, _schedule);
-        var schedule = parsed.GetValue(_schedule) is { } file
+        var catalog = LabCatalog.Find(_context);
+        var scenarios = new ScenarioSource(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), _context.Cancel);
+        var plan = PlanInput.Read(parsed, _context, _plan, scenarios, _scenario, _seed, _schedule);
+        var schedule = _context.PathOf(parsed.GetValue(_schedule)) is { } file
             ? ScheduleInput.Read(file, scenarios, parsed.GetValue(_scenario), parsed.GetValue(_seed))
             : null;
         var attempt = plan?.Plan.Attempt ?? schedule?.Attempt;
         string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? parsed.GetRequiredValue(_scenario);
         var scenario = scenarios.Find(name);
         ulong seed = attempt?.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         var submission = scenarios.Load(choice);
 
         // Runs the trial as it was graded, then in another process with events. The result must be the same.
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        var graded = pool.RunAlone(submission.Job, order, _cancel);
+        var graded = pool.RunAlone(submission.Job, order, _context.Cancel);
         plan?.Check(graded);
         order = order with { KeepTrace = true, Schedule = order.Schedule ?? Schedule.Everything };
         // A trial that the grader had to end has no events.
-        var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, _cancel);
+        var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, _context.Cancel);
 
-        var report = new ReplayReport(Console.Out, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
+        var report = new ReplayReport(
+            _context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
         report.Print(scenario, graded, traced);
-        string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule).Doubt(graded);
+        string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
+            .Doubt(graded, CourseRelease.Of(catalog.Root));
         if (plan is not null) report.PrintUnreached(graded);
         if (schedule is not null) report.PrintComparison(schedule, graded, isOtherRelease: doubt is not null);
-        if (doubt is not null) Console.WriteLine($"\n{doubt}");
+        if (doubt is not null) _context.Print($"\n{doubt}");
         if (trace is not null)
             OutputFile.Write(trace, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
                 (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
         if (html is not null)
         {
             string again = plan is not null
-                ? submission.Replay.Plan(plan.Path)
+                ? submission.Replay.Plan(plan.Path.Shown)
                 : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
-            var page = new RunPage(scenario.Title, traced) { Replays = [again], PathFor = submission.FromHere, SourceFolder = "." };
-            OutputFile.Write(html, page.Write);
-            report.PrintPicture(html);
+            var page = new RunPage(scenario.Title, traced) { Replays = [again], PathFor = submission.FromHere };
+            OutputFile.Write(html, (page with { SourceFolder = _context.Folder }).Write);
+            report.PrintPicture(html.Shown);
         }
 
         bool isSame = graded.Verdict == traced.Verdict && graded.Run.TraceHash == traced.Run.TraceHash;

@@ -1,10 +1,11 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>The result files that the command line asks for.</summary>
-internal sealed class ReportFiles
+internal sealed class ReportFiles(CommandContext context)
 {
     private readonly Option<string?> _json = Option("--json", $"Write the result to this file, in the schema {ResultFile.Schema}");
     private readonly Option<string?> _markdown = Option("--markdown", "Write a report in Markdown to this file, for example for a job summary");
@@ -23,10 +24,10 @@ internal sealed class ReportFiles
     /// <exception cref="InputException">A file can't be written, or two options name the same file.</exception>
     public void Check(ParseResult parsed)
     {
-        string[] paths = [.. Options.Select(parsed.GetValue).OfType<string>()];
-        foreach (string path in paths) OutputFile.Check(path);
+        UserPath[] paths = [.. Options.Select(parsed.GetValue).Select(context.PathOf).OfType<UserPath>()];
+        foreach (var path in paths) OutputFile.Check(path);
         // Several reports may go to the same terminal or pipe.
-        var files = paths.Where(path => !File.Exists(path) || new FileInfo(path).Length > 0).GroupBy(Path.GetFullPath);
+        var files = paths.Where(path => !File.Exists(path) || new FileInfo(path).Length > 0).GroupBy(path => Path.GetFullPath(path));
         if (files.FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new InputException($"{twice.First()} is given for several reports; name a different file for each");
     }
@@ -47,7 +48,7 @@ internal sealed class ReportFiles
 
         void Write(Option<string?> option, Action<Stream> write)
         {
-            if (parsed.GetValue(option) is not { } path) return;
+            if (context.PathOf(parsed.GetValue(option)) is not { } path) return;
             try
             {
                 OutputFile.Write(path, write);
@@ -59,8 +60,8 @@ internal sealed class ReportFiles
         }
     }
 
-    private static ClassroomSubmission Submission(LabResult result) =>
-        ClassroomSubmission.Read(Environment.GetEnvironmentVariable, result.Lab, result.Submission, DateTimeOffset.UtcNow);
+    private ClassroomSubmission Submission(LabResult result) =>
+        ClassroomSubmission.Read(context.Variable, result.Lab, result.Submission, DateTimeOffset.UtcNow);
 
     private static Option<string?> Option(string name, string description) => new(name) { HelpName = "FILE", Description = description };
 }

@@ -24,7 +24,7 @@ internal sealed partial class RunCommand
     private readonly Option<int?> _workers = Inputs.Count("--workers", "The number of workers for --input (default: 4)", 32);
     private readonly Option<string?> _output = new("--output") { HelpName = "DIR", Description = "Put the output of --input into this folder" };
 
-    private int RunJob(ParseResult parsed, LabCatalog catalog, BuiltSuite suite, string input)
+    private int RunJob(ParseResult parsed, LabCatalog catalog, BuiltSuite suite, UserPath input)
     {
         string lab = suite.Suite.Lab.Name;
         var deployment = BuiltSuite.LoadJobDeployment(suite.Files) ?? throw new InputException($"{lab} does not work on files; leave out --input");
@@ -37,23 +37,23 @@ internal sealed partial class RunCommand
         if (expected.Keys.FirstOrDefault(folder.Inputs.ContainsKey) is { } taken)
             throw new InputException($"{input} contains '{taken}', which is the name of an output file; use a folder without old output");
 
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
-        var submission = LoadedSubmission.Load(suite, choice, _cancel, isSimulated: false);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var submission = LoadedSubmission.Load(suite, choice, _context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
-        Console.WriteLine($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
+        _context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
         foreach (string name in folder.Skipped)
-            Console.WriteLine($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
-        using var run = new JobRun(suite.Files, submission, folder, workers, Console.WriteLine);
-        string? failure = run.Run(_cancel) ?? Difference(expected, folder);
+            _context.Print($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
+        using var run = new JobRun(suite.Files, submission, folder, workers, _context.Print);
+        string? failure = run.Run(_context.Cancel) ?? Difference(expected, folder);
         string time = string.Create(CultureInfo.InvariantCulture, $"{run.Elapsed.TotalSeconds:0.0} s and {Quantity.Count(run.Kills, "kill")}");
         if (failure is not null)
         {
-            Console.WriteLine($"FAILED after {time}: {failure}");
+            _context.Print($"FAILED after {time}: {failure}");
             return ExitStatus.PointsLost;
         }
 
-        Console.WriteLine($"OK: after {time}, the output matches a sequential run.");
-        SaveOutput(parsed.GetValue(_output), folder, [.. expected.Keys]);
+        _context.Print($"OK: after {time}, the output matches a sequential run.");
+        SaveOutput(_context.PathOf(parsed.GetValue(_output)), folder, [.. expected.Keys]);
         return ExitStatus.Passed;
     }
 
@@ -68,15 +68,15 @@ internal sealed partial class RunCommand
         return null;
     }
 
-    private static void SaveOutput(string? target, JobFolder folder, IReadOnlyList<string> names)
+    private void SaveOutput(UserPath? target, JobFolder folder, IReadOnlyList<string> names)
     {
         if (target is null)
         {
-            Console.WriteLine("To keep the output, add --output DIR.");
+            _context.Print("To keep the output, add --output DIR.");
             return;
         }
 
         folder.CopyTo(target, names);
-        Console.WriteLine($"The {names.Count} output files are in {target}.");
+        _context.Print($"The {names.Count} output files are in {target}.");
     }
 }

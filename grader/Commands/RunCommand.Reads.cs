@@ -39,15 +39,15 @@ internal sealed partial class RunCommand
             var (status, result) = Load(request with { Reads = mode, Required = modes }, plan, disks, json: null);
             if (status != ExitStatus.Passed) return status;
             results.Add((mode, result));
-            Console.WriteLine();
+            _context.Print("");
         }
 
         var rates = results.GroupBy(one => one.Mode, one => one.Result, StringComparer.Ordinal)
             .Select(all => (Mode: all.Key, Rate: all.Sum(result => result.Operations) / all.Sum(result => result.Time.TotalSeconds)))
             .ToList();
-        Console.WriteLine($"{"reads",-8}{"operations a second",21}{"ratio",8}");
+        _context.Print($"{"reads",-8}{"operations a second",21}{"ratio",8}");
         foreach (var (mode, rate) in rates)
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{mode,-8}{rate,21:N0}{rate / rates[0].Rate,8:0.00}"));
+            _context.Print(string.Create(CultureInfo.InvariantCulture, $"{mode,-8}{rate,21:N0}{rate / rates[0].Rate,8:0.00}"));
         return ExitStatus.Passed;
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Labs.Checking;
 using Labs.Grader.Grading;
-using Labs.Grader.Processes;
 using Labs.Grader.Running;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -56,13 +55,13 @@ internal sealed partial class RunCommand
     };
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The seed from which the scenario draws its faults; 'random' draws one");
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private RunCommand(CancellationToken cancel) => _cancel = cancel;
+    private RunCommand(CommandContext context) => _context = context;
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var run = new RunCommand(cancel);
+        var run = new RunCommand(context);
         var command = new Command("run", "Runs a submission as real processes, with a prompt or with a load test.")
         {
             run._lab, run._submission, run._withReference, run._servers, run._data, run._clients, run._duration, run._faults, run._history,
@@ -74,10 +73,9 @@ internal sealed partial class RunCommand
 
     private int Run(ParseResult parsed)
     {
-        ParentWatch.Start();
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(_context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        if (parsed.GetValue(_input) is { } input) return RunJob(parsed, catalog, suite, input);
+        if (_context.PathOf(parsed.GetValue(_input)) is { } input) return RunJob(parsed, catalog, suite, input);
         if (Inputs.FirstGiven(parsed, _workers, _output) is { } jobOption)
             throw new InputException($"{jobOption.Name} needs --input, the folder with the files that the workers read");
         var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(catalog, suite));
@@ -87,12 +85,12 @@ internal sealed partial class RunCommand
         string[] modes = ReadModes(parsed, suite.Suite.Lab.Name, deployment);
         bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, _clients, _duration, _faults, _history, _json, _gets) is not null;
         var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
-        using var disks = DiskFolder.Open(parsed.GetValue(_data), suite.Suite.Lab.Name, servers);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        using var disks = DiskFolder.Open(_context.PathOf(parsed.GetValue(_data)), suite.Suite.Lab.Name, servers);
         var request = new RunRequest(
             suite,
             deployment,
-            LoadedSubmission.Load(suite, choice, _cancel, isSimulated: false),
+            LoadedSubmission.Load(suite, choice, _context.Cancel, isSimulated: false),
             servers,
             plan is null ? PromptClients : parsed.GetValue(_clients) ?? LoadClientsDefault)
         {
@@ -101,8 +99,8 @@ internal sealed partial class RunCommand
             Required = modes,
         };
         if (modes.Length > 1) return CompareReads(request, plan!, modes);
-        if (plan is not null) return Load(request, plan, disks, parsed.GetValue(_json)).Status;
-        using var prompt = new Prompt(request, disks, _cancel);
+        if (plan is not null) return Load(request, plan, disks, _context.PathOf(parsed.GetValue(_json))).Status;
+        using var prompt = new Prompt(request, disks, _context);
         return prompt.Run();
     }
 
@@ -119,14 +117,14 @@ internal sealed partial class RunCommand
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
             throw new InputException(OnlySimulated(suite.Suite.Lab.Name, scenario.Name, deployment));
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
-            suite, deployment, LoadedSubmission.Load(suite, choice, _cancel), scenario.Servers, ScenarioClients);
-        using var service = new RunningService(request, disks, Console.WriteLine, _ => { }, (_, _) => { }, _cancel);
+            suite, deployment, LoadedSubmission.Load(suite, choice, _context.Cancel), scenario.Servers, ScenarioClients);
+        using var service = new RunningService(request, disks, _context.Print, _ => { }, (_, _) => { }, _context.Cancel);
         ulong seed = parsed.GetValue(_seed) ?? 1;
-        var result = new RealRun(deployment, service).Run(scenario, seed, _cancel);
-        _cancel.ThrowIfCancellationRequested();
+        var result = new RealRun(deployment, service).Run(scenario, seed, _context.Cancel);
+        _context.Cancel.ThrowIfCancellationRequested();
         var (word, status) = result.Verdict switch
         {
             Verdict.Passed => ("OK", ExitStatus.Passed),
@@ -134,9 +132,9 @@ internal sealed partial class RunCommand
             _ => ("UNDECIDED", ExitStatus.Undecided),
         };
         string? reason = result.Run.Failure?.Reason ?? result.Run.Inconclusive;
-        Console.WriteLine(
+        _context.Print(
             $"{word}: {scenario.Title}, seed {Seeds.Format(seed)}, on {scenario.Servers} real servers, in {result.Run.VirtualTime.TotalSeconds:0.0} s");
-        if (reason is not null) Console.WriteLine($"  {PlainText.Line(reason)}");
+        if (reason is not null) _context.Print($"  {PlainText.Line(reason)}");
         return status;
     }
 
@@ -144,15 +142,16 @@ internal sealed partial class RunCommand
         ? $"{lab} has no scenario that runs on real servers; use 'labs grade {lab} --scenario {scenario}'"
         : $"{scenario} runs only in the simulation; on real servers run one of these: {string.Join(", ", deployment.Scenarios)}";
 
-    private (int Status, LoadResult Result) Load(RunRequest request, LoadPlan plan, DiskFolder disks, string? json)
+    private (int Status, LoadResult Result) Load(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json)
     {
-        string path = plan.History ?? Path.Combine(disks.Path, "history.jsonl");
-        var report = new LoadReport(Screen.Open(), request, plan);
+        var path = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
+        var report = new LoadReport(Screen.Open(_context), request, plan);
         var result = Load(request, plan, disks, report, path);
         return (Judge(request, plan, disks, json, path, report, result), result);
     }
 
-    private int Judge(RunRequest request, LoadPlan plan, DiskFolder disks, string? json, string path, LoadReport report, LoadResult result)
+    private int Judge(
+        RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json, UserPath path, LoadReport report, LoadResult result)
     {
         if (result.Record.Problem is { } problem) throw new InputException(problem);
         if (result.Time == TimeSpan.Zero)
@@ -166,47 +165,50 @@ internal sealed partial class RunCommand
         if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
         int status = result.Failure is null ? verdict : Fail(result);
         if (status != ExitStatus.PointsLost) return status;
-        if (plan.History is null) Console.WriteLine($"The history is in {path = disks.Keep(path)}.");
+        if (plan.History is null) _context.Print($"The history is in {path = disks.Keep(path)}.");
         if (request.Deployment.Model is SequentialModel)
-            Console.WriteLine($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path)} --html history.html");
-        foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) Console.WriteLine(line);
+            _context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
+        foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) _context.Print(line);
         return status;
     }
 
     // The history of a long load can be too large to read. Its figures are right anyway.
-    private int CheckHistory(RunRequest request, string path)
+    private int CheckHistory(RunRequest request, UserPath path)
     {
         try
         {
-            return HistoryModel.Of(request.Deployment.Model).Check(HistoryText.Read(path, _cancel), null, TimeLimits.History, _cancel);
+            var history = HistoryText.Read(path, _context.Cancel);
+            return HistoryModel.Of(request.Deployment.Model).Check(history, null, TimeLimits.History, _context);
         }
         catch (InputException error)
         {
-            Console.WriteLine($"UNKNOWN: {error.Message}");
+            _context.Print($"UNKNOWN: {error.Message}");
             return ExitStatus.Undecided;
         }
     }
 
     // The stack trace was already printed.
-    private static int Fail(LoadResult result)
+    private int Fail(LoadResult result)
     {
-        Console.WriteLine($"FAILED: {result.Failure!.Split('\n')[0]}");
+        _context.Print($"FAILED: {result.Failure!.Split('\n')[0]}");
         return ExitStatus.PointsLost;
     }
 
-    private LoadResult Load(RunRequest request, LoadPlan plan, DiskFolder disks, LoadReport report, string path)
+    private LoadResult Load(RunRequest request, LoadPlan plan, DiskFolder disks, LoadReport report, UserPath path)
     {
         using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
-        return report.Watch(record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(_cancel));
+        return report.Watch(
+            record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(_context.Cancel));
     }
 
     private LoadPlan Plan(ParseResult parsed, string lab, Deployment deployment)
     {
-        foreach (string file in new[] { parsed.GetValue(_history), parsed.GetValue(_json) }.OfType<string>()) OutputFile.Check(file);
+        var (history, json) = (_context.PathOf(parsed.GetValue(_history)), _context.PathOf(parsed.GetValue(_json)));
+        foreach (var file in new[] { history, json }.OfType<UserPath>()) OutputFile.Check(file);
         return new LoadPlan(
             parsed.GetValue(_duration) ?? DurationDefault,
             Faults(parsed.GetValue(_faults), lab, deployment),
-            parsed.GetValue(_history),
+            history,
             parsed.GetValue(_gets));
     }
 

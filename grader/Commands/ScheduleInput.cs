@@ -11,7 +11,7 @@ internal static class ScheduleInput
     /// <param name="scenario">The expected scenario; null for any.</param>
     /// <param name="seed">The expected seed; null for any.</param>
     /// <exception cref="InputException">The file can't be read, is not a schedule, or belongs to another trial.</exception>
-    public static ScheduleFile Read(string path, ScenarioSource scenarios, string? scenario, ulong? seed)
+    public static ScheduleFile Read(UserPath path, ScenarioSource scenarios, string? scenario, ulong? seed)
     {
         var file = Read(path);
         Check("lab", file.Lab, scenarios.Lab);
@@ -25,7 +25,7 @@ internal static class ScheduleInput
         }
     }
 
-    private static ScheduleFile Read(string path)
+    private static ScheduleFile Read(UserPath path)
     {
         try
         {

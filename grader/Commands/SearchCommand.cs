@@ -9,7 +9,7 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs search LAB</c>: looks for a bug for longer than a grade does, and explains the first one.</summary>
-internal sealed class SearchCommand(CancellationToken cancel)
+internal sealed class SearchCommand(CommandContext context)
 {
     private const int JobsMax = 1024;
     private const int FaultsMax = 9;
@@ -31,9 +31,9 @@ internal sealed class SearchCommand(CancellationToken cancel)
     private readonly Option<int?> _jobs = Inputs.Count(
         "--jobs", "The number of trials to run at the same time (default: one for each processor)", JobsMax);
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var search = new SearchCommand(cancel);
+        var search = new SearchCommand(context);
         var command = new Command("search", "Looks for a bug with new seeds, for as long as you like, and shrinks the first failure.")
         {
             search._lab, search._part, search._scenario, search._time, search._exhaustive, search._seed, search._submission,
@@ -45,19 +45,19 @@ internal sealed class SearchCommand(CancellationToken cancel)
 
     private int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
         var scenarios = Choose(suite.Suite, parsed);
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
-        var submission = LoadedSubmission.Load(suite, choice, cancel);
+        var choice = new SubmissionChoice(catalog, context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var submission = LoadedSubmission.Load(suite, choice, context.Cancel);
         int jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount;
         var (found, isDecided) = Search(parsed, submission, scenarios, jobs);
-        if (found is null) cancel.ThrowIfCancellationRequested();
+        if (found is null) context.Cancel.ThrowIfCancellationRequested();
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
         var report = FailureReport.Of(found.Scenario, found.Result).With(submission);
         if (report is { CanShrink: true, IsUnwritten: false }) report = Shrink(catalog, submission, found, jobs);
-        foreach (string line in new FailureOverview([report]).Lines(report)) Console.WriteLine(line);
+        foreach (string line in new FailureOverview([report]).Lines(report)) context.Print(line);
         return ExitStatus.PointsLost;
     }
 
@@ -78,11 +78,11 @@ internal sealed class SearchCommand(CancellationToken cancel)
         var (lab, faults) = (submission.Replay.Lab, parsed.GetValue(_exhaustive));
         ulong seed = parsed.GetValue(_seed) ?? (faults is null ? Seeds.Parse("random") : Seeds.OfLab(lab));
         var time = parsed.GetValue(_time) ?? (faults is null ? DefaultTime : Timeout.InfiniteTimeSpan);
-        var report = new SearchReport(Screen.Open());
+        var report = new SearchReport(Screen.Open(context));
         report.Print($"Searching {submission.Name} for {lab}: {Count(scenarios.Count, "scenario")}, "
             + (faults is { } most ? $"every run with at most {Count(most, "fault")}" : $"for {time.TotalSeconds:N0} s")
             + $", seed {Seeds.Format(seed)}, {Count(jobs, "trial")} at a time. Ctrl-C stops it.");
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.Cancel);
         end.CancelAfter(time);
         using var workers = new SearchWorkers(submission.Job, jobs, isLong: time > DefaultTime || faults > 2, end.Token);
         if (faults is null)
@@ -104,16 +104,16 @@ internal sealed class SearchCommand(CancellationToken cancel)
 
     private FailureReport Shrink(LabCatalog catalog, LoadedSubmission submission, FoundFailure found, int jobs)
     {
-        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(), submission.FromHere));
+        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(context), submission.FromHere));
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
         Shrinker shrinker = null!;
-        report.Watch(scenario, found.Attempt.Seed, () => shrinker = run.Run(found.Attempt, report.Progressed, cancel));
+        report.Watch(scenario, found.Attempt.Seed, () => shrinker = run.Run(found.Attempt, report.Progressed, context.Cancel));
         report.Print(scenario, shrinker, run);
         var smallest = run.Smallest(shrinker);
-        var files = new ShrunkFiles(scenario, submission.Replay);
+        var files = new ShrunkFiles(catalog, scenario, submission.Replay);
         var failure = FailureReport.Of(scenario, smallest.Result).With(submission) with
         {
-            Commands = [files.Save(smallest, files.DefaultPath(catalog, smallest.Attempt.Seed))],
+            Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],
         };
         return failure.WithPicture(catalog, submission.Replay.Lab, scenario, run.Traced!);
     }

@@ -31,17 +31,17 @@ internal sealed class ShrinkCommand
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the search", TimeLimits.Shrink);
 
     private readonly Option<string?> _html = Inputs.Html();
-    private readonly CancellationToken _cancel;
+    private readonly CommandContext _context;
 
-    private ShrinkCommand(CancellationToken cancel)
+    private ShrinkCommand(CommandContext context)
     {
-        _cancel = cancel;
+        _context = context;
         _scenario.Required = false;
     }
 
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
-        var shrink = new ShrinkCommand(cancel);
+        var shrink = new ShrinkCommand(context);
         var command = new Command("shrink", "Shrinks a failing trial: removes the faults that it doesn't need, and describes the run that remains.")
         {
             shrink._lab, shrink._scenario, shrink._seed, shrink._plan, shrink._release, shrink._submission, shrink._withReference,
@@ -54,48 +54,48 @@ internal sealed class ShrinkCommand
 
     private int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find();
-        var scenarios = new ScenarioSource(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), _cancel);
-        var plan = PlanInput.Read(parsed, _plan, scenarios, _scenario, _seed);
+        var catalog = LabCatalog.Find(_context);
+        var scenarios = new ScenarioSource(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), _context.Cancel);
+        var plan = PlanInput.Read(parsed, _context, _plan, scenarios, _scenario, _seed);
         string name = plan?.Plan.Scenario ?? parsed.GetRequiredValue(_scenario);
         var scenario = scenarios.Find(name);
         ulong seed = plan?.Plan.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
         var failing = plan?.Plan.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
-        string? html = parsed.GetValue(_html);
+        var html = _context.PathOf(parsed.GetValue(_html));
         if (html is not null) OutputFile.Check(html);
-        if (parsed.GetValue(_out) is { } given) OutputFile.Check(given);
-        var choice = new SubmissionChoice(catalog, parsed.GetValue(_submission), parsed.GetValue(_withReference) ?? []);
+        if (_context.PathOf(parsed.GetValue(_out)) is { } given) OutputFile.Check(given);
+        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
         var submission = scenarios.Load(choice);
-        var files = new ShrunkFiles(scenario, submission.Replay);
-        string path = parsed.GetValue(_out) ?? files.DefaultPath(catalog, seed);
+        var files = new ShrunkFiles(catalog, scenario, submission.Replay);
+        var path = _context.PathOf(parsed.GetValue(_out)) ?? files.DefaultPath(seed);
         OutputFile.Check(path);
 
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release)).Doubt();
-        if (doubt is not null) Console.WriteLine($"{doubt}\n");
-        var report = new ShrinkReport(Screen.Open(), submission.FromHere);
+        if (doubt is not null) _context.Print($"{doubt}\n");
+        var report = new ShrinkReport(Screen.Open(_context), submission.FromHere);
         var run = new ShrinkRun(
             submission.Job,
             scenario,
             parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
             parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink);
         Shrinker shrinker = null!;
-        report.Watch(scenario, seed, () => shrinker = run.Run(failing, report.Progressed, _cancel, first => plan?.Check(first)));
+        report.Watch(scenario, seed, () => shrinker = run.Run(failing, report.Progressed, _context.Cancel, first => plan?.Check(first)));
 
         report.Print(scenario, shrinker, run);
         string replay = files.Save(run.Smallest(shrinker), path);
-        report.PrintSaved(path, replay);
+        report.PrintSaved(path.Shown, replay);
         if (html is not null)
         {
-            var passing = run.FindPassing(shrinker.Best.Attempt, _cancel);
+            var passing = run.FindPassing(shrinker.Best.Attempt, _context.Cancel);
             var page = new RunPage(scenario.Title, run.Traced!) { Replays = [replay], Passing = passing };
-            OutputFile.Write(html, (page with { PathFor = submission.FromHere, SourceFolder = "." }).Write);
-            report.PrintPicture(html);
+            OutputFile.Write(html, (page with { PathFor = submission.FromHere, SourceFolder = _context.Folder }).Write);
+            report.PrintPicture(html.Shown);
         }
 
         if (shrinker.Other is { } other)
-            report.PrintOther(other, files.Beside(path), files.Save(other, files.Beside(path)));
+            report.PrintOther(other, files.Beside(path).Shown, files.Save(other, files.Beside(path)));
 
-        _cancel.ThrowIfCancellationRequested();
+        _context.Cancel.ThrowIfCancellationRequested();
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 }

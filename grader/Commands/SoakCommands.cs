@@ -1,13 +1,13 @@
 using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs soak</c>, <c>phantoms</c>, <c>record</c> and <c>compare</c>: check a suite against a correct solution.</summary>
-/// <param name="cancel">Cancels the command.</param>
-internal sealed class SoakCommands(CancellationToken cancel)
+internal sealed class SoakCommands(CommandContext context)
 {
     private const int TrialsMax = 100_000_000;
     private const int CountMax = 100_000;
@@ -65,7 +65,7 @@ internal sealed class SoakCommands(CancellationToken cancel)
         };
         command.SetAction(parsed =>
         {
-            var catalog = LabCatalog.Find();
+            var catalog = LabCatalog.Find(context);
             var search = new PhantomSearch(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), parsed.GetValue(attempts) ?? 300);
             return Status(() => search.Run(parsed.GetValue(every) ?? 1, Threads(parsed)));
         });
@@ -81,7 +81,7 @@ internal sealed class SoakCommands(CancellationToken cancel)
         };
         command.SetAction(parsed => Status(() =>
         {
-            Recording(parsed).Record(parsed.GetValue(trials) ?? 20, parsed.GetRequiredValue(_file));
+            Recording(parsed).Record(parsed.GetValue(trials) ?? 20, context.PathOf(parsed.GetRequiredValue(_file)));
             return true;
         }));
         return command;
@@ -93,7 +93,7 @@ internal sealed class SoakCommands(CancellationToken cancel)
         {
             _lab, _file, _submission, _jobs,
         };
-        command.SetAction(parsed => Status(() => Recording(parsed).Compare(parsed.GetRequiredValue(_file))));
+        command.SetAction(parsed => Status(() => Recording(parsed).Compare(context.PathOf(parsed.GetRequiredValue(_file)))));
         return command;
     }
 
@@ -111,9 +111,9 @@ internal sealed class SoakCommands(CancellationToken cancel)
 
     private (Suite Suite, Func<Subject> Load) Open(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find();
+        var catalog = LabCatalog.Find(context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        return (suite.Suite, () => TrustedSolution.Load(catalog, suite, parsed.GetValue(_submission)));
+        return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission))));
     }
 
     private TraceRecording Recording(ParseResult parsed)
@@ -122,5 +122,5 @@ internal sealed class SoakCommands(CancellationToken cancel)
         return new TraceRecording(suite, load, Threads(parsed));
     }
 
-    private TrialThreads Threads(ParseResult parsed) => new(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, cancel);
+    private TrialThreads Threads(ParseResult parsed) => new(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, context);
 }

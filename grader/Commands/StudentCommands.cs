@@ -1,24 +1,25 @@
 using System.CommandLine;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>The commands for students.</summary>
 internal static class StudentCommands
 {
-    public static IReadOnlyList<Command> Make(Command quiz, CancellationToken cancel) =>
+    public static IReadOnlyList<Command> Make(Command quiz, CommandContext context) =>
     [
-        ListCommand.Make(),
-        StatusCommand.Make(cancel),
-        CheckCommand.Make(cancel),
-        GradeCommand.Make(cancel),
-        WatchCommand.Make(cancel),
-        SearchCommand.Make(cancel),
-        ReplayCommand.Make(cancel),
-        ShrinkCommand.Make(cancel),
-        RunCommand.Make(cancel),
-        HistoryCommand.Make(cancel),
-        HuntCommand.Make(cancel),
+        ListCommand.Make(context),
+        StatusCommand.Make(context),
+        CheckCommand.Make(context),
+        GradeCommand.Make(context),
+        WatchCommand.Make(context),
+        SearchCommand.Make(context),
+        ReplayCommand.Make(context),
+        ShrinkCommand.Make(context),
+        RunCommand.Make(context),
+        HistoryCommand.Make(context),
+        HuntCommand.Make(context),
         quiz,
-        UpdateCommand.Make(cancel),
+        UpdateCommand.Make(context),
     ];
 }

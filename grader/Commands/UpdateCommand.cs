@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Grader.Updating;
 using Labs.Testing;
 
@@ -8,7 +9,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs update SOURCE</c>: brings a students' repository to a newer handout.</summary>
 internal static class UpdateCommand
 {
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
         var source = new Argument<string?>("SOURCE")
         {
@@ -33,42 +34,43 @@ internal static class UpdateCommand
         command.SetAction(parsed =>
         {
             bool isForced = parsed.GetValue(force);
-            string root = parsed.GetValue(into) is { } given ? Path.GetFullPath(given) : DefaultRoot(parsed.GetValue(source));
+            var given = context.PathOf(parsed.GetValue(source));
+            string root = context.PathOf(parsed.GetValue(into)) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(given, context);
             string? known = RepositoryState.Read(root, isForced).Current.Notes.Source;
-            string from = parsed.GetValue(source) ?? known
+            var from = given ?? context.PathOf(known)
                 ?? throw new InputException($"your course names no place to update from; write '{ShellWord.Launcher} update SOURCE' with the folder, archive or Git URL from your instructor");
-            Update(root, HandoutSource.Read(from, parsed.GetValue(branch), cancel), isForced, parsed.GetValue(dryRun), cancel);
+            Update(root, HandoutSource.Read(from, parsed.GetValue(branch), context), isForced, parsed.GetValue(dryRun), context);
             return ExitStatus.Passed;
         });
         return command;
     }
 
     // A repository from before 1.2.0 lacks this command, so its student runs the new handout's.
-    private static string DefaultRoot(string? source)
+    private static string DefaultRoot(UserPath? source, CommandContext context)
     {
-        string own = LabCatalog.Find().Root;
-        string here = Repository.RootAbove(Environment.CurrentDirectory) ?? Environment.CurrentDirectory;
+        string own = LabCatalog.Find(context).Root;
+        string here = Repository.RootAbove(context.Folder) ?? context.Folder;
         bool isOld = RepositoryState.OtherKind(here) is null && !File.Exists(Path.Combine(here, CourseRelease.ManifestName));
         bool isSource = source is not null && Path.GetRelativePath(own, Path.GetFullPath(source)) == ".";
         return isOld || isSource || RepositoryState.OtherKind(own) is not null ? here : own;
     }
 
-    private static void Update(string root, NewHandout handout, bool isForced, bool isDryRun, CancellationToken cancel)
+    private static void Update(string root, NewHandout handout, bool isForced, bool isDryRun, CommandContext context)
     {
         using var only = isDryRun ? null : UpdateWriter.Lock(root);
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
         UpdateChecks.Check(plan, isForced);
         string report = UpdateReport.Of(plan);
-        Console.Write(report);
+        context.Output.Write(report);
         if (plan.IsUpToDate) return;
         if (isDryRun)
         {
-            Console.WriteLine("\nThis was a dry run, so nothing has changed.");
+            context.Print("\nThis was a dry run, so nothing has changed.");
             return;
         }
 
-        new UpdateWriter(plan, report).Run(cancel);
-        Console.WriteLine($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
-        if (Path.Exists(Path.Combine(root, ".git"))) Console.WriteLine("Now commit the update: 'git add -A', then 'git commit'.");
+        new UpdateWriter(plan, report).Run(context);
+        context.Print($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
+        if (Path.Exists(Path.Combine(root, ".git"))) context.Print("Now commit the update: 'git add -A', then 'git commit'.");
     }
 }

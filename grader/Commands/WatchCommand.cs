@@ -8,7 +8,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs watch LAB</c>: runs the last failure again whenever a file is saved.</summary>
 internal static class WatchCommand
 {
-    public static Command Make(CancellationToken cancel)
+    public static Command Make(CommandContext context)
     {
         var lab = Inputs.Lab();
         var part = Inputs.Part();
@@ -22,20 +22,21 @@ internal static class WatchCommand
         };
         command.SetAction(parsed =>
         {
-            var catalog = LabCatalog.Find();
+            var catalog = LabCatalog.Find(context);
             var suite = catalog.Open(parsed.GetRequiredValue(lab));
             var (parts, pattern, isMine) = (parsed.GetValue(part), parsed.GetValue(scenario), parsed.GetValue(mine));
             var scenarios = isMine ? [] : ScenarioChoice.ChooseWithoutMine(catalog, suite.Suite, parts, pattern);
-            var choice = new SubmissionChoice(catalog, parsed.GetValue(submission), parsed.GetValue(withReference) ?? []);
-            using var session = new WatchSession(suite, choice, scenarios, new WatchReport(Screen.Open(), catalog, suite.Suite.Lab.Name))
+            var choice = new SubmissionChoice(catalog, context.PathOf(parsed.GetValue(submission)), parsed.GetValue(withReference) ?? []);
+            var report = new WatchReport(Screen.Open(context), catalog, suite.Suite.Lab.Name);
+            using var session = new WatchSession(suite, choice, scenarios, report)
             {
                 ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, pattern) : own.Suite.Scenarios,
             };
             try
             {
-                session.Run(cancel);
+                session.Run(context.Cancel);
             }
-            catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+            catch (OperationCanceledException) when (context.Cancel.IsCancellationRequested)
             {
                 // Ctrl-C is the normal way to end this command.
             }

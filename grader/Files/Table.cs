@@ -37,8 +37,8 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <param name="encoding">The encoding of a text file that is not Unicode; null to guess it.</param>
     /// <param name="sheet">The name of a workbook's sheet; null for the first that is visible and not empty.</param>
     /// <exception cref="InputException">The file can't be read, is not a table, or is too large.</exception>
-    public static Table Read(string path, Encoding? encoding = null, string? sheet = null) =>
-        Parse(path, InputFile.Read(path, BytesMax), encoding, sheet);
+    public static Table Read(UserPath path, Encoding? encoding = null, string? sheet = null) =>
+        Parse(path.Shown, InputFile.Read(path, BytesMax), encoding, sheet);
 
     /// <summary>Reads a table from memory, like <see cref="Read"/>.</summary>
     public static Table Parse(string name, byte[] content, Encoding? encoding = null, string? sheet = null) =>

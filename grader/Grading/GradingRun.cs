@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -13,7 +12,6 @@ internal sealed class GradingRun : IDisposable
     private readonly Action<Scenario, TrialResult?> _finished;
     private readonly Stopwatch _watch = new();
     private readonly WorkerPool _pool;
-    private readonly string? _courseRelease = CourseRelease.Find();
 
     /// <summary>Prepares the run, without starting it.</summary>
     /// <param name="request">The submission and the options.</param>
@@ -51,7 +49,7 @@ internal sealed class GradingRun : IDisposable
         WallTime = _watch.Elapsed,
         Sandbox = _pool.Sandbox & _request.Submission.CompilerSandbox,
         Framework = Release.Current,
-        CourseRelease = _courseRelease,
+        CourseRelease = _request.Suite.CourseRelease,
         SuiteHash = _request.Suite.SourceHash,
         Notes = _request.Submission.Notes,
         Shard = _request.Shard?.ToString(),

@@ -120,7 +120,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             checkedOne.Files,
             checkedOne.SourceHash,
             new WorkerJob(suite.Files, checkedOne.Images),
-            new ReplayLine(lab, choice.Given, choice.WithReference))
+            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference))
         {
             Root = checkedOne.Root,
             FromHere = new SourcePaths(choice, checkedOne.Root).FromHere,

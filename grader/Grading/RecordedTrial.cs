@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -33,12 +32,12 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
     }
 
     /// <summary>Says why a run may not be the recorded one; returns null if the release is not the cause of a difference.</summary>
-    public string? Doubt(TrialResult result)
+    public string? Doubt(TrialResult result, string? courseRelease)
     {
         if (schedule is null) return Doubt();
         if (result.Run.TraceHash == schedule.TraceHash) return null;
         if (Doubt() is { } certain) return certain;
-        if (schedule.CourseRelease is { } course && CourseRelease.Find() is { } ours && course != ours)
+        if (schedule.CourseRelease is { } course && courseRelease is { } ours && course != ours)
         {
             return $"Release {PlainText.Line(course, most: 100)} of the course recorded this run, and this is release {ours}. "
                 + "If the scenario has changed since, the same seed gives another run; grade the scenario again to find a new one.";

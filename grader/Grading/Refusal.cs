@@ -23,7 +23,7 @@ internal static class Refusal
             Tests = [.. scenarios.Select(Nothing)],
             WallTime = TimeSpan.Zero,
             Framework = Release.Current,
-            CourseRelease = CourseRelease.Find(),
+            CourseRelease = suite.CourseRelease,
             SuiteHash = suite.SourceHash,
             Refusal = reason,
         };

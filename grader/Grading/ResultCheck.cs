@@ -9,7 +9,8 @@ namespace Labs.Grader.Grading;
 /// same trials is therefore repeated with its own scenarios, points and numbers of trials.</remarks>
 /// <param name="saved">The file.</param>
 /// <param name="suite">The lab's suite.</param>
-internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite)
+/// <param name="output">The writer for the answer.</param>
+internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWriter output)
 {
     private const int TrialsMax = 1_000_000;
     private const string Releases = "grader/reference/compatibility.md lists the releases";
@@ -35,9 +36,9 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite)
     {
         if (Release.HasSameTrials(_file.Framework)) return false;
         string release = PlainText.Line(_file.Framework, most: 100);
-        Console.WriteLine($"Not verified: this file needs release {release}, which graded it.");
-        Console.WriteLine($"  framework: \"{release}\" in the file, \"{Release.Current}\" now");
-        Console.WriteLine($"The same seeds {(Release.IsLater(release) ? "may give" : "give")} other trials in this release; {Releases}.");
+        output.WriteLine($"Not verified: this file needs release {release}, which graded it.");
+        output.WriteLine($"  framework: \"{release}\" in the file, \"{Release.Current}\" now");
+        output.WriteLine($"The same seeds {(Release.IsLater(release) ? "may give" : "give")} other trials in this release; {Releases}.");
         return true;
     }
 
@@ -64,10 +65,10 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite)
     {
         // A result with a missing scenario looks like one that was made with --part or --scenario.
         var (tests, all) = (now.Tests.Count, suite.Suite.Scenarios.Count);
-        if (tests < all) Console.WriteLine($"The file has only {tests} of the lab's {all} scenarios; its points cover only these.");
+        if (tests < all) output.WriteLine($"The file has only {tests} of the lab's {all} scenarios; its points cover only these.");
         if (HasOwnPoints)
         {
-            Console.WriteLine(
+            output.WriteLine(
                 $"The lab has changed since release {_file.Framework} gave {_file.Score} of {_file.MaxScore} points. "
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
@@ -120,16 +121,16 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite)
 
     private void Print(IReadOnlyList<string> differences)
     {
-        Console.WriteLine(differences.Count == 0
+        output.WriteLine(differences.Count == 0
             ? "Verified: the second grading has the same result as the file."
             : "Not verified: the second grading differs from the file.");
-        foreach (string line in differences) Console.WriteLine($"  {line}");
-        if (Has("tests")) Console.WriteLine("To repeat a grade with secret seeds, add --seed-secret.");
+        foreach (string line in differences) output.WriteLine($"  {line}");
+        if (Has("tests")) output.WriteLine("To repeat a grade with secret seeds, add --seed-secret.");
         if (Has("tests") && HasOwnPoints)
-            Console.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
+            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
         if (Has("suiteHash"))
-            Console.WriteLine("The lab or the framework has changed since the first grading. Use the commit of the repository with which it was made.");
-        if (Has("submissionHash")) Console.WriteLine("Other files were graded. If the first grading used --with-reference, add the same option.");
+            output.WriteLine("The lab or the framework has changed since the first grading. Use the commit of the repository with which it was made.");
+        if (Has("submissionHash")) output.WriteLine("Other files were graded. If the first grading used --with-reference, add the same option.");
 
         bool Has(string member) => differences.Any(line => line.StartsWith(member, StringComparison.Ordinal));
     }

@@ -37,7 +37,7 @@ internal sealed class SavedResult
 
     /// <summary>Reads a result file.</summary>
     /// <exception cref="InputException">The file is not a result.</exception>
-    public static SavedResult Read(string path)
+    public static SavedResult Read(UserPath path)
     {
         try
         {
@@ -45,7 +45,7 @@ internal sealed class SavedResult
             byte[] content = Encoding.UTF8.GetBytes(InputFile.ReadText(path));
             var result = ResultReader.Read(content);
             using var document = JsonDocument.Parse(content, Strict);
-            var kept = new SavedResult(path, document.RootElement.Clone(), result);
+            var kept = new SavedResult(path.Shown, document.RootElement.Clone(), result);
             if (kept.Result.Refusal is not null)
                 throw new InputException($"{path} has no trials to repeat, because the submission was not run; see labs check");
             if (kept.Result.Tests.CountBy(test => test.Name).FirstOrDefault(name => name.Value > 1) is { Key: { } twice })

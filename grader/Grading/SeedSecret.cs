@@ -30,7 +30,7 @@ internal sealed class SeedSecret
     /// <param name="seed">The seed on the command line; null for none.</param>
     /// <param name="lab">The lab's name.</param>
     /// <exception cref="InputException">A seed is given as well, or the file can't be read, or is not a secret.</exception>
-    public static SeedSecret? Choose(string? path, ulong? seed, string lab)
+    public static SeedSecret? Choose(UserPath? path, ulong? seed, string lab)
     {
         if (path is null) return null;
         if (seed is not null) throw new InputException("--seed and --seed-secret can't be combined; use one of them");
@@ -40,7 +40,7 @@ internal sealed class SeedSecret
     /// <summary>Reads a secret's file, and ignores white space around the secret.</summary>
     /// <remarks>A text gives the same secret with any line ends, and in UTF-8 or UTF-16 with a byte order mark.</remarks>
     /// <exception cref="InputException">The file can't be read, or is not a secret.</exception>
-    public static SeedSecret Read(string path, string lab)
+    public static SeedSecret Read(UserPath path, string lab)
     {
         byte[] file = InputFile.Read(path);
         byte[] secret = Trim(AsPlainText(file) ?? file);

@@ -19,7 +19,7 @@ internal sealed class TrialJournal : IDisposable
     /// <param name="resume">Whether to keep the trials in the file.</param>
     /// <exception cref="InputException">The file belongs to another grading, or another process uses it.</exception>
     /// <exception cref="GraderException">The file can't be written.</exception>
-    public TrialJournal(string path, string identity, bool resume)
+    public TrialJournal(UserPath path, string identity, bool resume)
     {
         _path = path;
         try
@@ -86,7 +86,7 @@ internal sealed class TrialJournal : IDisposable
     }
 
     // An incomplete last line comes from a grader that was killed, and is ignored.
-    private bool Load(string path, string identity)
+    private bool Load(UserPath path, string identity)
     {
         byte[] content = new byte[_file.Length];
         _file.ReadExactly(content);
@@ -122,7 +122,7 @@ internal sealed class TrialJournal : IDisposable
         return isKept;
     }
 
-    private static JournalEntry Read(string path, string line)
+    private static JournalEntry Read(UserPath path, string line)
     {
         try
         {

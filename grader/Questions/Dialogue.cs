@@ -1,3 +1,5 @@
+using Labs.Grader.Terminal;
+
 namespace Labs.Grader.Questions;
 
 /// <summary>Asks a student for answers, at a terminal or through a pipe.</summary>
@@ -9,9 +11,9 @@ internal sealed class Dialogue(TextReader input, TextWriter output, Cancellation
     /// <summary>Whether answers are printed, because no terminal shows them.</summary>
     public bool Echoes { get; init; }
 
-    /// <summary>Opens the console.</summary>
-    public static Dialogue OnConsole(CancellationToken cancel) =>
-        new(Console.In, Console.Out, cancel) { Echoes = Console.IsInputRedirected };
+    /// <summary>Opens a command's console.</summary>
+    public static Dialogue On(CommandContext context) =>
+        new(context.Input, context.Output, context.Cancel) { Echoes = context.ReadKey is null };
 
     public void Say(string text = "") => output.WriteLine(text);
 

@@ -28,7 +28,7 @@ internal sealed class DiskFolder : IDisposable
     /// <param name="lab">The lab's name.</param>
     /// <param name="servers">The number of servers.</param>
     /// <exception cref="InputException">The folder can't be used, is in use, or contains something else.</exception>
-    public static DiskFolder Open(string? given, string lab, int servers)
+    public static DiskFolder Open(UserPath? given, string lab, int servers)
     {
         try
         {
@@ -37,7 +37,7 @@ internal sealed class DiskFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new InputException($"{given ?? "the folder for temporary files"} can't be used for the servers' disks: {error.Message}");
+            throw new InputException($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks: {error.Message}");
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class DiskFolder : IDisposable
 
     private string PathOf(string address) => System.IO.Path.Combine(Path, address.Replace('/', '-'));
 
-    private static DiskFolder Open(string path, string? given, string lab, int servers)
+    private static DiskFolder Open(string path, UserPath? given, string lab, int servers)
     {
         string file = System.IO.Path.Combine(path, FileName);
         // The Finder of macOS adds a hidden file to each folder that it shows.
@@ -110,7 +110,7 @@ internal sealed class DiskFolder : IDisposable
         }
     }
 
-    private static Description Read(FileStream stream, string? given)
+    private static Description Read(FileStream stream, UserPath? given)
     {
         try
         {

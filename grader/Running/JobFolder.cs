@@ -21,7 +21,7 @@ internal sealed class JobFolder : IDisposable
     /// <summary>Creates a folder with copies of the user's files, without subfolders.</summary>
     /// <param name="given">The user's folder.</param>
     /// <exception cref="InputException">The folder can't be read, or has no file that can be an input.</exception>
-    public static JobFolder Create(string given)
+    public static JobFolder Create(UserPath given)
     {
         if (!Directory.Exists(given)) throw new InputException($"{given} can't be read: the folder does not exist");
         try
@@ -31,7 +31,7 @@ internal sealed class JobFolder : IDisposable
                 .Where(name => name[0] != '.')
                 .Order(StringComparer.Ordinal)
                 .ToLookup(SharedFileName.IsValid);
-            var inputs = names[true].ToDictionary(name => name, name => InputFile.ReadText(System.IO.Path.Combine(given, name)));
+            var inputs = names[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
             if (inputs.Count == 0) throw new InputException($"{given} has no files; name a folder with text files");
             string path = Directory.CreateTempSubdirectory("labs-job-").FullName;
             var files = new SharedFiles(path);
@@ -49,7 +49,7 @@ internal sealed class JobFolder : IDisposable
 
     /// <summary>Copies files to the user's folder, and creates it if needed.</summary>
     /// <exception cref="InputException">The folder can't be written.</exception>
-    public void CopyTo(string target, IEnumerable<string> names)
+    public void CopyTo(UserPath target, IEnumerable<string> names)
     {
         try
         {

@@ -7,4 +7,4 @@ namespace Labs.Grader.Running;
 /// <param name="Faults">The kinds of faults to inject; empty for none.</param>
 /// <param name="History">The file for the history; null to keep it only if it shows an error.</param>
 /// <param name="Gets">The percentage of gets; null for about half.</param>
-internal sealed record LoadPlan(TimeSpan Duration, IReadOnlyList<FaultKind> Faults, string? History, int? Gets = null);
+internal sealed record LoadPlan(TimeSpan Duration, IReadOnlyList<FaultKind> Faults, UserPath? History, int? Gets = null);

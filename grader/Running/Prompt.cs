@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Labs.Checking;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -9,7 +10,7 @@ namespace Labs.Grader.Running;
 /// <summary>The prompt of <c>labs run</c>, where a user sends requests to a running service and injects faults.</summary>
 internal sealed partial class Prompt : IDisposable
 {
-    private readonly PromptLine _line = new();
+    private readonly PromptLine _line;
     private readonly RunRequest _request;
     private readonly RunningService _service;
     private readonly PromptCommand[] _commands;
@@ -17,8 +18,10 @@ internal sealed partial class Prompt : IDisposable
     private bool _isValid = true;
 
     /// <summary>Starts the service.</summary>
-    public Prompt(RunRequest request, DiskFolder disks, CancellationToken cancel)
+    public Prompt(RunRequest request, DiskFolder disks, CommandContext context)
     {
+        var cancel = context.Cancel;
+        _line = new PromptLine(context);
         (_request, _cancel) = (request, cancel);
         _line.Print($"Starting {request.Suite.Suite.Lab.Name} of {request.Submission.Name} ...");
         _service = new RunningService(request, disks, _line.Print, _line.Print, (_, _) => { }, cancel);

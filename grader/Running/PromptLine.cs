@@ -1,11 +1,12 @@
 using System.Text;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
 /// <summary>The input line of the prompt.</summary>
 /// <remarks>Messages that arrive while the user types are printed above it. Without a terminal, there is no input line: commands are read
 /// and messages are printed as they come.</remarks>
-internal sealed class PromptLine
+internal sealed class PromptLine(CommandContext context)
 {
     private const string Mark = "> ";
     private const string Erase = "\r\u001b[K";
@@ -17,17 +18,17 @@ internal sealed class PromptLine
 
     /// <summary>Whether a user types the commands on a terminal.</summary>
     /// <remarks>If not, they come from a script.</remarks>
-    public bool IsTerminal { get; } = !Console.IsInputRedirected && !Console.IsOutputRedirected;
+    public bool IsTerminal => context.IsInteractive;
 
     // Windows sets no TERM. There, the console itself lets the user edit a line.
-    private bool HasInputLine => IsTerminal && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
+    private bool HasInputLine => IsTerminal && context.Variable("TERM") is not (null or "" or "dumb");
 
     // Only one row can be erased, so the beginning of a long text is left out. Some terminals don't know their width.
     private string Shown
     {
         get
         {
-            int most = Console.WindowWidth - Mark.Length - 1;
+            int most = context.WindowWidth!() - Mark.Length - 1;
             return most <= 0 || _text.Length <= most ? _text.ToString() : _text.ToString(_text.Length - most, most);
         }
     }
@@ -37,8 +38,8 @@ internal sealed class PromptLine
     {
         lock (_lock)
         {
-            Console.Out.Write(_isShown ? $"{Erase}{line}\n{Mark}{Shown}" : $"{line}\n");
-            Console.Out.Flush();
+            context.Output.Write(_isShown ? $"{Erase}{line}\n{Mark}{Shown}" : $"{line}\n");
+            context.Output.Flush();
         }
     }
 
@@ -46,21 +47,21 @@ internal sealed class PromptLine
     /// <returns>The command; null at the end of the input.</returns>
     public string? Read()
     {
-        if (!HasInputLine) return Console.In.ReadLine();
+        if (!HasInputLine) return context.Input.ReadLine();
         Show(true);
         try
         {
             int at = _history.Count;
             while (true)
             {
-                var key = Console.ReadKey(intercept: true);
+                var key = context.ReadKey!();
                 if (key.Key == ConsoleKey.Enter) return Enter();
                 if (key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } && _text.Length == 0) return null;
                 lock (_lock)
                 {
                     Edit(key, ref at);
-                    Console.Out.Write($"{Erase}{Mark}{Shown}");
-                    Console.Out.Flush();
+                    context.Output.Write($"{Erase}{Mark}{Shown}");
+                    context.Output.Flush();
                 }
             }
         }
@@ -113,8 +114,8 @@ internal sealed class PromptLine
         lock (_lock)
         {
             _isShown = isShown;
-            Console.Out.Write(isShown ? Mark : "\n");
-            Console.Out.Flush();
+            context.Output.Write(isShown ? Mark : "\n");
+            context.Output.Flush();
         }
     }
 }

@@ -29,11 +29,11 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
     /// <summary>Makes the paths in a text begin at the root of a student's repository. This is the form for results and reports.</summary>
     public static string InRepository(string text) => SourcePath().Replace(text, "labs/${path}");
 
-    /// <summary>Converts a path in a folder to one relative to the working directory.</summary>
-    public static string FromHere(string folder, string path)
+    /// <summary>Converts a path in the repository to one relative to the working directory.</summary>
+    public static string FromHere(LabCatalog catalog, string path)
     {
-        string whole = Path.GetFullPath(path, Path.GetFullPath(folder));
-        string relative = Path.GetRelativePath(Environment.CurrentDirectory, whole).Replace(Path.DirectorySeparatorChar, '/');
+        string whole = Path.GetFullPath(path, catalog.Root);
+        string relative = Path.GetRelativePath(catalog.Here, whole).Replace(Path.DirectorySeparatorChar, '/');
         return relative.StartsWith("../..", StringComparison.Ordinal) ? whole.Replace(Path.DirectorySeparatorChar, '/') : relative;
     }
 
@@ -41,7 +41,7 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
     public string FromHere(string text) => SourcePath().Replace(text, match =>
     {
         string path = match.Groups["path"].Value;
-        return Places(path.Split('/')).FirstOrDefault(File.Exists) is { } file ? FromHere(".", file) : $"labs/{path}";
+        return Places(path.Split('/')).FirstOrDefault(File.Exists) is { } file ? FromHere(choice.Catalog, file) : $"labs/{path}";
     });
 
     private IEnumerable<string> Places(string[] names)

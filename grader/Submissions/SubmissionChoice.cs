@@ -6,10 +6,10 @@ namespace Labs.Grader.Submissions;
 /// <param name="Catalog">The course, which has the default submission.</param>
 /// <param name="Given">The submission's folder as given by the user; null for the default.</param>
 /// <param name="WithReference">The lower labs for which the reference solution replaces the submission.</param>
-internal sealed record SubmissionChoice(LabCatalog Catalog, string? Given, IReadOnlyList<string> WithReference)
+internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IReadOnlyList<string> WithReference)
 {
     /// <summary>The submission's folder or archive.</summary>
-    public string Folder => Given ?? Catalog.DefaultSubmission;
+    public string Folder => Given?.Full ?? Catalog.DefaultSubmission;
 
     /// <summary>The name of the folder, or of the archive without its extension.</summary>
     public string Name => Archive.NameOf(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Folder))));

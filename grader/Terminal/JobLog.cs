@@ -6,21 +6,22 @@ namespace Labs.Grader.Terminal;
 internal static class JobLog
 {
     /// <summary>Writes the annotations if the process runs in a GitHub Actions job.</summary>
+    /// <param name="context">The command's context.</param>
     /// <param name="report">The report.</param>
     /// <param name="root">The folder to which the paths in the report are relative; null if the sources are not in a folder.</param>
-    public static void Annotate(StudentReport report, string? root)
+    public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
-        if (Environment.GetEnvironmentVariable("GITHUB_ACTIONS") != "true") return;
-        Annotations.Write(Console.Out, report, root is null ? null : InRepository(Path.GetFullPath(root)));
+        if (context.Variable("GITHUB_ACTIONS") != "true") return;
+        Annotations.Write(context.Output, report, root is null ? null : InRepository(context, root));
     }
 
     // GitHub expects paths relative to the repository's root, which may be in any folder.
-    private static string? InRepository(string folder)
+    private static string? InRepository(CommandContext context, string folder)
     {
         string? top = folder;
         while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
-        string? workspace = Environment.GetEnvironmentVariable("GITHUB_WORKSPACE");
-        top ??= string.IsNullOrEmpty(workspace) ? Directory.GetCurrentDirectory() : workspace;
+        string? workspace = context.Variable("GITHUB_WORKSPACE");
+        top ??= string.IsNullOrEmpty(workspace) ? context.Folder : workspace;
         string path = Path.GetRelativePath(top, folder).Replace(Path.DirectorySeparatorChar, '/');
         bool isOutside = Path.IsPathRooted(path) || path.Split('/')[0] == "..";
         return isOutside ? null : path == "." ? "" : path;

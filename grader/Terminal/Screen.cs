@@ -8,16 +8,16 @@ internal static class Screen
     private const int PlainWidth = 160;
 
     /// <summary>Opens the standard output, with colours and progress bars on a terminal, and plain lines anywhere else.</summary>
-    public static IAnsiConsole Open()
+    public static IAnsiConsole Open(CommandContext context)
     {
-        bool isTerminal = !Console.IsOutputRedirected;
+        bool isTerminal = context.WindowWidth is not null;
         var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
             Ansi = isTerminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = isTerminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
             Interactive = isTerminal ? InteractionSupport.Detect : InteractionSupport.No,
             Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
-            Out = new AnsiConsoleOutput(Console.Out),
+            Out = new AnsiConsoleOutput(context.Output),
         });
         if (!isTerminal) console.Profile.Width = PlainWidth;
         return console;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Updating;
 
@@ -18,15 +19,15 @@ internal sealed class GitClone : IDisposable
     /// <param name="url">The URL or absolute path.</param>
     /// <param name="name">The repository's name in messages.</param>
     /// <param name="branch">The branch or tag; null for the default branch.</param>
-    /// <param name="cancel">Ends Git.</param>
+    /// <param name="context">The command's context.</param>
     /// <exception cref="InputException">Git is not installed, or has failed.</exception>
-    public static GitClone Of(string url, string name, string? branch, CancellationToken cancel)
+    public static GitClone Of(string url, string name, string? branch, CommandContext context)
     {
         var clone = new GitClone();
         try
         {
-            Console.Error.WriteLine($"Fetching {name} ...");
-            return clone.Run(url, branch, cancel) == 0
+            context.Error.WriteLine($"Fetching {name} ...");
+            return clone.Run(url, branch, context) == 0
                 ? clone
                 : throw new InputException($"{name} can't be cloned; Git says why above. You can also download the handout, and name the archive");
         }
@@ -58,16 +59,16 @@ internal sealed class GitClone : IDisposable
         }
     }
 
-    private int Run(string url, string? branch, CancellationToken cancel)
+    private int Run(string url, string? branch, CommandContext context)
     {
         List<string> arguments = ["-c", "advice.detachedHead=false", "clone", "--quiet", "--no-local", "--depth=1"];
-        if (!Console.IsErrorRedirected) arguments.Add("--progress");
+        if (context.IsErrorOnTerminal) arguments.Add("--progress");
         if (branch is not null) arguments.Add($"--branch={branch}");
         var start = new ProcessStartInfo("git", [.. arguments, "--", url, Folder]) { UseShellExecute = false };
         foreach (string variable in Inherited) start.Environment.Remove(variable);
         using var git = Process.Start(start)!;
-        using (cancel.Register(() => git.Kill(entireProcessTree: true))) git.WaitForExit();
-        cancel.ThrowIfCancellationRequested();
+        using (context.Cancel.Register(() => git.Kill(entireProcessTree: true))) git.WaitForExit();
+        context.Cancel.ThrowIfCancellationRequested();
         return git.ExitCode;
     }
 }

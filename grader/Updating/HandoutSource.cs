@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 
 namespace Labs.Grader.Updating;
@@ -15,19 +16,20 @@ internal static partial class HandoutSource
     /// <summary>Reads a handout.</summary>
     /// <param name="source">The path or URL, as given by the user.</param>
     /// <param name="branch">The branch or tag of a Git repository; null for its default branch, or for a folder's files.</param>
-    /// <param name="cancel">Cancels the reading.</param>
+    /// <param name="context">The command's context.</param>
     /// <exception cref="InputException">The source can't be read, or is not a complete handout.</exception>
-    public static NewHandout Read(string source, string? branch, CancellationToken cancel)
+    public static NewHandout Read(UserPath source, string? branch, CommandContext context)
     {
-        string name = PlainText.Line(Credentials().Replace(source, "://"));
+        var cancel = context.Cancel;
+        string name = PlainText.Line(Credentials().Replace(source.Shown, "://"));
         if (File.Exists(source))
             return branch is null ? FromArchive(source, name, cancel) : throw new InputException($"{name} is not a Git repository; remove --branch");
         bool isFolder = Directory.Exists(source);
         if (isFolder && branch is null && !IsBareRepository(source)) return FromFolder(TopFolder(source), name, cancel);
-        if (!isFolder && !GitUrl().IsMatch(source))
+        if (!isFolder && !GitUrl().IsMatch(source.Shown))
             throw new InputException($"{name} does not exist; name a folder, an archive, or a Git URL that begins with https://, ssh://, file:// or git@");
-        if (!isFolder && Archive.IsArchive(source)) throw new InputException($"{name} is the URL of an archive; download it, and name the file");
-        using var clone = GitClone.Of(isFolder ? Path.GetFullPath(source) : source, name, branch, cancel);
+        if (!isFolder && Archive.IsArchive(source.Shown)) throw new InputException($"{name} is the URL of an archive; download it, and name the file");
+        using var clone = GitClone.Of(isFolder ? Path.GetFullPath(source) : source.Shown, name, branch, context);
         return FromFolder(clone.Folder, name, cancel);
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Runtime;
 using Labs.Testing;
 
@@ -37,13 +38,13 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
     /// <summary>Runs all steps.</summary>
     /// <exception cref="InputException">A file can't be written, or has changed since the plan was made.</exception>
-    public void Run(CancellationToken cancel)
+    public void Run(CommandContext context)
     {
         foreach (var (path, step) in Steps())
         {
-            if (cancel.IsCancellationRequested)
-                Console.Error.WriteLine("The update is incomplete. Run the same command again to finish it.");
-            cancel.ThrowIfCancellationRequested();
+            if (context.Cancel.IsCancellationRequested)
+                context.Error.WriteLine("The update is incomplete. Run the same command again to finish it.");
+            context.Cancel.ThrowIfCancellationRequested();
             try
             {
                 step();

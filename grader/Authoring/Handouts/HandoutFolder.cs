@@ -17,13 +17,13 @@ internal static class HandoutFolder
 
     /// <summary>Writes the files into a folder.</summary>
     /// <exception cref="InputException">The folder contains other files, or can't be written.</exception>
-    public static void Write(string folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: true);
+    public static void Write(UserPath folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: true);
 
     /// <summary>Writes the files into a folder that may contain others.</summary>
     /// <exception cref="InputException">The folder can't be written.</exception>
-    public static void Add(string folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: false);
+    public static void Add(UserPath folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: false);
 
-    private static void Write(string folder, IReadOnlyList<HandoutFile> files, bool isAlone)
+    private static void Write(UserPath folder, IReadOnlyList<HandoutFile> files, bool isAlone)
     {
         try
         {
@@ -58,7 +58,7 @@ internal static class HandoutFolder
         }
     }
 
-    private static void RefuseOthers(string folder, IReadOnlyList<HandoutFile> files)
+    private static void RefuseOthers(UserPath folder, IReadOnlyList<HandoutFile> files)
     {
         if (!Directory.Exists(folder)) return;
         var wanted = files.ToDictionary(file => file.Path, file => file.Content, StringComparer.Ordinal);

@@ -34,8 +34,8 @@ internal sealed class EditFile
     /// <param name="path">The file.</param>
     /// <param name="required">The required keys of the header.</param>
     /// <exception cref="InputException">The file can't be read, or is malformed; the message names the line.</exception>
-    public static EditFile Read(string path, params IEnumerable<string> required) =>
-        Parse(path, InputFile.ReadText(path, BytesMax), required);
+    public static EditFile Read(UserPath path, params IEnumerable<string> required) =>
+        Parse(path.Shown, InputFile.ReadText(path, BytesMax), required);
 
     /// <summary>Reads the text of a file.</summary>
     /// <exception cref="InputException">The text is malformed; the message names the line.</exception>

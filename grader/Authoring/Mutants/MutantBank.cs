@@ -40,7 +40,7 @@ internal sealed class MutantBank
     {
         string[] paths = Files(Folder, MutantFile.Extension);
         return paths.Length > 0
-            ? [.. paths.Select(Load)]
+            ? [.. paths.Select(path => Load(path))]
             : throw new InputException($"{Folder} contains no *{MutantFile.Extension} file");
     }
 
@@ -51,7 +51,7 @@ internal sealed class MutantBank
         string folder = Path.Combine(_solution, "variants");
         IReadOnlyList<Mutant> variants =
         [
-            .. Files(folder, VariantExtension).Select(Submission),
+            .. Files(folder, VariantExtension).Select(path => Submission(path)),
             .. Folders(folder).Select(Whole),
             .. Folders(Path.Combine(_solution, "vacuous")).Select(path => Whole(path) with { IsVacuous = true }),
         ];
@@ -63,7 +63,7 @@ internal sealed class MutantBank
     /// <summary>Reads an attack or a variant.</summary>
     /// <remarks>Unlike a mutant, it is graded like a student's submission, with all checks.</remarks>
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
-    public Mutant Submission(string path)
+    public Mutant Submission(UserPath path)
     {
         var edits = EditFile.Read(path, IsAttack(path) ? ["title", "must"] : ["title"]);
         var files = edits.Change(Reference, _lab.Name);
@@ -72,10 +72,10 @@ internal sealed class MutantBank
 
     /// <summary>Finds a mutant by its name in the bank, or reads it from any file.</summary>
     /// <exception cref="InputException">There is no such mutant, or it is malformed or does not match the reference.</exception>
-    public Mutant Find(string nameOrFile)
+    public Mutant Find(UserPath nameOrFile)
     {
-        string inBank = Path.Combine(Folder, nameOrFile + MutantFile.Extension);
-        if (!nameOrFile.Contains('/') && File.Exists(inBank)) return Load(inBank);
+        string inBank = Path.Combine(Folder, nameOrFile.Shown + MutantFile.Extension);
+        if (!nameOrFile.Shown.Contains('/') && File.Exists(inBank)) return Load(inBank);
         if (IsSubmission(nameOrFile))
         {
             string kind = IsAttack(nameOrFile) ? "an attack" : "a variant";
@@ -84,7 +84,7 @@ internal sealed class MutantBank
 
         if (File.Exists(nameOrFile)) return Load(nameOrFile);
         string hint = Nearest.Hint(
-            nameOrFile, Files(Folder, MutantFile.Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
+            nameOrFile.Shown, Files(Folder, MutantFile.Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
         throw new InputException($"there is no mutant or file '{nameOrFile}'; {hint}");
     }
 
@@ -105,7 +105,7 @@ internal sealed class MutantBank
         ? [.. Directory.EnumerateDirectories(folder).Order(StringComparer.Ordinal)]
         : [];
 
-    private Mutant Load(string path)
+    private Mutant Load(UserPath path)
     {
         var file = MutantFile.Read(path);
         var files = file.Edits.Change(Reference, _lab.Name);

@@ -31,7 +31,7 @@ internal sealed class MutantFile
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="InputException">The file can't be read, or is malformed; the message names the line.</exception>
-    public static MutantFile Read(string path)
+    public static MutantFile Read(UserPath path)
     {
         var file = new MutantFile(EditFile.Read(path, "title", "rule", "expect"));
         if (file.Expect.FirstOrDefault(kind => !Kinds.Contains(kind)) is { } unknown)

@@ -28,20 +28,20 @@ internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFi
     /// <param name="source">The feed's address or folder.</param>
     /// <param name="packages">The packages that the instructor will put there; null if the feed already has this release.</param>
     /// <exception cref="InputException">The address has a password, or the folder lacks a package.</exception>
-    public static Feed Named(string source, PackageSet? packages)
+    public static Feed Named(UserPath source, PackageSet? packages)
     {
         string version = packages?.Version ?? Release.Current;
-        if (Uri.TryCreate(source, UriKind.Absolute, out var address) && !address.IsFile)
+        if (Uri.TryCreate(source.Shown, UriKind.Absolute, out var address) && !address.IsFile)
         {
             if (address.Scheme is not ("https" or "http"))
                 throw new InputException($"--feed can't use {address.Scheme}: addresses; name a folder, or an address that begins with https://");
             return address.UserInfo.Length == 0
-                ? new Feed(source, version, [])
+                ? new Feed(source.Shown, version, [])
                 : throw new InputException("the address after --feed contains a user name or password, which all students would get; remove it");
         }
 
         string folder = Path.GetFullPath(
-            source.StartsWith("file:", StringComparison.Ordinal) && address is not null ? address.LocalPath : source);
+            source.Shown.StartsWith("file:", StringComparison.Ordinal) && address is not null ? address.LocalPath : source.Full);
         if (packages is null && PackageSet.Ids.FirstOrDefault(id => !Contains(folder, $"{id}.{version}.nupkg")) is { } missing)
             throw new InputException($"the feed {source} lacks {missing} {version}, so the handout would not work; add --packages {source}, which writes the packages there");
         return new Feed(folder, version, []);

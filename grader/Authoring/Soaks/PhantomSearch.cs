@@ -45,10 +45,10 @@ internal sealed class PhantomSearch
         }
         finally
         {
-            foreach (var phantom in _phantoms.ToArray().OrderBy(phantom => phantom.Key)) Console.WriteLine(phantom.Value);
+            foreach (var phantom in _phantoms.ToArray().OrderBy(phantom => phantom.Key)) threads.Output.WriteLine(phantom.Value);
         }
 
-        Console.WriteLine(
+        threads.Output.WriteLine(
             $"{_suite.Suite.Lab.Name}: {_shrunk} runs of {mutants.Length} mutants were shrunk; {_phantoms.Count} of them fail on the reference.");
         return _phantoms.IsEmpty;
     }

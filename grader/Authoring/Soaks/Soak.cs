@@ -24,7 +24,7 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
         bool havePassed = true;
         var missing = scenarios.Where(scenario => scenario.Points == 0 && OptionalPart.IsMissing(scenario, Subject)).ToList();
         foreach (var scenario in missing.DistinctBy(scenario => scenario.Part))
-            Console.WriteLine($"Part {scenario.Part} was left out: it is optional, and no class implements {scenario.Needs!.Name}.");
+            threads.Output.WriteLine($"Part {scenario.Part} was left out: it is optional, and no class implements {scenario.Needs!.Name}.");
         scenarios = [.. scenarios.Except(missing)];
         if (scenarios.Count == 0) throw new InputException("the solution has none of these parts, so there is nothing to run");
         foreach (var (index, scenario) in scenarios.Index())
@@ -40,22 +40,22 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
             }
             finally
             {
-                tally.Print(scenario.Name, Stopwatch.GetElapsedTime(start));
+                tally.Print(threads.Output, scenario.Name, Stopwatch.GetElapsedTime(start));
             }
 
-            havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(scenario));
+            havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario));
         }
 
         return havePassed;
     }
 
-    private bool CanSavePlans(Scenario search)
+    private bool CanSavePlans(TextWriter output, Scenario search)
     {
         var check = new PlanCheck(search, Subject);
         string? problem = check.Run([.. Enumerable.Range(0, Math.Min(Trials, PlansMax)).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
-        Console.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
+        output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
         foreach (string step in check.Unchecked.Where(_ => problem is null))
-            Console.WriteLine($"  not checked, because it was never drawn and one of its words has no Examples: {step}");
+            output.WriteLine($"  not checked, because it was never drawn and one of its words has no Examples: {step}");
         return problem is null;
     }
 

@@ -38,23 +38,23 @@ internal sealed class SoakTally
     }
 
     /// <summary>Prints the number of trials that passed, the first failures, the worst value of each limit, and the situations.</summary>
-    public void Print(string scenario, TimeSpan time)
+    public void Print(TextWriter output, string scenario, TimeSpan time)
     {
         lock (_lock)
         {
-            Console.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
-            foreach (string failure in _firstFailures) Console.WriteLine($"  {failure}");
+            output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
+            foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
             foreach (var margin in _worst.Values.OrderBy(margin => margin.What, StringComparer.Ordinal).ThenBy(margin => margin.Limit))
-                Print(margin);
+                Print(output, margin);
             foreach (var (situation, trials) in _situations.OrderByDescending(situation => situation.Value))
-                Console.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _runs,5:N1} %)  {situation}");
+                output.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _runs,5:N1} %)  {situation}");
         }
     }
 
-    private static void Print(Margin margin)
+    private static void Print(TextWriter output, Margin margin)
     {
         double factor = (double)margin.Limit / Math.Max(1, margin.Used);
-        Console.WriteLine($"  worst {Show(margin.Used),12} of {Show(margin.Limit),12} ({factor:N1} x)  {margin.What}");
+        output.WriteLine($"  worst {Show(margin.Used),12} of {Show(margin.Limit),12} ({factor:N1} x)  {margin.What}");
 
         string Show(long value) => margin.IsTime ? $"{value / (double)TimeSpan.TicksPerSecond:N3} s" : $"{value:N0}";
     }

@@ -17,21 +17,21 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
 
     /// <summary>Runs some trials of every scenario, and writes a line for each: scenario, seed, verdict and hash.</summary>
     /// <exception cref="InputException">The file can't be written.</exception>
-    public void Record(int trials, string file)
+    public void Record(int trials, UserPath file)
     {
         OutputFile.Check(file);
         var runs = suite.Scenarios.SelectMany(scenario =>
             Enumerable.Range(0, trials).Select(trial => (scenario.Name, scenario, Seeds.Derive(Seed, scenario.SeedName, trial))));
         string[] lines = Run([.. runs]);
         OutputFile.Write(file, stream => stream.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n")))));
-        Console.WriteLine(
+        threads.Output.WriteLine(
             $"{Quantity.Count(lines.Length, "trial")} of {Quantity.Count(suite.Scenarios.Count, "scenario")} of {suite.Lab.Name} recorded in {file}");
     }
 
     /// <summary>Runs the trials that a file lists, and prints the scenarios in which any of them differs.</summary>
     /// <returns>Whether all are the same.</returns>
     /// <exception cref="InputException">The file is not a recording of this lab.</exception>
-    public bool Compare(string file)
+    public bool Compare(UserPath file)
     {
         var recorded = InputFile.ReadText(file).Split('\n', StringSplitOptions.TrimEntries)
             .Index()
@@ -41,8 +41,8 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
         string[] now = Run([.. recorded.Select(line => Parse($"{file}:{line.Index + 1}", line.Item))]);
         var differing = recorded.Select(line => line.Item).Zip(now).Where(pair => pair.First != pair.Second).ToList();
         foreach (var scenario in differing.GroupBy(pair => pair.First.Split(' ')[0]))
-            Console.WriteLine($"{scenario.Key}: {scenario.Count()} trials differ, first {scenario.First().First} (now {scenario.First().Second})");
-        Console.WriteLine($"{Quantity.Count(now.Length, "trial")} of {suite.Lab.Name} compared with {file}: {differing.Count:N0} differ");
+            threads.Output.WriteLine($"{scenario.Key}: {scenario.Count()} trials differ, first {scenario.First().First} (now {scenario.First().Second})");
+        threads.Output.WriteLine($"{Quantity.Count(now.Length, "trial")} of {suite.Lab.Name} compared with {file}: {differing.Count:N0} differ");
         return differing.Count == 0;
     }
 

@@ -6,10 +6,13 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Runs many trials of trusted code in this process, and shows the progress.</summary>
 /// <param name="jobs">The number of threads.</param>
-/// <param name="cancel">Cancels the work.</param>
-internal sealed class TrialThreads(int jobs, CancellationToken cancel)
+/// <param name="context">The command's context.</param>
+internal sealed class TrialThreads(int jobs, CommandContext context)
 {
     private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(30);
+
+    /// <summary>The writer for the results.</summary>
+    public TextWriter Output => context.Output;
 
     /// <summary>Does some steps, and waits for all of them.</summary>
     /// <param name="title">What the steps are.</param>
@@ -17,16 +20,16 @@ internal sealed class TrialThreads(int jobs, CancellationToken cancel)
     /// <param name="step">Does the step with this number, from 0.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public void Run(string title, int count, Action<int> step) =>
-        Screen.Open().Watch(isQuiet: false, Spectre.Console.Markup.Escape(title), count, bar =>
+        Screen.Open(context).Watch(isQuiet: false, Spectre.Console.Markup.Escape(title), count, bar =>
         {
             int next = -1, done = 0;
-            var all = Task.Run(() => Threads.Run(Math.Min(jobs, count), Work, cancel), cancel);
+            var all = Task.Run(() => Threads.Run(Math.Min(jobs, count), Work, context.Cancel), context.Cancel);
             var watch = Stopwatch.StartNew();
             // Ctrl-C doesn't wait for the trials, because one of them may never end.
-            while (Task.WaitAny([all], (int)LinePeriod.TotalMilliseconds, cancel) < 0)
+            while (Task.WaitAny([all], (int)LinePeriod.TotalMilliseconds, context.Cancel) < 0)
             {
                 if (bar is null && Volatile.Read(ref done) is > 0 and var some)
-                    Console.Error.WriteLine($"{title}: {some:N0} of {count:N0}, about {TimeLeft.InWords(watch.Elapsed / some * (count - some))} left");
+                    context.Error.WriteLine($"{title}: {some:N0} of {count:N0}, about {TimeLeft.InWords(watch.Elapsed / some * (count - some))} left");
             }
 
             all.GetAwaiter().GetResult();

@@ -15,7 +15,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <param name="settings">The roster, the decisions and the options.</param>
     /// <param name="isUntouched">Whether a submission is the unchanged skeleton.</param>
     /// <exception cref="InputException">The download can't be read, or a decision names an unknown student.</exception>
-    public static ClassImport Read(string path, ResultsFolder results, ImportSettings settings, Func<Student, bool>? isUntouched = null)
+    public static ClassImport Read(UserPath path, ResultsFolder results, ImportSettings settings, Func<Student, bool>? isUntouched = null)
     {
         var listing = ClassFolder.List(path, results, settings);
         return new ClassImport(settings, listing, new Authorship(settings.Roster, listing.Students, settings.Decisions, isUntouched));

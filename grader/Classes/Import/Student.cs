@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Name">The submission's name. The results have a folder of the same name.</param>
 /// <param name="Path">The folder or archive.</param>
 /// <param name="Refusal">The reason why the submission is not graded; null if it is.</param>
-internal sealed record Student(string Name, string Path, string? Refusal = null)
+internal sealed record Student(string Name, UserPath Path, string? Refusal = null)
 {
     /// <summary>The authors, as the download names them.</summary>
     public IReadOnlyList<Person> Authors { get; init; } = [Person.Called(Name)];

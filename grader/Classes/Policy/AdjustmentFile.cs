@@ -25,9 +25,9 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 
     /// <summary>Reads the adjustments of a results folder.</summary>
     /// <exception cref="InputException">A row is wrong.</exception>
-    public static AdjustmentFile In(string folder) =>
-        Names.Select(name => System.IO.Path.Combine(folder, name)).Where(File.Exists)
-            .Select(path => Read(path, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
+    public static AdjustmentFile In(UserPath folder) =>
+        Names.Select(name => folder.Combine(name)).Where(path => File.Exists(path))
+            .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
         {
             [] => None,
             [var only] => only,

@@ -22,16 +22,16 @@ internal sealed partial record Deadline
     /// <summary>Parses a deadline.</summary>
     /// <param name="given">The deadline, or a file that contains it. Lines that begin with <c>#</c> are comments.</param>
     /// <exception cref="InputException">The text is not a deadline.</exception>
-    public static Deadline Read(string given)
+    public static Deadline Read(UserPath given)
     {
         bool isFile = File.Exists(given);
         try
         {
-            return Parse(isFile ? InputFile.ReadText(given) : given);
+            return Parse(isFile ? InputFile.ReadText(given) : given.Shown);
         }
         catch (FormatException error)
         {
-            throw new InputException($"{(isFile ? given : "--deadline")}: {error.Message}");
+            throw new InputException($"{(isFile ? given.Shown : "--deadline")}: {error.Message}");
         }
     }
 

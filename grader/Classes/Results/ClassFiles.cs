@@ -16,7 +16,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     public GradeFile? GradeFile { get; init; }
 
     /// <summary>The folder for the students' reports; null for none.</summary>
-    public string? Feedback { get; init; }
+    public UserPath? Feedback { get; init; }
 
     /// <summary>Lists what the instructor should know before the first trial, one sentence each.</summary>
     public IEnumerable<string> Notes() => new[] { _kept.Plan(), request.Rules.LateWithoutTime() }.OfType<string>();
@@ -89,13 +89,13 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     private void WriteFailures(Student student, LabResult result, IReadOnlyDictionary<string, string> pictures) =>
         results.Write(Path.Combine(student.Name, FailuresPage.Name), FailuresPage.Write(result, pictures));
 
-    private string WriteFeedback(string feedback, IReadOnlyList<GradedSubmission> rows)
+    private string WriteFeedback(UserPath feedback, IReadOnlyList<GradedSubmission> rows)
     {
         var reports = rows.Where(row => row.Result is not null)
             .Select(row => (row.Student, request.Report(row.Student, row.Result!)))
             .ToList();
         int comments = new FeedbackFolder(feedback).Write(reports, results.PicturesOf);
-        string canvas = comments == 0 ? "" : $" {Path.Combine(feedback, FeedbackFolder.CommentsName)} has those for Canvas: {comments}.";
+        string canvas = comments == 0 ? "" : $" {feedback.Combine(FeedbackFolder.CommentsName)} has those for Canvas: {comments}.";
         return $"Reports to hand back in {feedback}: {reports.Count}.{canvas}";
     }
 }

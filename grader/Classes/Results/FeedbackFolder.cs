@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// <summary>A folder with the reports for students, which contains nothing that only instructors may see.</summary>
 /// <remarks>It has a subfolder to push to each student's repository, and an archive that attaches the reports in Canvas.</remarks>
 /// <param name="folder">The folder.</param>
-internal sealed class FeedbackFolder(string folder)
+internal sealed class FeedbackFolder(UserPath folder)
 {
     /// <summary>The name of the archive for Canvas.</summary>
     public const string CommentsName = "canvas-comments.zip";
@@ -51,7 +51,7 @@ internal sealed class FeedbackFolder(string folder)
 
     private List<string> Write(Student student, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
-        string own = Path.Combine(folder, student.Name);
+        var own = folder.Combine(student.Name);
         if (Directory.Exists(own)) DeleteOld(own);
         Directory.CreateDirectory(own);
         var named = report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };
@@ -62,7 +62,7 @@ internal sealed class FeedbackFolder(string folder)
     }
 
     // The folder could be the one with the submissions or the results.
-    private static void DeleteOld(string own)
+    private static void DeleteOld(UserPath own)
     {
         var names = new DirectoryInfo(own).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
         if (names.FirstOrDefault(name => !IsFeedback(name)) is { } other)

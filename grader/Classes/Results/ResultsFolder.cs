@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 /// <summary>The folder with the results of a class.</summary>
 /// <remarks>Each file is written atomically, even if the grader is killed.</remarks>
 /// <param name="path">The folder.</param>
-internal sealed partial class ResultsFolder(string path)
+internal sealed partial class ResultsFolder(UserPath path)
 {
     /// <summary>The gradebook's name.</summary>
     public const string GradebookName = "gradebook.csv";
@@ -28,10 +28,10 @@ internal sealed partial class ResultsFolder(string path)
     private IReadOnlyList<BatchSettings>? _batches;
 
     /// <summary>The folder's path.</summary>
-    public string Folder => path;
+    public UserPath Folder => path;
 
     /// <summary>The folder for copies of submissions that have no separate folder.</summary>
-    public string CopiesFolder => Path.Combine(path, CopiesName);
+    public UserPath CopiesFolder => path.Combine(CopiesName);
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
     public bool HasBatch => File.Exists(Path.Combine(path, SettingsFile));
@@ -46,7 +46,7 @@ internal sealed partial class ResultsFolder(string path)
     /// <exception cref="InputException">The folder has other files, or has results although none should be kept.</exception>
     public void Open(string settings, bool resume)
     {
-        string file = Path.Combine(path, SettingsFile);
+        var file = path.Combine(SettingsFile);
         try
         {
             Directory.CreateDirectory(path);
@@ -92,7 +92,7 @@ internal sealed partial class ResultsFolder(string path)
     }
 
     /// <summary>Returns a student's folder, and creates it if needed.</summary>
-    public string FolderOf(Student student) => Directory.CreateDirectory(Path.Combine(path, student.Name)).FullName;
+    public UserPath FolderOf(Student student) => Directory.CreateDirectory(Path.Combine(path, student.Name)).FullName;
 
     /// <summary>Whether a student has a result.</summary>
     public bool Has(Student student) => File.Exists(Path.Combine(path, student.Name, ResultName));
@@ -101,7 +101,7 @@ internal sealed partial class ResultsFolder(string path)
     /// <exception cref="InputException">The file is damaged.</exception>
     public LabResult? Find(Student student)
     {
-        string file = Path.Combine(path, student.Name, ResultName);
+        var file = path.Combine(student.Name, ResultName);
         if (!File.Exists(file)) return null;
         try
         {
@@ -159,7 +159,7 @@ internal sealed partial class ResultsFolder(string path)
         using var text = new MemoryStream();
         TextFile.Write(text, report);
         string name = Path.Combine(student.Name, "report.txt");
-        string file = Path.Combine(path, name);
+        var file = path.Combine(name);
         if (!File.Exists(file) || !File.ReadAllBytes(file).AsSpan().SequenceEqual(text.ToArray())) Write(name, text.ToArray());
     }
 
@@ -186,7 +186,7 @@ internal sealed partial class ResultsFolder(string path)
 
     private BatchSettings[] ReadBatches()
     {
-        string file = Path.Combine(path, SettingsFile);
+        var file = path.Combine(SettingsFile);
         var lines = InputFile.ReadText(file).Split('\n').Where(line => line.Trim().Length > 0).Select(BatchSettings.Parse).ToList();
         return lines.Count > 0 && !lines.Contains(null)
             ? [.. lines.OfType<BatchSettings>()]
@@ -221,7 +221,7 @@ internal sealed partial class ResultsFolder(string path)
 
     private void Write(string name, byte[] content, string ending)
     {
-        string file = Path.Combine(path, name);
+        var file = path.Combine(name);
         try
         {
             OutputFile.Replace(file, content, ending);

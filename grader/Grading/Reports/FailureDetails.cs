@@ -38,6 +38,6 @@ internal static class FailureDetails
         this FailureReport report, LabCatalog catalog, string lab, Scenario scenario, TrialResult traced) =>
         traced.Verdict != Verdict.Passed
         && PictureFile.Write(catalog.Root, lab, scenario, traced, report.Commands, report.PathFor) is { } picture
-            ? report.WithEventsOf(traced) with { Picture = SourcePaths.FromHere(catalog.Root, picture) }
+            ? report.WithEventsOf(traced) with { Picture = SourcePaths.FromHere(catalog, picture) }
             : report;
 }

@@ -49,7 +49,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             Print(
                 $"Grading {request.Submission.Name} for {request.Suite.Suite.Lab.Name}: {Count(request.Scenarios.Count, "scenario")}, "
                 + $"base seed {Seeds.Format(request.BaseSeed)}, {Count(request.Jobs, "trial")} at a time"
-                + (CourseRelease.Find() is { } release
+                + (request.Suite.CourseRelease is { } release
                     ? $". Course release {PlainText.Line(release, most: 100)}, on release {Release.Current} of Labs."
                     : "."));
         }

@@ -6,38 +6,40 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Saves shrunk runs: the run of a search as a plan, and any other as a schedule.</summary>
+/// <param name="catalog">The course.</param>
 /// <param name="scenario">The scenario.</param>
 /// <param name="replay">The writer of commands that repeat a run.</param>
-internal sealed class ShrunkFiles(Scenario scenario, ReplayLine replay)
+internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayLine replay)
 {
     private const string ScheduleExtension = ".json";
 
     /// <summary>Returns the file for a run if the user names none.</summary>
-    public string DefaultPath(LabCatalog catalog, ulong seed)
+    public UserPath DefaultPath(ulong seed)
     {
         string folder = Path.Combine(catalog.Root, ".labs");
         OutputFile.CreateFolder(folder);
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
         string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
-        string relative = Path.GetRelativePath(Environment.CurrentDirectory, full);
-        return relative.StartsWith("..", StringComparison.Ordinal) ? full : relative;
+        string relative = Path.GetRelativePath(catalog.Here, full);
+        return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
     }
 
     /// <summary>Returns the file for another failure, beside that of the first one.</summary>
-    public string Beside(string path) => Path.ChangeExtension(path, $".other{(IsPlan(path) ? PlanFile.Extension : ScheduleExtension)}");
+    public UserPath Beside(UserPath first) =>
+        first.Change(path => Path.ChangeExtension(path, $".other{(IsPlan(path) ? PlanFile.Extension : ScheduleExtension)}"));
 
     /// <summary>Saves a run.</summary>
     /// <returns>The command that repeats it.</returns>
-    public string Save(Finding finding, string path)
+    public string Save(Finding finding, UserPath path)
     {
         if (!IsPlan(path))
         {
-            var schedule = ScheduleFile.Of(replay.Lab, scenario.Name, finding) with { CourseRelease = CourseRelease.Find() };
+            var schedule = ScheduleFile.Of(replay.Lab, scenario.Name, finding) with { CourseRelease = CourseRelease.Of(catalog.Root) };
             OutputFile.Write(path, schedule.Write);
-            return replay.For(scenario.Name, finding.Attempt.Seed, path);
+            return replay.For(scenario.Name, finding.Attempt.Seed, path.Shown);
         }
 
-        string command = replay.Plan(path);
+        string command = replay.Plan(path.Shown);
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
             "You can remove, change and add steps; see labs/README.md#the-search. To run it:",

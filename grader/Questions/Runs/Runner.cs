@@ -44,11 +44,11 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
 
     /// <summary>Compiles a student's own code and works with it, while the terminal shows the progress.</summary>
     /// <remarks>The compiler and the worker end before the student begins to think.</remarks>
-    public static T Use<T>(BuiltSuite suite, SubmissionChoice choice, Func<Runner, T> work, CancellationToken cancel) =>
-        Screen.Open().Spin("Compiling", show =>
+    public static T Use<T>(BuiltSuite suite, SubmissionChoice choice, Func<Runner, T> work, CommandContext context) =>
+        Screen.Open(context).Spin("Compiling", show =>
         {
             using var compiler = new Compiler(CompilerLimits.Default);
-            using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, cancel), cancel)
+            using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, context.Cancel), context.Cancel)
             {
                 Progressed = trials => show($"Running trials: {trials:N0}"),
             };

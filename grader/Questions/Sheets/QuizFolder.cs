@@ -9,7 +9,7 @@ namespace Labs.Grader.Questions;
 /// <remarks>A sheet is written after its key, so each sheet has one.</remarks>
 /// <param name="path">The folder, as the user named it.</param>
 /// <param name="lab">The lab.</param>
-internal sealed class QuizFolder(string path, Lab lab)
+internal sealed class QuizFolder(UserPath path, Lab lab)
 {
     /// <summary>The name of the page with all sheets.</summary>
     public const string PrintName = "print.html";
@@ -22,7 +22,7 @@ internal sealed class QuizFolder(string path, Lab lab)
 
     private string Sheets => Path.Combine(path, "sheets");
 
-    private string Keys => Path.Combine(path, "keys");
+    private UserPath Keys => path.Combine("keys");
 
     /// <summary>Creates the folder, or continues with it. Sheets and keys of other students than these are deleted.</summary>
     /// <param name="names">The names of the sheets' files.</param>
@@ -61,7 +61,7 @@ internal sealed class QuizFolder(string path, Lab lab)
     /// <summary>Writes a sheet, and its key with all that the replays need.</summary>
     public void Write(Sheet sheet)
     {
-        string folder = Path.Combine(Keys, sheet.Student.FileName);
+        var folder = Keys.Combine(sheet.Student.FileName);
         string[] replays = [.. sheet.Questions.Select((question, i) => WriteReplay(folder, sheet.Code!, question, i + 1))];
         Write(Path.Combine(folder, "key.html"), Page(sheet, replays));
         Write(FileOf(sheet.Student.FileName), Page(sheet, replays: null));
@@ -94,14 +94,14 @@ internal sealed class QuizFolder(string path, Lab lab)
 
     private string FileOf(string name) => Path.Combine(Sheets, $"{name}.html");
 
-    private string WriteReplay(string folder, StudentCode code, Question question, int number)
+    private string WriteReplay(UserPath folder, StudentCode code, Question question, int number)
     {
-        string sources = Path.Combine(folder, question.Change is null ? "code" : $"code-{number}");
+        var sources = folder.Combine(question.Change is null ? "code" : $"code-{number}");
         foreach (var file in Directory.Exists(sources) ? [] : question.Change?.Apply(code.Files) ?? code.Files)
             Write(Path.Combine([sources, .. file.Path.Split('/').Select(SafeName.OfSource)]), file.Content);
-        string plan = Path.Combine(folder, $"{number}{PlanFile.Extension}");
+        var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
-        return new ReplayLine(lab.Name, sources, code.WithReference).Plan(plan);
+        return new ReplayLine(lab.Name, sources.Shown, code.WithReference).Plan(plan.Shown);
     }
 
     // A sheet's model has nothing of the key, so that no change of the template can print it.

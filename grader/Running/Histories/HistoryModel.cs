@@ -1,4 +1,5 @@
 using Labs.Checking;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
@@ -19,14 +20,14 @@ internal abstract class HistoryModel
     /// <param name="text">The file.</param>
     /// <param name="html">The HTML file for a picture of the history; null for none.</param>
     /// <param name="timeLimit">The time after which the check gives up.</param>
-    /// <param name="cancel">Cancels the check.</param>
+    /// <param name="context">The command's context.</param>
     /// <returns>The exit status for the verdict.</returns>
     /// <exception cref="InputException">The file has an invalid line.</exception>
-    public int Check(HistoryText text, string? html, TimeSpan timeLimit, CancellationToken cancel)
+    public int Check(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
         try
         {
-            return Decide(text, html, timeLimit, cancel);
+            return Decide(text, html, timeLimit, context);
         }
         catch (OutOfMemoryException)
         {
@@ -35,5 +36,5 @@ internal abstract class HistoryModel
     }
 
     /// <inheritdoc cref="Check"/>
-    protected abstract int Decide(HistoryText text, string? html, TimeSpan timeLimit, CancellationToken cancel);
+    protected abstract int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context);
 }

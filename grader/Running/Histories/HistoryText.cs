@@ -20,11 +20,11 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <summary>Reads a file.</summary>
     /// <exception cref="InputException">The file can't be read, or is too large.</exception>
     /// <exception cref="OperationCanceledException">The read was canceled.</exception>
-    public static HistoryText Read(string path, CancellationToken cancel)
+    public static HistoryText Read(UserPath path, CancellationToken cancel)
     {
         const string Fix = "that is a quarter of the memory; " + TooLargeFix;
         // Opening a pipe blocks until there is a writer. In another thread, it doesn't keep Ctrl-C from working.
-        return Of(path, Task.Run(() => InputFile.Read(path, BytesMax, Fix), cancel).WaitAsync(cancel).GetAwaiter().GetResult());
+        return Of(path.Shown, Task.Run(() => InputFile.Read(path, BytesMax, Fix), cancel).WaitAsync(cancel).GetAwaiter().GetResult());
     }
 
     /// <summary>Takes the bytes of a file in UTF-8, UTF-16 or UTF-32.</summary>

@@ -1,4 +1,5 @@
 using Labs.Checking;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
@@ -9,10 +10,10 @@ internal sealed class LinearizableHistory(SequentialModel model) : HistoryModel
     public override string Name => model.Name;
 
     /// <inheritdoc/>
-    protected override int Decide(HistoryText text, string? html, TimeSpan timeLimit, CancellationToken cancel)
+    protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
-        var check = HistoryCheck.Run(text, model, timeLimit, cancel);
-        HistoryReport.Print(Console.Out, check);
+        var check = HistoryCheck.Run(text, model, timeLimit, context.Cancel);
+        HistoryReport.Print(context.Output, check);
         if (html is not null) OutputFile.Write(html, new HistoryPicture(check).Draw().Write);
         return check.Status;
     }

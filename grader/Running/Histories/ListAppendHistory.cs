@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Labs.Checking;
 using Labs.Checking.Transactions;
+using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
@@ -14,21 +15,21 @@ internal sealed class ListAppendHistory : HistoryModel
     public override string Name => ModelName;
 
     /// <inheritdoc/>
-    protected override int Decide(HistoryText text, string? html, TimeSpan timeLimit, CancellationToken cancel)
+    protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
         if (html is not null) throw new InputException("--html can't draw transactions yet, only operations on keys; leave it out");
         var lines = new Dictionary<Transaction, int>(ReferenceEqualityComparer.Instance);
-        foreach (var (number, transaction) in text.Items(TransactionReader.Read, TransactionReader.Read, cancel))
+        foreach (var (number, transaction) in text.Items(TransactionReader.Read, TransactionReader.Read, context.Cancel))
             lines.Add(transaction, number);
         Transaction[] transactions = [.. lines.Keys];
         long start = Stopwatch.GetTimestamp();
         var anomaly = Find(text.Path, transactions, lines);
         string count = transactions.Length == 1 ? "1 transaction" : $"{transactions.Length:N0} transactions";
         string time = $"{Stopwatch.GetElapsedTime(start).TotalSeconds:N3} s";
-        Console.WriteLine(anomaly is null
+        context.Print(anomaly is null
             ? $"OK: {count}, strictly serializable; {time}."
             : $"ILLEGAL: {count}, not strictly serializable; {time}.");
-        foreach (string line in anomaly?.Tell(transaction => $"line {lines[transaction]}: ") ?? []) Console.WriteLine(line);
+        foreach (string line in anomaly?.Tell(transaction => $"line {lines[transaction]}: ") ?? []) context.Print(line);
         return anomaly is null ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 

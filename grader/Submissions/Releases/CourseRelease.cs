@@ -13,10 +13,6 @@ internal static class CourseRelease
     /// <param name="id">The id of the handout's files, which differs if the instructor changed them without a new number.</param>
     public static string Name(int number, string id) => $"{number} ({id})";
 
-    /// <summary>Finds the name of the release of the repository in which the command runs.</summary>
-    /// <inheritdoc cref="Of"/>
-    public static string? Find() => Of(LabCatalog.Find().Root);
-
     /// <summary>Finds the name of a repository's release: from the manifest of a handout, or else from the instructor's notes.</summary>
     /// <returns>Null if neither can be read. That must not prevent a grade; <c>handout</c> and <c>update</c> report the error.</returns>
     public static string? Of(string root)

@@ -12,6 +12,9 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
 {
     private static readonly string[] SourceFolders = ["api", "tests"];
 
+    /// <summary>The name of the course's release; null if it has none.</summary>
+    public string? CourseRelease { get; init; }
+
     /// <summary>A hash of the suite's sources.</summary>
     public string SourceHash => field ??= Grader.SourceHash.Of(Sources);
 
@@ -25,7 +28,10 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     public static BuiltSuite Load(LabCatalog catalog, string lab)
     {
         var files = new SuiteBuild(catalog, lab).Find();
-        return new BuiltSuite(Load(files), files, ReadSources(Path.Combine(catalog.LabsFolder, lab)));
+        return new BuiltSuite(Load(files), files, ReadSources(Path.Combine(catalog.LabsFolder, lab)))
+        {
+            CourseRelease = Submissions.CourseRelease.Of(catalog.Root),
+        };
     }
 
     /// <summary>Loads a suite and its shared contracts.</summary>

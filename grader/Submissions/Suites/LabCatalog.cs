@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
@@ -10,6 +11,14 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 {
     /// <summary>The environment variable that names the repository.</summary>
     public const string RootVariable = "LABS_ROOT";
+
+    /// <summary>The command's working directory, where the paths in its messages begin.</summary>
+    [JsonIgnore]
+    public string Here { get; init; } = Root;
+
+    /// <summary>The writer for the notice that a suite is being built.</summary>
+    [JsonIgnore]
+    public TextWriter Progress { get; init; } = TextWriter.Null;
 
     /// <summary>Whether the labs are those that came with the tool, because it runs outside a repository.</summary>
     [JsonIgnore]
@@ -34,17 +43,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 
     /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
     /// folder.</summary>
-    public static LabCatalog Find()
-    {
-        if (Environment.GetEnvironmentVariable(RootVariable) is { Length: > 0 } given)
-            return new LabCatalog(Path.TrimEndingDirectorySeparator(Path.GetFullPath(given)));
-        if (!Installation.IsPackage) return new LabCatalog(Installation.Folder);
-        string here = Environment.CurrentDirectory;
-        if (Repository.RootAbove(here) is { } root) return new LabCatalog(root);
-        // Without a repository, the commands that reports print can't begin with ./lab.
-        AppContext.SetData("Labs.Launcher", "labs");
-        return new LabCatalog(here, Installation.Folder);
-    }
+    public static LabCatalog Find(CommandContext context) => Locate(context) with { Here = context.Folder, Progress = context.Error };
 
     /// <summary>Lists the names of all labs.</summary>
     /// <remarks>A copy of a lab, such as <c>labs/raft-old</c>, is left out.</remarks>
@@ -58,6 +57,14 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
     /// <exception cref="LabException">One of these labs is missing.</exception>
     public IReadOnlyList<Lab> LabsBelow(Lab lab) => [.. lab.BuildsOn.Select(LabOf)];
+
+    private static LabCatalog Locate(CommandContext context)
+    {
+        if (context.Variable(RootVariable) is { Length: > 0 } given)
+            return new LabCatalog(Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, context.Folder)));
+        if (!Installation.IsPackage) return new LabCatalog(Installation.Folder);
+        return Repository.RootAbove(context.Folder) is { } root ? new(root) : new(context.Folder, Installation.Folder);
+    }
 
     // A copy may contain bugs, which would cost students points.
     private static string? Only(string[] solutions) => solutions switch

@@ -75,7 +75,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private void Build(string configuration, params string[] options)
     {
-        Console.Error.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
+        catalog.Progress.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
         if (Dotnet.Run(catalog.Course, ["build", Project(), "-c", configuration, "-p:ForGrading=true", "-v", "q", .. options]) is { } output)
             throw new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
     }

@@ -97,6 +97,20 @@ internal sealed class TidyTests
     }
 
     [Test]
+    public void Commands_reach_the_console_the_folder_and_the_environment_only_through_their_context()
+    {
+        var word = new Regex(@"(?<![\w.])(Ansi)?Console\.(?!Create)[A-Z]|CurrentDirectory|[GS]etEnvironmentVariable|AppContext\.SetData");
+        // These files belong to the start of a process.
+        string[] entryPoints = ["Program.cs", "Terminal/CommandContext.cs", "Terminal/ConsoleEncoding.cs", "Running/NodeSide.cs"];
+
+        var files = WorkingTree.Code.Where(file => file.IsIn("grader") && !file.IsIn("grader/tests") && !file.IsIn("grader/Processes")
+            && !entryPoints.Contains(file.Path["grader/".Length..]));
+
+        Assert.That(files.Where(file => word.IsMatch(file.Text)).Select(file => file.Path), Is.Empty, "Use the CommandContext instead.");
+        Assert.That(word.Count("using Spectre.Console; Console.Write(Environment.CurrentDirectory);"), Is.EqualTo(2));
+    }
+
+    [Test]
     public void Only_Labs_Wire_names_a_codec()
     {
         string[] folders = ["framework/Labs.Framework", "framework/Labs.Simulation", "framework/Labs.Checking"];

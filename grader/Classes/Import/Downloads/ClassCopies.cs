@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <param name="archive">The download's archive; null if it is a folder.</param>
 /// <param name="names">The encoding of the names in the archive; null to guess it.</param>
 /// <param name="folder">The folder for the copies.</param>
-internal sealed class ClassCopies(string? archive, Encoding? names, string folder)
+internal sealed class ClassCopies(string? archive, Encoding? names, UserPath folder)
 {
     /// <summary>The largest size of one submission's C# files and archives.</summary>
     public const int MegabytesMax = 256;
@@ -38,7 +38,7 @@ internal sealed class ClassCopies(string? archive, Encoding? names, string folde
         {
             string own = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
             if (!used.Add(Safe(own))) own = $"{index}-{own}";
-            files.AddRange(upload.Entry.Code().Select(file => (file, Safe($"{name}/{own}{file.Path[upload.Entry.Path.Length..]}"))));
+            files.AddRange(upload.Entry.Code().Select(file => (file, Safe($"{name}/{own}{file.Path[upload.Entry.Path.Full.Length..]}"))));
         }
 
         if (Refusal(files) is { } refusal) return refusal;
@@ -48,7 +48,7 @@ internal sealed class ClassCopies(string? archive, Encoding? names, string folde
     }
 
     /// <summary>Returns the full path of a copy.</summary>
-    public string PathOf(string target) => Path.Combine([folder, .. target.Split('/')]);
+    public UserPath PathOf(string target) => folder.Combine(target.Split('/'));
 
     /// <summary>Makes the planned copies, and deletes those of the same students' earlier submissions.</summary>
     /// <exception cref="InputException">The download is damaged.</exception>

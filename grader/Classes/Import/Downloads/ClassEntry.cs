@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Path">The entry's path on the disk or, if the download is an archive, in the archive.</param>
 /// <param name="IsFolder">Whether it is a folder.</param>
 /// <param name="Files">The entry's files if the download is an archive; null on a disk.</param>
-internal sealed record ClassEntry(string Name, string Path, bool IsFolder, IReadOnlyList<SourceEntry>? Files = null)
+internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IReadOnlyList<SourceEntry>? Files = null)
 {
     /// <summary>Whether it is a symbolic link.</summary>
     public bool IsLink { get; init; }

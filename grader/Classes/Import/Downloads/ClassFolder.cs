@@ -14,7 +14,7 @@ internal static class ClassFolder
     /// <param name="settings">The roster, the decisions and the options; null for none.</param>
     /// <exception cref="InputException">The folder does not exist, has no submissions, or the results would be inside one of
     /// them.</exception>
-    public static ClassListing List(string path, ResultsFolder results, ImportSettings? settings = null)
+    public static ClassListing List(UserPath path, ResultsFolder results, ImportSettings? settings = null)
     {
         settings ??= new ImportSettings();
         using var download = Download.Open(path, results, settings);
@@ -38,7 +38,7 @@ internal static class ClassFolder
         return new ClassListing(students, leftOut)
         {
             Platform = platform,
-            Fact = $"{PlainText.Line(path)} is read as {platform.Title}{names}: {Count(students.Length, "submission")}.",
+            Fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(students.Length, "submission")}.",
             IgnoredNames = [.. named[true].Select(one => one.Name)],
             Copies = copies,
         };
@@ -46,7 +46,7 @@ internal static class ClassFolder
 
     // An instructor may add a folder or an archive to an export, such as one that came by e-mail.
     private static List<Upload> Uploads(
-        string path, IReadOnlyList<ClassEntry> entries, Platform platform, ImportSettings settings, List<LeftOut> leftOut)
+        UserPath path, IReadOnlyList<ClassEntry> entries, Platform platform, ImportSettings settings, List<LeftOut> leftOut)
     {
         var uploads = platform.Read(entries, settings).ToList();
         if (uploads.Count == 0 && platform is not FolderPlatform && settings.Platform is not null)

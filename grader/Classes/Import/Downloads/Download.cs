@@ -29,7 +29,7 @@ internal sealed class Download : IDisposable
 
     /// <summary>Lists a download. A folder around an export is skipped.</summary>
     /// <exception cref="InputException">It does not exist or is damaged, or the results would be inside a submission.</exception>
-    public static Download Open(string path, ResultsFolder results, ImportSettings settings)
+    public static Download Open(UserPath path, ResultsFolder results, ImportSettings settings)
     {
         if (!Path.Exists(path))
             throw new InputException($"there is no folder {Path.GetFullPath(path)}; name a folder that contains one submission for each student");
@@ -53,7 +53,7 @@ internal sealed class Download : IDisposable
         && !entries.Any(entry => entry.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
         && !entries.Any(entry => entry is { IsFolder: true, Name: "labs" or "src" or "framework" });
 
-    private void ListFolder(string folder)
+    private void ListFolder(UserPath folder)
     {
         var entries = new List<ClassEntry>();
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos().OrderBy(entry => entry.Name, StringComparer.Ordinal))
@@ -73,7 +73,7 @@ internal sealed class Download : IDisposable
             }
             else
             {
-                string path = Path.Combine(folder, entry.Name);
+                var path = folder.Combine(entry.Name);
                 entries.Add(new ClassEntry(entry.Name, path, entry is DirectoryInfo) { IsLink = entry.LinkTarget is not null });
             }
         }

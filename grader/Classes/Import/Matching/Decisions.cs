@@ -30,9 +30,9 @@ internal sealed class Decisions
 
     /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
     /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
-    public static Decisions Read(string folder)
+    public static Decisions Read(UserPath folder)
     {
-        string path = Path.Combine(folder, FileName);
+        var path = folder.Combine(FileName);
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
         var table = Table.Read(path);
         if (table.Rows.Where(row => !row.IsBlank).ToArray() is not [_, ..] rows) return None;
@@ -40,7 +40,7 @@ internal sealed class Decisions
         if (decisions._columns is [-1, ..] or [_, -1, ..])
             throw new InputException($"{path}, line {rows[0].Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
         var order = Moment.OrderOf(rows.Skip(1).Select(row => decisions.Cell(row, 2)));
-        foreach (var row in rows.Skip(1)) decisions.Add(path, row, order);
+        foreach (var row in rows.Skip(1)) decisions.Add(path.Shown, row, order);
         return decisions;
     }
 

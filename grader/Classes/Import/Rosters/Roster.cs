@@ -25,7 +25,7 @@ internal sealed class Roster(IReadOnlyList<Member> members)
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <inheritdoc cref="RosterFile.Read"/>
-    public static Roster Read(string path, RosterOptions? options = null) => RosterFile.Read(path, options ?? new RosterOptions());
+    public static Roster Read(UserPath path, RosterOptions? options = null) => RosterFile.Read(path, options ?? new RosterOptions());
 
     /// <summary>Returns the members of a group; none if there is no such group.</summary>
     public IReadOnlyList<Member> Group(string name) =>

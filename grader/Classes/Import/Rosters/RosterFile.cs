@@ -8,12 +8,13 @@ namespace Labs.Grader.Classes;
 internal static class RosterFile
 {
     /// <summary>Reads a table with a header, and a row for each student.</summary>
-    /// <param name="path">The text file or workbook.</param>
+    /// <param name="file">The text file or workbook.</param>
     /// <param name="options">What the instructor says about the file.</param>
     /// <exception cref="InputException">The file is not such a table, its ids are damaged, or two rows contradict each other.</exception>
-    public static Roster Read(string path, RosterOptions options)
+    public static Roster Read(UserPath file, RosterOptions options)
     {
-        var table = Table.Read(path, options.Encoding, options.Sheet);
+        string path = file.Shown;
+        var table = Table.Read(file, options.Encoding, options.Sheet);
         TableRow[] filled = [.. table.Rows.Where(row => !row.IsBlank)];
         var columns = RosterColumns.Find(path, filled, options.Columns);
         RosterRow[] all = [.. filled.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];

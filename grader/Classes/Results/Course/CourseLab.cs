@@ -20,7 +20,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
 
     /// <summary>Reads a course file: a table with the columns <c>results</c> and, optionally, <c>weight</c> and <c>name</c>.</summary>
     /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
-    public static IReadOnlyList<CourseLab> ReadAll(string path)
+    public static IReadOnlyList<CourseLab> ReadAll(UserPath path)
     {
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
             ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
@@ -32,9 +32,9 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         foreach (var row in rows)
         {
             InputException Wrong(string problem) => new($"{path}, line {row.Line}: {problem}");
-            string folder = Path.Combine(Path.GetDirectoryName(path) ?? "", columns.Cell(row, "results").Replace('\\', '/'));
+            var folder = path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(columns.Cell(row, "results").Replace('\\', '/'));
             var results = new ResultsFolder(folder);
-            if (!results.HasBatch) throw Wrong($"'{PlainText.Line(folder)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
+            if (!results.HasBatch) throw Wrong($"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
             string weight = columns.Cell(row, "weight", "weights");
             decimal? given = PointsText.Read(weight.TrimEnd('%', ' '));
             if (columns.IndexOf("weight", "weights") is not null
@@ -54,12 +54,12 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
 
     private static CourseLab Read(ResultsFolder results, decimal? weight)
     {
-        string path = Path.Combine(results.Folder, ResultsFolder.GradebookName);
+        var path = results.Folder.Combine(ResultsFolder.GradebookName);
         var columns = (File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null)
             ?? throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
         string lab = results.Batches[0].Lab;
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
-        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path, lab, columns, row))];
+        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, lab, columns, row))];
         return new CourseLab(lab, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {
             Unresolved = [.. rows[false].Where(row => LabScore.IsUnresolved(columns, row)).Select(row => PlainText.Line(columns.Cell(row, "student")))],

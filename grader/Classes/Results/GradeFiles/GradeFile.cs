@@ -48,19 +48,19 @@ internal sealed partial class GradeFile
     /// <param name="lab">The lab whose column to find; if there is only one assignment, its name doesn't matter.</param>
     /// <param name="column">The assignment's name or number; null to look for the lab's.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
-    public static GradeFile Read(string path, string lab, string? column)
+    public static GradeFile Read(UserPath path, string lab, string? column)
     {
         var table = Table.Read(path);
         var sheet = Platforms.Select(find => find(table)).FirstOrDefault(found => found is not null) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var chosen = GradeColumn.Choose(path, sheet.Assignments, lab, column);
-        sheet.Check(path, chosen);
-        return new GradeFile(path, sheet, chosen);
+        var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, lab, column);
+        sheet.Check(path.Shown, chosen);
+        return new GradeFile(path.Shown, sheet, chosen);
     }
 
     /// <summary>Reads a grade file like <see cref="Read"/>, if the instructor named one.</summary>
-    public static GradeFile? ReadIfGiven(string? path, string lab, string? column) => path is not null ? Read(path, lab, column)
+    public static GradeFile? ReadIfGiven(UserPath? path, string lab, string? column) => path is not null ? Read(path, lab, column)
         : column is null ? null
         : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
 

@@ -73,7 +73,7 @@ public sealed class CommandReferenceTests
 
     private static string Page()
     {
-        var audiences = Audience.All(CancellationToken.None)
+        var audiences = Audience.All(CommandHost.Silent())
             .Select(audience => audience with { Commands = [.. audience.Commands.Where(command => !command.Hidden)] })
             .ToList();
         var page = new StringBuilder(Introduction + "\n");

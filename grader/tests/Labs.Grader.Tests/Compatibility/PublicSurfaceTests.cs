@@ -93,7 +93,7 @@ public sealed class PublicSurfaceTests
             .. libraries.Concat(contracts).Select(AssemblyLoadContext.Default.LoadFromAssemblyPath).SelectMany(ApiSurface.Of),
             .. suites.Select(built => built.Suite)
                 .SelectMany(suite => SurfaceItem.Of($"lab {suite.Lab.Name}", suite.Scenarios.SelectMany(scenario => scenario.Names))),
-            .. TextSurface.OfCommands(Audience.CommandsOf(Audience.All(CancellationToken.None))),
+            .. TextSurface.OfCommands(Audience.CommandsOf(Audience.All(CommandHost.Silent()))),
             .. TextSurface.OfVariables(Releases.Root),
             .. TextSurface.OfAllowedTypes(Releases.Root),
         ];

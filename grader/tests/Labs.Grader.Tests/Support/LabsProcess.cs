@@ -44,11 +44,11 @@ internal sealed class LabsProcess : IDisposable
 
     /// <summary>Runs a command to its end in a folder, with environment variables.</summary>
     public static Outcome RunWith((string Name, string Value)[] environment, string folder, params string[] arguments) =>
-        CommandHost.Run([("LABS_ROOT", Root), ("GITHUB_ACTIONS", null), .. environment], folder, arguments);
+        CommandHost.Run([("LABS_ROOT", Root), .. environment], folder, arguments);
 
     /// <summary>Runs <c>labs run</c> in a repository, with a script for its prompt.</summary>
     public static Outcome RunScript(string root, string[] arguments, params string[] commands) =>
-        CommandHost.Run([("LABS_ROOT", root), ("GITHUB_ACTIONS", null)], root, ["run", .. arguments], string.Join('\n', commands));
+        CommandHost.Run([("LABS_ROOT", root)], root, ["run", .. arguments], string.Join('\n', commands));
 
     /// <summary>Starts the built program.</summary>
     public static LabsProcess Start(string folder, params string[] arguments) => new(folder, arguments);

@@ -63,7 +63,7 @@ internal sealed class UpdateKillTests
             var writer = Writer(course, handout, []);
             course.Edit((path, "just saved"));
             Assert.That(
-                () => writer.Run(CancellationToken.None),
+                () => writer.Run(CommandHost.Silent()),
                 Throws.TypeOf<InputException>().With.Message.Contains($"stopped at {path}"));
         }
 
@@ -76,6 +76,6 @@ internal sealed class UpdateKillTests
         course.Edit(work);
         var from = RepositoryState.Read(course.Repository, force: false);
         return new UpdateWriter(
-            UpdatePlanner.Plan(from, HandoutSource.Read(handout, null, CancellationToken.None), force: false), "report");
+            UpdatePlanner.Plan(from, HandoutSource.Read(handout, null, CommandHost.Silent()), force: false), "report");
     }
 }

@@ -1,0 +1,45 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Labs.Grader.Terminal;
+
+/// <summary>The console, the folder and the environment of one command. Several commands can run in one process, each with its own.</summary>
+/// <param name="Input">The standard input.</param>
+/// <param name="Output">The standard output, to which any thread may write.</param>
+/// <param name="Error">The standard error, to which any thread may write.</param>
+/// <param name="Folder">The working directory.</param>
+/// <param name="Variable">Reads an environment variable; returns null if it is not set.</param>
+internal sealed record CommandContext(TextReader Input, TextWriter Output, TextWriter Error, string Folder, Func<string, string?> Variable)
+{
+    /// <summary>The token that Ctrl-C cancels.</summary>
+    public CancellationToken Cancel { get; init; }
+
+    /// <summary>Waits for a key, without showing it; null unless the input is a terminal.</summary>
+    public Func<ConsoleKeyInfo>? ReadKey { get; init; }
+
+    /// <summary>Returns the width of the window; null unless the output is a terminal.</summary>
+    public Func<int>? WindowWidth { get; init; }
+
+    /// <summary>Whether errors appear on a terminal.</summary>
+    public bool IsErrorOnTerminal { get; init; }
+
+    /// <summary>Whether a user types the input and sees the output.</summary>
+    public bool IsInteractive => ReadKey is not null && WindowWidth is not null;
+
+    /// <summary>Returns the context of this process.</summary>
+    public static CommandContext OfProcess(CancellationToken cancel) =>
+        new(Console.In, Console.Out, Console.Error, Environment.CurrentDirectory, Environment.GetEnvironmentVariable)
+        {
+            Cancel = cancel,
+            ReadKey = Console.IsInputRedirected ? null : () => Console.ReadKey(intercept: true),
+            WindowWidth = Console.IsOutputRedirected ? null : () => Console.WindowWidth,
+            IsErrorOnTerminal = !Console.IsErrorRedirected,
+        };
+
+    /// <summary>Resolves a path that the user has given.</summary>
+    [return: NotNullIfNotNull(nameof(given))]
+    public UserPath? PathOf(string? given) =>
+        given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given));
+
+    /// <summary>Prints a line on the standard output.</summary>
+    public void Print(string line) => Output.WriteLine(line);
+}

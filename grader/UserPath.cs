@@ -1,0 +1,25 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Labs.Grader;
+
+/// <summary>A path that the user has given. In a message it appears as it was given, and as a <see cref="string"/> it is absolute.</summary>
+/// <param name="Shown">The path as it was given, for messages and commands.</param>
+/// <param name="Full">The path for the file system.</param>
+internal sealed record UserPath(string Shown, string Full)
+{
+    [return: NotNullIfNotNull(nameof(path))]
+    public static implicit operator string?(UserPath? path) => path?.Full;
+
+    /// <summary>Converts an absolute path, such as one that the grader has chosen.</summary>
+    [return: NotNullIfNotNull(nameof(full))]
+    public static implicit operator UserPath?(string? full) => full is null ? null : new(full, full);
+
+    /// <summary>Returns a path inside this folder.</summary>
+    public UserPath Combine(params string[] names) => Change(path => Path.Combine([path, .. names]));
+
+    /// <summary>Makes the same change to both forms, such as adding an extension.</summary>
+    public UserPath Change(Func<string, string> change) => new(change(Shown), change(Full));
+
+    /// <inheritdoc/>
+    public override string ToString() => Shown;
+}
