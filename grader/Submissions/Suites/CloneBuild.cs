@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The build of a suite in a clone of Labs, where the framework can change, too. Any build of the clone may have written it.</summary>
+/// <summary>The build of a suite in a clone of Labs, where the framework can change, too.</summary>
 /// <param name="catalog">The course.</param>
 /// <param name="lab">The lab's name.</param>
 /// <param name="output">The folder of the build.</param>

@@ -76,7 +76,8 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
     private void Build(string configuration, params string[] options)
     {
         catalog.Progress.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
-        if (Dotnet.Run(catalog.Course, ["build", Project(), "-c", configuration, "-p:ForGrading=true", "-v", "q", .. options]) is { } output)
+        string[] arguments = ["build", Project(), "-c", configuration, "-p:ForGrading=true", "-v", "q", .. options];
+        if (Dotnet.Run(catalog.Course, arguments) is { } output)
             throw new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
     }
 

@@ -34,7 +34,8 @@ public sealed class BuiltLab
     /// <summary>All labs of the repository that have a reference solution.</summary>
     public static IReadOnlyList<BuiltLab> All { get; } =
     [
-        .. Catalog.Labs().Where(name => Directory.Exists(Path.Combine(RootFolder, Solutions, name, "src"))).Select(name => new BuiltLab(name)),
+        .. Catalog.Labs().Where(name => Directory.Exists(Path.Combine(RootFolder, Solutions, name, "src")))
+            .Select(name => new BuiltLab(name)),
     ];
 
     /// <summary>Loads the lab's skeleton, with the reference solutions of the labs on which it builds.</summary>
