@@ -50,14 +50,13 @@ internal sealed class MutantBank
     {
         string folder = Path.Combine(_solution, "variants");
         IReadOnlyList<Mutant> variants =
-        [
-            .. Files(folder, VariantExtension).Select(path => Submission(path)),
-            .. Folders(folder).Select(Whole),
-            .. Folders(Path.Combine(_solution, "vacuous")).Select(path => Whole(path) with { IsVacuous = true }),
-        ];
+            [.. In(folder), .. In(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true })];
         return variants.Count > 0
             ? variants
             : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; CONTRIBUTING.md describes variants");
+
+        IEnumerable<Mutant> In(string place) =>
+            Files(place, VariantExtension).Select(path => Submission(path)).Concat(Folders(place).Select(Whole));
     }
 
     /// <summary>Reads an attack or a variant.</summary>
@@ -66,7 +65,10 @@ internal sealed class MutantBank
     public Mutant Submission(UserPath path)
     {
         var edits = EditFile.Read(path, IsAttack(path) ? ["title", "must"] : ["title"]);
-        var files = edits.Change(Reference, _lab.Name);
+        string? other = edits.Header.TryGetValue("base", out string? name) ? Path.Combine(Path.GetDirectoryName(path)!, name) : null;
+        if (other is not null && !Directory.Exists(other))
+            throw new InputException($"{path}: there is no folder '{name}' beside this file; correct or remove the line 'base:'");
+        var files = edits.Change(other is null ? Reference : Whole(other).Files, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files);
     }
 

@@ -51,10 +51,11 @@ public sealed class CheckAcceptedTests
             .Prepend(Path.Combine(Root, "labs"))
         select new TestCaseData(lab, folder).SetArgDisplayNames(lab, Path.GetFileName(folder));
 
-    /// <summary>The correct solutions in the repository that are edits of a lab's reference.</summary>
+    /// <summary>The variants and vacuous solutions in the repository that are edits.</summary>
     private static IEnumerable<TestCaseData> Variants =>
         from lab in new LabCatalog(Root).Labs()
-        from folder in Folders(Path.Combine(Root, "solutions-private", lab), "variants")
+        let own = Path.Combine(Root, "solutions-private", lab)
+        from folder in Folders(own, "variants").Concat(Folders(own, "vacuous"))
         from file in Directory.EnumerateFiles(folder, "*.variant").Order(StringComparer.Ordinal)
         select new TestCaseData(lab, file).SetArgDisplayNames(lab, Path.GetFileName(file));
 
