@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -151,3 +152,14 @@ internal sealed class TrialJournal : IDisposable
         }
     }
 }
+
+/// <summary>A finished trial, as a line of a journal.</summary>
+/// <param name="Scenario">The scenario's name.</param>
+/// <param name="Trial">The trial's number in its scenario, from 0.</param>
+/// <param name="IsAgain">Whether it repeats an earlier trial to check that the result is the same.</param>
+/// <param name="Result">The trial's result.</param>
+internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, TrialResult Result);
+
+/// <summary>JSON types of a journal's lines.</summary>
+[JsonSerializable(typeof(JournalEntry))]
+internal sealed partial class JournalJson : JsonSerializerContext;

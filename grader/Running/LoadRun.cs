@@ -29,7 +29,7 @@ internal sealed class LoadRun(
             return new LoadResult(TimeSpan.Zero, 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
 
         record.Begin();
-        service.Send(new NodeOrder(Load: new LoadOrder($"{disks.Number}.", request.Clients, plan.Gets)));
+        service.Clients.Send(new NodeOrder(Load: new LoadOrder($"{disks.Number}.", request.Clients, plan.Gets)));
         try
         {
             return Measure(service, cancel);
@@ -45,7 +45,8 @@ internal sealed class LoadRun(
     // The load goes on if the submission can make at least one kind of change.
     private void CheckChanges(RunningService service)
     {
-        string[] reasons = [.. new[] { CommandCall.Transfer, CommandCall.Add }.Select(service.Missing.GetValueOrDefault).OfType<string>()];
+        string[] reasons =
+            [.. new[] { CommandCall.Transfer, CommandCall.Add }.Select(service.Clients.Missing.GetValueOrDefault).OfType<string>()];
         if (reasons.Length == 2) throw new InputException($"the fault 'members' is not possible: {reasons[0]}; {reasons[1]}");
         foreach (string reason in reasons) print($"The fault 'members' is limited, because {reason}.");
     }
@@ -94,7 +95,7 @@ internal sealed class LoadRun(
     {
         // A client whose code has thrown has already ended the load.
         if (_ended.Task.IsCompleted) return true;
-        service.Send(new NodeOrder(EndLoad: timeout));
+        service.Clients.Send(new NodeOrder(EndLoad: timeout));
         return _ended.Task.Wait(timeout + 5.Seconds(), cancel);
     }
 
@@ -103,4 +104,22 @@ internal sealed class LoadRun(
         record.Add(operations);
         if (hasEnded) _ended.TrySetResult();
     }
+}
+
+/// <summary>The load to put on a service.</summary>
+/// <param name="Duration">The duration of the load.</param>
+/// <param name="Faults">The kinds of faults to inject; empty for none.</param>
+/// <param name="History">The file for the history; null to keep it only if it shows an error.</param>
+/// <param name="Gets">The percentage of gets; null for about half.</param>
+internal sealed record LoadPlan(TimeSpan Duration, IReadOnlyList<FaultKind> Faults, UserPath? History, int? Gets = null);
+
+/// <summary>The results of a load, except the verdict on its history.</summary>
+/// <param name="Time">The duration of the load.</param>
+/// <param name="Operations">The number of operations that returned in that time.</param>
+/// <param name="Record">The recorded operations and faults.</param>
+/// <param name="Failure">The reason why the run failed apart from its history; null if it did not.</param>
+internal sealed record LoadResult(TimeSpan Time, int Operations, LoadRecord Record, string? Failure)
+{
+    /// <summary>The number of operations per second.</summary>
+    public double Rate => Time > TimeSpan.Zero ? Operations / Time.TotalSeconds : 0;
 }

@@ -34,7 +34,7 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
             };
             record.Add(begun);
             // The load leaves out the last client.
-            _running = (begun, service.CallAsync(new CommandCall(name, [], server), request.Clients));
+            _running = (begun, service.Clients.CallAsync(new CommandCall(name, [], server), request.Clients));
         }
     }
 
@@ -44,8 +44,8 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
         int[] active = [.. members.Intersect(working)];
         int[] leaders = [.. service.Leaders.Intersect(active)];
         if (leaders.Length == 0) return null;
-        bool canTransfer = !service.Missing.ContainsKey(CommandCall.Transfer) && active.Length > 1;
-        if (service.Missing.ContainsKey(CommandCall.Add) || (canTransfer && _random.Next(3) == 0))
+        bool canTransfer = !service.Clients.Missing.ContainsKey(CommandCall.Transfer) && active.Length > 1;
+        if (service.Clients.Missing.ContainsKey(CommandCall.Add) || (canTransfer && _random.Next(3) == 0))
             return canTransfer ? Any(CommandCall.Transfer, active.Except(leaders)) : null;
         if (members.Count <= request.Servers)
         {
@@ -60,4 +60,25 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
 
     private (string Name, int Server)? Any(string name, IEnumerable<int> servers) =>
         servers.ToArray() is [_, ..] all ? (name, all[_random.Next(all.Length)]) : null;
+}
+
+/// <summary>A change of the members or of the leader during a load.</summary>
+/// <param name="Name">The name of its command: add, remove or transfer.</param>
+/// <param name="Server">The server that is added, is removed, or gets the leadership.</param>
+/// <param name="HitLeader">Whether the server was the leader.</param>
+/// <param name="At">The time since the start of the load.</param>
+internal sealed record MemberChange(string Name, int Server, bool HitLeader, TimeSpan At)
+{
+    /// <summary>The time at which its command ended; null while it runs.</summary>
+    public TimeSpan? Until { get; set; }
+
+    /// <summary>Whether the service has confirmed it.</summary>
+    public bool IsDone { get; set; }
+
+    /// <summary>Whether another fault lasted or began during it, so that its outage may have another cause.</summary>
+    public bool HadFault { get; set; }
+
+    /// <summary>The longest time without an answer, from its beginning to the first return of an operation that began after its
+    /// end.</summary>
+    public TimeSpan Outage { get; set; }
 }

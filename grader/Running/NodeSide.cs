@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Runtime;
@@ -77,3 +78,9 @@ internal static class NodeSide
         TurnTimeMax = TimeLimits.Turn,
     });
 }
+
+/// <summary>JSON types of the messages between <c>labs run</c> and the processes of a run.</summary>
+[JsonSerializable(typeof(NodeJob))]
+[JsonSerializable(typeof(NodeOrder))]
+[JsonSerializable(typeof(NodeReport))]
+internal sealed partial class NodeJson : JsonSerializerContext;

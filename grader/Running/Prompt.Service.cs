@@ -19,7 +19,7 @@ internal sealed partial class Prompt
             : words;
         if (arguments.Length > most || arguments.Length < usage.Skip(1).Count(parameter => parameter[0] != '['))
             throw new InputException(most == 0 ? $"write {command.Usage}, without arguments" : $"write {command.Usage}");
-        _service.Require(usage[0]);
+        _service.Clients.Require(usage[0]);
         Call(new CommandCall(usage[0], arguments, _server), _request.Deployment.HasSessions ? _session : null);
     });
 
@@ -65,13 +65,13 @@ internal sealed partial class Prompt
 
     private PromptCommand Change(string name, string help) => new($"{name} N", help, words =>
     {
-        _service.Require(name);
+        _service.Clients.Require(name);
         int server = _service.Find(One(words, $"{name} N"));
         if (name == CommandCall.Add && !_service.IsUp(server)) _service.Start(server);
         Call(new CommandCall(name, [], server), client: null);
     });
 
-    private void Call(CommandCall call, int? client) => Await(PrintReplyAsync(_service.CallAsync(call, client)));
+    private void Call(CommandCall call, int? client) => Await(PrintReplyAsync(_service.Clients.CallAsync(call, client)));
 
     private async Task PrintReplyAsync(Task<CommandReply> calling)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using Labs.Checking;
@@ -11,25 +10,20 @@ namespace Labs.Grader.Running;
 
 /// <summary>The processes of a running service, with the faults that an operator can inject.</summary>
 /// <remarks>Servers are numbered from 0, then come the spares, and then a coordinator. All members are thread-safe.</remarks>
-internal sealed partial class RunningService : IRealServers, IDisposable
+internal sealed class RunningService : IRealServers, IDisposable
 {
     private const int KeyLength = 32;
 
-    private readonly object _gate = new();
+    private readonly ServiceMonitor _monitor;
+    private readonly ServiceNetwork _network;
     private readonly RunRequest _request;
     private readonly DiskFolder _disks;
-    private readonly Action<string> _print;
     private readonly Action<string> _printLeader;
-    private readonly Action<IReadOnlyList<Operation>, bool> _ended;
     private readonly NodeJob _job;
     private readonly string[] _addresses;
     private readonly NodeProcess?[] _processes;
     private readonly SortedSet<int> _used = [];
-    private readonly HashSet<(int, int)> _cuts = [];
-    private readonly Dictionary<long, TaskCompletionSource<Operation>> _pending = [];
-    private NodeProcess? _clients;
-    private bool _isReady;
-    private bool _isOver;
+    private ServerStatus? _lastLeader;
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
     /// <param name="request">The service to run.</param>
@@ -47,11 +41,12 @@ internal sealed partial class RunningService : IRealServers, IDisposable
         Action<IReadOnlyList<Operation>, bool> ended,
         CancellationToken cancel)
     {
-        (_request, _disks, _print, _printLeader, _ended) = (request, disks, print, printLeader, ended);
+        (_request, _disks, _monitor, _printLeader) = (request, disks, new ServiceMonitor(print), printLeader);
         var deployment = request.Deployment;
         _addresses = [.. Enumerable.Range(0, request.Machines).Select(Deployment.ServerAddress)];
         if (deployment.Coordinator is not null) _addresses = [.. _addresses, deployment.CoordinatorAddress];
         _processes = new NodeProcess?[_addresses.Length];
+        _network = new ServiceNetwork(_addresses, _processes, _monitor);
         var ports = LoopbackPorts.Find(_addresses.Length + 1);
         // During a load, one more client changes the members.
         var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientSide.Address);
@@ -63,10 +58,11 @@ internal sealed partial class RunningService : IRealServers, IDisposable
         {
             Options = new ServiceOptions(request.Servers, request.Reads),
         };
+        Clients = new ServiceClients(_job, request.Clients, _monitor, ended);
         try
         {
             StartAll(cancel);
-            foreach (string mode in request.Required) Require(mode);
+            foreach (string mode in request.Required) Clients.Require(mode);
         }
         catch
         {
@@ -76,7 +72,23 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     }
 
     /// <summary>The reason why the first process ended by itself; null if none has.</summary>
-    public string? Failure { get; private set; }
+    public string? Failure => _monitor.Failure;
+
+    /// <summary>The clients.</summary>
+    public ServiceClients Clients { get; }
+
+    /// <summary>The group's members, as the latest leader knows them.</summary>
+    public IReadOnlyList<int> Members
+    {
+        get
+        {
+            lock (_monitor.Gate)
+                return _lastLeader is { Members: [_, ..] members } ? members : [.. Enumerable.Range(0, _request.Servers)];
+        }
+    }
+
+    // A submission that can't add members doesn't see the spares.
+    private int Machines => Clients.Missing.ContainsKey(CommandCall.Add) ? _request.Servers : _request.Machines;
 
     /// <summary>The numbers of all servers, without the coordinator and the spares that have never run.</summary>
     public IReadOnlyList<int> Servers => ServersWith(_ => true);
@@ -97,13 +109,13 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     /// <inheritdoc/>
     public ServerStatus? StatusOf(int server)
     {
-        lock (_gate) return _processes[server]?.Status;
+        lock (_monitor.Gate) return _processes[server]?.Status;
     }
 
     /// <summary>Describes the state of each server, one per line.</summary>
     public IReadOnlyList<string> Describe()
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             string[] members = Machines > _request.Servers ? [$"the members are {string.Join(", ", Members)}"] : [];
             return [.. _used.Select(Describe), .. members];
@@ -113,7 +125,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     /// <summary>Whether a server has a process, even one that is starting or paused.</summary>
     public bool IsUp(int server)
     {
-        lock (_gate) return _processes[server] is not null;
+        lock (_monitor.Gate) return _processes[server] is not null;
     }
 
     /// <summary>Returns a server's name for messages.</summary>
@@ -138,7 +150,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     public void Kill(params IReadOnlyList<int> servers)
     {
         NodeProcess[] killed;
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             if (servers.Contains(_request.Machines))
                 throw new InputException($"{Name(_request.Machines)} can't be killed, because the service depends on it; pause it or cut its connections");
@@ -154,7 +166,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     /// <exception cref="InputException">A server is already up.</exception>
     public void Start(params IReadOnlyList<int> servers)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             foreach (int server in servers)
             {
@@ -164,11 +176,17 @@ internal sealed partial class RunningService : IRealServers, IDisposable
         }
     }
 
+    /// <summary>Starts the spares that have never run.</summary>
+    public void StartSpares()
+    {
+        lock (_monitor.Gate) Start([.. Enumerable.Range(0, Machines).Except(_used)]);
+    }
+
     /// <summary>Pauses servers, which don't notice it.</summary>
     /// <exception cref="InputException">A server is down or already paused.</exception>
     public void Pause(params IReadOnlyList<int> servers)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             foreach (int server in servers)
             {
@@ -183,7 +201,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     /// <exception cref="InputException">A server is not paused.</exception>
     public void Unpause(params IReadOnlyList<int> servers)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             foreach (int server in servers)
             {
@@ -194,57 +212,25 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     }
 
     /// <summary>Drops all messages between two servers.</summary>
-    public void Cut(int one, int other)
-    {
-        lock (_gate)
-        {
-            AddCut(one, other);
-            SendCuts();
-        }
-    }
+    public void Cut(int one, int other) => _network.Cut([(one, other)]);
 
     /// <inheritdoc/>
-    public void CutOnly(IReadOnlyCollection<(int One, int Other)> pairs)
-    {
-        lock (_gate)
-        {
-            _cuts.Clear();
-            foreach (var (one, other) in pairs) AddCut(one, other);
-            SendCuts();
-        }
-    }
+    public void CutOnly(IReadOnlyCollection<(int One, int Other)> pairs) => _network.Cut(pairs, endsOthers: true);
 
     /// <summary>Drops all messages between these servers and all others, and among themselves.</summary>
-    public void Isolate(params IReadOnlyList<int> servers)
-    {
-        lock (_gate)
-        {
-            foreach (int server in servers)
-            {
-                for (int other = 0; other < _processes.Length; other++)
-                {
-                    if (other != server && (other < Machines || other >= _request.Machines)) AddCut(server, other);
-                }
-            }
-
-            SendCuts();
-        }
-    }
+    public void Isolate(params IReadOnlyList<int> servers) => _network.Cut(
+        from server in servers
+        from other in Enumerable.Range(0, _processes.Length)
+        where other != server && (other < Machines || other >= _request.Machines)
+        select (server, other));
 
     /// <summary>Ends all network faults.</summary>
-    public void Heal()
-    {
-        lock (_gate)
-        {
-            _cuts.Clear();
-            SendCuts();
-        }
-    }
+    public void Heal() => CutOnly([]);
 
     /// <summary>Restarts servers that are down, and resumes those that are paused.</summary>
     public void Restore(IEnumerable<int> servers)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             foreach (int server in servers)
             {
@@ -258,38 +244,20 @@ internal sealed partial class RunningService : IRealServers, IDisposable
     public void EndFaults()
     {
         Heal();
-        lock (_gate) Restore([.. _used]);
+        lock (_monitor.Gate) Restore([.. _used]);
     }
 
-    // ---- Operations ----------------------------------------------------------------------------------------------------------
-
-    /// <summary>Performs an operation with an idle client, and waits for the service's answer.</summary>
-    /// <exception cref="InputException">All clients are still waiting for answers.</exception>
-    public Task<Operation> AskAsync(Operation operation)
-    {
-        lock (_gate)
-        {
-            int client = IdleClient();
-            var answer = _pending[client] = new TaskCompletionSource<Operation>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _clients?.Send(new NodeOrder(Operation: operation with { Client = client }));
-            return answer.Task;
-        }
-    }
-
-    /// <summary>Starts or ends the load.</summary>
-    public void Send(NodeOrder order)
-    {
-        lock (_gate) _clients?.Send(order);
-    }
+    /// <inheritdoc/>
+    public Task<Operation> AskAsync(Operation operation) => Clients.AskAsync(operation);
 
     /// <inheritdoc/>
     public void Dispose()
     {
         NodeProcess[] all;
-        lock (_gate)
+        lock (_monitor.Gate)
         {
-            _isOver = true;
-            all = [.. _processes.Append(_clients).OfType<NodeProcess>()];
+            _monitor.IsOver = true;
+            all = [.. _processes.Append(Clients.Process).OfType<NodeProcess>()];
             foreach (var process in all) process.Kill();
         }
 
@@ -300,7 +268,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
 
     private void StartAll(CancellationToken cancel)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             // A spare with a disk may have become a member in an earlier run.
             for (int i = 0; i < _processes.Length; i++)
@@ -308,43 +276,34 @@ internal sealed partial class RunningService : IRealServers, IDisposable
                 if (i < _request.Servers || i >= _request.Machines || _disks.Has(_addresses[i])) StartProcess(i);
             }
 
-            StartClients();
+            Clients.Start();
+            if (!_monitor.WaitUntil(() => Failure is not null || AreReady(), TimeLimits.ServerStart, cancel))
+                throw new InputException($"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s");
+            if (Failure is { } failure) throw new InputException(failure);
+            _monitor.HasStarted = true;
         }
 
-        long start = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            cancel.ThrowIfCancellationRequested();
-            lock (_gate)
-            {
-                if (Failure is { } failure) throw new InputException(failure);
-                _isReady = _used.Select(server => _processes[server]).Append(_clients).All(process => process is { IsReady: true });
-                if (_isReady) return;
-                if (Stopwatch.GetElapsedTime(start) > TimeLimits.ServerStart) throw new InputException($"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s");
-                Monitor.Wait(_gate, TimeSpan.FromMilliseconds(100));
-            }
-        }
+        bool AreReady() => _used.Select(server => _processes[server]).Append(Clients.Process).All(process => process is { IsReady: true });
     }
 
     private void StartProcess(int server)
     {
         _used.Add(server);
-        var job = _job with { Address = _addresses[server], Disk = _disks.Of(_addresses[server]), CutOff = CutOff(server) };
+        string address = _addresses[server];
+        var job = _job with { Address = address, Disk = _disks.Of(address), CutOff = _network.AddressesCutOff(server) };
         _processes[server] = new NodeProcess(job, (process, report) => Received(server, process, report));
     }
 
-    private void StartClients() => _clients = new NodeProcess(_job, ReceivedFromClients);
-
     private void Received(int server, NodeProcess process, NodeReport? report)
     {
-        lock (_gate)
+        lock (_monitor.Gate)
         {
             // Reports of a killed process are ignored.
-            if (_isOver || _processes[server] != process) return;
+            if (_monitor.IsOver || _processes[server] != process) return;
             if (report is null)
             {
                 _processes[server] = null;
-                NoteFailure(Name(server), process);
+                _monitor.NoteFailure(Name(server), process);
             }
             else if (report.Status is { } status)
             {
@@ -352,74 +311,25 @@ internal sealed partial class RunningService : IRealServers, IDisposable
             }
             else
             {
-                Take(Name(server), process, report);
+                _monitor.Take(Name(server), process, report);
             }
         }
     }
 
-    private void ReceivedFromClients(NodeProcess process, NodeReport? report)
+    private void TakeStatus(int server, NodeProcess process, ServerStatus status)
     {
-        List<Operation> loadOperations = [];
-        lock (_gate)
-        {
-            if (_isOver || _clients != process) return;
-            if (report is null)
-            {
-                NoteFailure("a client", process);
-                foreach (var answer in _pending.Values) answer.TrySetCanceled();
-                foreach (var call in _calls.Values) call.TrySetCanceled();
-                _pending.Clear();
-                _calls.Clear();
-                // Clients that failed at the start would fail again.
-                _clients = null;
-                if (process.IsReady) StartClients();
-            }
-            else if (report.Operations is { } operations)
-            {
-                foreach (var operation in operations)
-                {
-                    // If the operation never returned, its process is about to end and will report the reason.
-                    if (!_pending.TryGetValue(operation.Client, out var answer)) loadOperations.Add(operation);
-                    else if (operation.Return is not null && _pending.Remove(operation.Client)) answer.SetResult(operation);
-                }
-            }
-            else if (report.Reply is { } reply)
-            {
-                if (_calls.Remove(report.Client, out var call)) call.SetResult(reply);
-            }
-            else
-            {
-                Missing = report.Missing ?? Missing;
-                Take("a client", process, report);
-            }
-        }
-
-        _ended(loadOperations, report is null or { HasEndedLoad: true });
-    }
-
-    private void Take(string name, NodeProcess process, NodeReport report)
-    {
-        if (report.Printed is { } text) _print($"{name} prints: {PlainText.Line(text)}");
-        process.Failure = report.Failure ?? process.Failure;
-        process.CutOff = report.CutOff ?? process.CutOff;
-        process.IsReady |= report.IsReady;
-        Monitor.PulseAll(_gate);
-    }
-
-    private void NoteFailure(string name, NodeProcess process)
-    {
-        string reason = process.Explain(name);
-        process.Dispose();
-        Failure ??= reason;
-        if (_isReady) _print(reason);
-        Monitor.PulseAll(_gate);
+        // A leader's status also changes with its members.
+        if (status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader))
+            _printLeader($"{Name(server)} {PlainText.Line(status.Text)}");
+        if (status.IsLeader && status.Term >= (_lastLeader?.Term ?? 0)) _lastLeader = status;
+        process.Status = status;
     }
 
     // ---- States --------------------------------------------------------------------------------------------------------------
 
     private int[] ServersWith(Func<NodeProcess?, bool> state)
     {
-        lock (_gate) return [.. _used.Where(server => server < _request.Machines && state(_processes[server]))];
+        lock (_monitor.Gate) return [.. _used.Where(server => server < _request.Machines && state(_processes[server]))];
     }
 
     private NodeProcess Up(int server) => _processes[server] ?? throw new InputException($"{Name(server)} is down");
@@ -436,27 +346,7 @@ internal sealed partial class RunningService : IRealServers, IDisposable
         };
         // A removed server may never learn of its removal.
         if (server < _request.Machines && !Members.Contains(server)) state += "; it is not a member";
-        var others = _used.Where(other => _cuts.Contains((server, other))).Select(Name).ToList();
+        var others = _used.Intersect(_network.CutOff(server)).Select(Name).ToList();
         return $"{Name(server)} {state}{(others.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", others)}")}";
     }
-
-    private string[] CutOff(int server) => [.. _cuts.Where(cut => cut.Item1 == server).Select(cut => _addresses[cut.Item2])];
-
-    private void AddCut(int one, int other)
-    {
-        _cuts.Add((one, other));
-        _cuts.Add((other, one));
-    }
-
-    // Waits until all servers have confirmed the cut, so that no later message passes.
-    private void SendCuts()
-    {
-        for (int i = 0; i < _processes.Length; i++) _processes[i]?.Send(new NodeOrder(CutOff: CutOff(i)));
-        long start = Stopwatch.GetTimestamp();
-        while (Enumerable.Range(0, _processes.Length).Any(IsBehind) && Stopwatch.GetElapsedTime(start) < TimeLimits.Cut)
-            Monitor.Wait(_gate, TimeLimits.Cut);
-    }
-
-    private bool IsBehind(int server) =>
-        _processes[server] is { IsReady: true, IsPaused: false } process && !process.CutOff.ToHashSet().SetEquals(CutOff(server));
 }

@@ -69,3 +69,20 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
             ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), FileContent.Text(file.Content))
             : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content));
 }
+
+/// <summary>A file as it was handed out.</summary>
+/// <param name="Path">The path in the repository, with slashes.</param>
+/// <param name="Owner">The owner.</param>
+/// <param name="Hash">The <see cref="FileContent.Hash"/> of its content.</param>
+/// <param name="Skeleton">The text of a student's file, which a later update compares with the new one; null for other files.</param>
+internal sealed record ManifestEntry(string Path, Owner Owner, string Hash, string? Skeleton = null);
+
+/// <summary>The owner of a file in a students' repository.</summary>
+internal enum Owner
+{
+    /// <summary>The course, whose updates replace the file.</summary>
+    Course,
+
+    /// <summary>The student. The handout has only the file's skeleton.</summary>
+    Student,
+}

@@ -176,3 +176,10 @@ internal sealed class EditFile
 
     private InputException Wrong(int line, string what) => new($"{Path}:{line + 1}: {what}");
 }
+
+/// <summary>A change of one file.</summary>
+/// <param name="File">The file's path, as the edit names it.</param>
+/// <param name="Search">The text to replace, which must occur exactly once; null for a new file.</param>
+/// <param name="Replacement">The new text.</param>
+/// <param name="Line">The line number of the edit in its own file, for error messages.</param>
+internal sealed record SourceEdit(string File, string? Search, string Replacement, int Line);

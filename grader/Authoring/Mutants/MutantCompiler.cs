@@ -1,5 +1,6 @@
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
+using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
@@ -39,3 +40,9 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
         }
     }
 }
+
+/// <summary>A mutant that is ready to run.</summary>
+/// <param name="Mutant">The mutant.</param>
+/// <param name="Submission">The compiled mutant.</param>
+/// <param name="ShownIn">A scenario that shows the bug; null if none is known.</param>
+internal sealed record CompiledMutant(Mutant Mutant, LoadedSubmission Submission, Scenario? ShownIn);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Labs.Grader.Grading;
 
 namespace Labs.Grader.Authoring;
@@ -21,20 +20,16 @@ internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limit
         // If there are fewer mutants than processors, the scenarios of each are divided, so that no processor is idle.
         int shares = mutants.Count < jobs && plan.Best is null ? jobs : 1;
         var open = mutants.Select(mutant => new MutantTrials(plan, mutant, shares)).ToArray();
-        var waiting = new ConcurrentQueue<(int Mutant, int Share)>(
-            Enumerable.Range(0, mutants.Count).SelectMany(mutant => Enumerable.Range(0, shares).Select(share => (mutant, share))));
         // A mutant that runs until it dies usually needs only a few trials.
         int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
         using var pool = new WorkerPool(jobs, limits, trials);
-        Threads.Run(jobs, Work, cancel);
+        Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);
 
-        void Work(int place, CancellationToken stop)
+        void Work(int number, int place, CancellationToken stop)
         {
-            while (waiting.TryDequeue(out var next))
-            {
-                var result = open[next.Mutant].Run(next.Share, (job, order) => pool.RunWithRetry(place, job, order, stop), tried);
-                if (result is not null) finished(next.Mutant, result);
-            }
+            var (mutant, share) = Math.DivRem(number, shares);
+            var result = open[mutant].Run(share, (job, order) => pool.RunWithRetry(place, job, order, stop), tried);
+            if (result is not null) finished(mutant, result);
         }
     }
 }

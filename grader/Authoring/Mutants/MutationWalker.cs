@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Authoring;
 
@@ -161,3 +162,8 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
         _ => "",
     };
 }
+
+/// <summary>A change of a source text.</summary>
+/// <param name="Span">The range to replace.</param>
+/// <param name="Replacement">The new text.</param>
+internal readonly record struct Mutation(TextSpan Span, string Replacement);

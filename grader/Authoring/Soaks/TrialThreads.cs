@@ -22,8 +22,8 @@ internal sealed class TrialThreads(int jobs, CommandContext context)
     public void Run(string title, int count, Action<int> step) =>
         Screen.Open(context).Watch(isQuiet: false, Spectre.Console.Markup.Escape(title), count, bar =>
         {
-            int next = -1, done = 0;
-            var all = Task.Run(() => Threads.Run(Math.Min(jobs, count), Work, context.Cancel), context.Cancel);
+            int done = 0;
+            var all = Task.Run(() => Threads.ForEach(Enumerable.Range(0, count), jobs, Work, context.Cancel), context.Cancel);
             var watch = Stopwatch.StartNew();
             // Ctrl-C doesn't wait for the trials, because one of them may never end.
             while (Task.WaitAny([all], (int)LinePeriod.TotalMilliseconds, context.Cancel) < 0)
@@ -34,14 +34,11 @@ internal sealed class TrialThreads(int jobs, CommandContext context)
 
             all.GetAwaiter().GetResult();
 
-            void Work(int thread, CancellationToken stop)
+            void Work(int index, int thread, CancellationToken stop)
             {
-                while (!stop.IsCancellationRequested && Interlocked.Increment(ref next) is var index && index < count)
-                {
-                    step(index);
-                    Interlocked.Increment(ref done);
-                    bar?.Increment(1);
-                }
+                step(index);
+                Interlocked.Increment(ref done);
+                bar?.Increment(1);
             }
         });
 }

@@ -5,6 +5,35 @@ namespace Labs.Grader.Grading;
 /// <summary>Threads of the grader that wait for workers.</summary>
 internal static class Threads
 {
+    /// <summary>Does some work for each item of a sequence, which may be endless. The items are begun in their order.</summary>
+    /// <remarks>The first error cancels the other threads and is thrown.</remarks>
+    /// <param name="items">The items. Only one thread at a time reads them.</param>
+    /// <param name="jobs">The largest number of threads.</param>
+    /// <param name="work">The work, which gets an item and the thread's number, from 0.</param>
+    /// <param name="cancel">Cancels all threads.</param>
+    /// <exception cref="OperationCanceledException">The work was canceled.</exception>
+    public static void ForEach<T>(IEnumerable<T> items, int jobs, Action<T, int, CancellationToken> work, CancellationToken cancel)
+    {
+        var turn = new Lock();
+        using var next = items.GetEnumerator();
+        Run(items.TryGetNonEnumeratedCount(out int count) ? Math.Min(jobs, count) : jobs, Work, cancel);
+
+        void Work(int place, CancellationToken stop)
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                T item;
+                lock (turn)
+                {
+                    if (!next.MoveNext()) return;
+                    item = next.Current;
+                }
+
+                work(item, place, stop);
+            }
+        }
+    }
+
     /// <summary>Runs the same function on several threads, and waits for all of them.</summary>
     /// <remarks>The first error cancels the others and is thrown.</remarks>
     /// <param name="count">The number of threads.</param>

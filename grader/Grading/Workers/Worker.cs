@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Labs.Grader.Processes;
 using Labs.Reporting;
 
@@ -29,3 +30,9 @@ internal static class Worker
         }
     }
 }
+
+/// <summary>JSON types of the messages between the grader and a worker.</summary>
+[JsonSerializable(typeof(WorkerJob))]
+[JsonSerializable(typeof(TrialOrder))]
+[JsonSerializable(typeof(TrialReport))]
+internal sealed partial class WorkerJson : JsonSerializerContext;

@@ -167,3 +167,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
         return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
     }
 }
+
+/// <summary>A crash of the .NET runtime in a worker, which says nothing about the submission.</summary>
+/// <param name="cause">The exit status and the runtime's message.</param>
+internal sealed class RuntimeCrashException(string cause) : Exception(cause);

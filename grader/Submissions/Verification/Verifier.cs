@@ -48,3 +48,13 @@ internal static class Verifier
         ];
     }
 }
+
+/// <summary>The result of checking a submission. Both lists are sorted by file and line.</summary>
+/// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
+/// <param name="Warnings">Code that fails or loses data if it runs. Warnings change no points.</param>
+internal sealed record Findings(IReadOnlyList<Violation> Violations, IReadOnlyList<Violation> Warnings);
+
+/// <summary>A violation in the assembly, with the statement or declaration that caused it.</summary>
+/// <param name="Violation">The violation.</param>
+/// <param name="From">The range in the sources.</param>
+internal sealed record AssemblyViolation(Violation Violation, SourceSpan From);
