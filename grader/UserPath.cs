@@ -17,6 +17,9 @@ internal sealed record UserPath(string Shown, string Full)
     /// <summary>Returns a path inside this folder.</summary>
     public UserPath Combine(params string[] names) => Change(path => Path.Combine([path, .. names]));
 
+    /// <summary>Returns the folder that contains this file.</summary>
+    public UserPath Folder() => Change(path => Path.GetDirectoryName(path) ?? "");
+
     /// <summary>Makes the same change to both forms, such as adding an extension.</summary>
     public UserPath Change(Func<string, string> change) => new(change(Shown), change(Full));
 

@@ -110,7 +110,7 @@ internal sealed class CopiesCommand(CommandContext context)
             foreach (var file in files)
             {
                 var path = folder.Combine([.. name.Split('/'), .. file.Path.Split('/')]);
-                OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
+                OutputFile.CreateFolder(path.Folder());
                 OutputFile.Write(path, stream => stream.Write(file.Content));
             }
         }

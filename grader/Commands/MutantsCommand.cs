@@ -206,7 +206,7 @@ internal sealed class MutantsCommand
             foreach (var file in mutants[i].Files)
             {
                 var path = folder.Combine(name, file.Path);
-                OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
+                OutputFile.CreateFolder(path.Folder());
                 OutputFile.Write(path, stream => stream.Write(file.Content));
             }
 
