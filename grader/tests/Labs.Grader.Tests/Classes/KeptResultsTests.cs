@@ -18,6 +18,7 @@ public sealed class KeptResultsTests
 
     [TestCase("1.0.0")]
     [TestCase("1.1.0")]
+    [TestCase("1.2.0")]
     public void The_results_of_an_earlier_release_are_kept_and_all_files_are_written_from_them(string release)
     {
         Unpack(release);
@@ -39,6 +40,7 @@ public sealed class KeptResultsTests
 
     [TestCase("1.0.0")]
     [TestCase("1.1.0")]
+    [TestCase("1.2.0")]
     public void A_half_finished_batch_is_completed_with_a_warning_and_can_be_graded_again(string release)
     {
         Unpack(release);

@@ -25,6 +25,20 @@ public sealed class EarlierGradingTests
         Assert.That(outcome.Output, Does.Contain("since release 1.1.0 gave 11 of 22 points").And.EndWith(Verified));
     }
 
+    [TestCase("result.json", false)]
+    [TestCase("secret-result.json", true)]
+    public void A_result_of_the_last_release_is_verified(string file, bool isSecret)
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("secret", Secret);
+        string[] secret = isSecret ? ["--seed-secret", $"{folder.Path}/secret"] : [];
+
+        var outcome = Run("grade", ["--verify", $"1.2.0/{file}", "--quiet", "--jobs", "1", .. secret]);
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")), outcome.Output);
+        Assert.That(outcome.Output, Does.EndWith(Verified));
+    }
+
     [Test]
     [Category("Thorough")]
     public void A_forged_score_in_a_result_of_an_earlier_release_is_found()
@@ -61,9 +75,9 @@ public sealed class EarlierGradingTests
     }
 
     [Test]
-    public void A_schedule_of_a_release_with_the_same_trials_gives_the_same_run()
+    public void A_schedule_of_a_release_with_the_same_trials_gives_the_same_run([Values("1.1.0", "1.2.0")] string release)
     {
-        var outcome = Run("replay", "--schedule", "1.1.0/schedule.json");
+        var outcome = Run("replay", "--schedule", $"{release}/schedule.json");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(outcome.Output, Does.EndWith("The run is the same as that of the file, event by event.\n"));
@@ -131,16 +145,16 @@ public sealed class EarlierGradingTests
     }
 
     [Test]
-    public void A_journal_is_kept_if_only_the_release_differs()
+    public void A_journal_is_kept_if_only_the_release_differs([Values("1.1.0", "1.2.0")] string release)
     {
         using var folder = new ScratchFolder();
-        var (path, identity) = CopyJournal("1.1.0", folder);
+        var (path, identity) = CopyJournal(release, folder);
         using var journal = new TrialJournal(path, identity, resume: true);
 
         var kept = journal.Find(new TrialOrder(Unchanged, 0, 0xd618ea8fe048a121), isAgain: false);
 
         Assert.That(kept?.Run.TraceHash, Is.EqualTo(11996772324891004070));
-        Assert.That(journal.Notice, Does.StartWith("Release 1.1.0 began this journal. Its trials are the same"));
+        Assert.That(journal.Notice, Does.StartWith($"Release {release} began this journal. Its trials are the same"));
     }
 
     [TestCase("1.0.0", "suite ")]

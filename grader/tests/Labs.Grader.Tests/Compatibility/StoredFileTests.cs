@@ -10,9 +10,11 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks that the files that earlier releases wrote still open.</summary>
 public sealed class StoredFileTests
 {
+    private static readonly string[] All = ["1.0.0", "1.1.0", "1.2.0"];
+
     [Test]
     public void A_result_is_written_again_with_the_same_bytes(
-        [Values("1.0.0", "1.1.0")] string release, [Values("result.json", "secret-result.json", "share-2.json")] string name)
+        [ValueSource(nameof(All))] string release, [Values("result.json", "secret-result.json", "share-2.json")] string name)
     {
         byte[] stored = File.ReadAllBytes(Releases.PathOf(release, name));
         using var again = new MemoryStream();
@@ -26,7 +28,7 @@ public sealed class StoredFileTests
     }
 
     [Test]
-    public void The_shares_of_one_release_are_merged([Values("1.0.0", "1.1.0")] string release)
+    public void The_shares_of_one_release_are_merged([ValueSource(nameof(All))] string release)
     {
         using var folder = new ScratchFolder();
         string merged = Path.Combine(folder.Path, "merged.json");
@@ -52,7 +54,7 @@ public sealed class StoredFileTests
     }
 
     [Test]
-    public void A_schedule_is_written_again_with_the_same_bytes([Values("1.0.0", "1.1.0")] string release)
+    public void A_schedule_is_written_again_with_the_same_bytes([ValueSource(nameof(All))] string release)
     {
         string path = Releases.PathOf(release, "schedule.json");
         using var again = new MemoryStream();
@@ -63,7 +65,7 @@ public sealed class StoredFileTests
     }
 
     [Test]
-    public void A_lab_file_is_read([Values("1.0.0", "1.1.0")] string release)
+    public void A_lab_file_is_read([ValueSource(nameof(All))] string release)
     {
         var lab = Lab.Load(Releases.PathOf(release, "echo.lab.json"));
 
@@ -72,19 +74,20 @@ public sealed class StoredFileTests
     }
 
     [Test]
-    public void Failed_seeds_are_remembered([Values("1.0.0", "1.1.0")] string release)
+    public void Failed_seeds_are_remembered([ValueSource(nameof(All))] string release)
     {
         using var folder = new ScratchFolder();
         Directory.CreateDirectory($"{folder.Path}/.labs");
         File.Copy(Releases.PathOf(release, "failures.txt"), $"{folder.Path}/.labs/failures");
 
-        var seeds = new RememberedSeeds(folder.Path).Of("kv-server", "Many_clients_share_a_key_on_an_unreliable_network");
+        var seeds = new RememberedSeeds(folder.Path).Of("kv-server", "Many_clients_share_a_key_on_an_unreliable_network").ToList();
 
-        Assert.That(seeds, Is.EqualTo(new ulong[] { 1 }));
+        Assert.That(seeds, Has.Member(1UL).And.Count.EqualTo(File.ReadAllLines(Releases.PathOf(release, "failures.txt")).Length));
     }
 
     [TestCase("1.0.0", 1, "ILLEGAL: 5 operations on 1 key")]
     [TestCase("1.1.0", 0, "OK: 20 operations on 1 key")]
+    [TestCase("1.2.0", 0, "OK: 20 operations on 1 key")]
     public void A_history_has_the_same_verdict(string release, int status, string verdict)
     {
         var outcome = Releases.Run("history", $"{release}/history.jsonl", "--model", "kv");
@@ -94,7 +97,7 @@ public sealed class StoredFileTests
     }
 
     [Test]
-    public void A_mutant_file_is_applied([Values("1.0.0", "1.1.0")] string release)
+    public void A_mutant_file_is_applied([ValueSource(nameof(All))] string release)
     {
         using var folder = new ScratchFolder();
 
@@ -113,8 +116,7 @@ public sealed class StoredFileTests
 
         LabsProcess.RunIn(folder.Path, "mutants", "echo", "--mutant", "says-no", "--trials", "1", "--json", "kills.json");
 
-        AssertAllMembers(folder.Read("kills.json"), Releases.PathOf("1.0.0", "kills.json"));
-        AssertAllMembers(folder.Read("kills.json"), Releases.PathOf("1.1.0", "kills.json"));
+        foreach (string release in All) AssertAllMembers(folder.Read("kills.json"), Releases.PathOf(release, "kills.json"));
     }
 
     [Test]
@@ -125,15 +127,15 @@ public sealed class StoredFileTests
 
         LabsProcess.RunIn(folder.Path, "run", "echo", "--servers", "1", "--clients", "1", "--duration", "1", "--json", "load.json");
 
-        AssertAllMembers(folder.Read("load.json"), Releases.PathOf("1.1.0", "load.json"));
+        foreach (string release in All.Skip(1)) AssertAllMembers(folder.Read("load.json"), Releases.PathOf(release, "load.json"));
     }
 
     [Test]
     [Category("Thorough")]
-    public void A_disk_without_a_header_opens_and_gets_one_with_the_next_save()
+    public void A_disk_opens_and_has_a_header_after_the_next_save([Values("1.1.0", "1.2.0")] string release)
     {
         using var folder = new ScratchFolder();
-        ZipFile.ExtractToDirectory(Releases.PathOf("1.1.0", "disks.zip"), folder.Path);
+        ZipFile.ExtractToDirectory(Releases.PathOf(release, "disks.zip"), folder.Path);
         string[] arguments = ["echo", "--servers", "1", "--data", folder.Path];
 
         var first = LabsProcess.RunScript(LabsProcess.Root, arguments, "get x", "put y new");
