@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Labs.Framework;
 
 namespace Labs.Runtime.Tests;
@@ -12,10 +13,14 @@ internal static class RealNodeExtensions
         return pong?.Text;
     }
 
-    /// <summary>Pings until an answer comes.</summary>
+    /// <summary>Pings until an answer comes, and fails the test if none comes within a minute.</summary>
     public static async Task PingUntilAnswered(this RealNode node, string address, string text = "hello")
     {
+        var watch = Stopwatch.StartNew();
         while (await node.Ping(address, text, 1.Seconds()) is null)
+        {
+            if (watch.Elapsed > 60.Seconds()) throw new TimeoutException($"{address} has answered no ping for a minute");
             await Task.Delay(10);
+        }
     }
 }
