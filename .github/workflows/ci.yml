@@ -7,7 +7,8 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
+    # .ci/install gets some linters with conda, which the image of Ubuntu 26.04 lacks.
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -35,7 +36,7 @@ jobs:
         with:
           global-json-file: global.json
       - name: Repeat trials that were graded on Linux
-        run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.1.0/result.json --submission grader/tests/releases/hasty
+        run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.2.0/result.json --submission grader/tests/releases/hasty
       - run: ${{ matrix.lab }} run kv-raft --submission solutions-private --duration 20s --faults "kill,pause,cut"
       - run: ${{ matrix.lab }} run map-reduce --submission solutions-private --input grader/reference
       - run: dotnet test labs/kv-server/tests -e LABS_TRIALS=1

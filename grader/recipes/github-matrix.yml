@@ -1,6 +1,7 @@
 # Grades a class on GitHub's machines. Put this file in .github/workflows of a new private repository, the output of 'labs handout' in
 # course/, and the submissions in class/: archives, or folders without .git. Git doesn't store the files of a clone inside another
-# repository, so clones would be empty.
+# repository, so clones would be empty. Give the repository a secret LABS_SEED_SECRET, such as the output of 'openssl rand -hex 32'.
+# Without it, the class is graded with the seeds that students know.
 name: grade a class
 on:
   workflow_dispatch:
@@ -23,7 +24,11 @@ jobs:
       - uses: actions/setup-dotnet@v6
         with: { global-json-file: course/global.json }
       # Status 1 means that points were lost, which is not an error.
-      - run: sh course/lab batch "$LAB" class --out results --resume --shard ${{ matrix.share }}/${{ strategy.job-total }} || [ $? -eq 1 ]
+      - run: |
+          if [ -n "$SECRET" ]; then printf %s "$SECRET" > "$RUNNER_TEMP/secret" && set -- --seed-secret "$RUNNER_TEMP/secret"; fi
+          unset SECRET
+          sh course/lab batch "$LAB" class --out results --resume "$@" --shard ${{ matrix.share }}/${{ strategy.job-total }} || [ $? -eq 1 ]
+        env: { SECRET: "${{ secrets.LABS_SEED_SECRET }}" }
       - uses: actions/upload-artifact@v7
         # If the grader failed for a student, the results of the others still count.
         if: always()
@@ -39,7 +44,11 @@ jobs:
         with: { global-json-file: course/global.json }
       - uses: actions/download-artifact@v8
         with: { pattern: share-*, path: results, merge-multiple: true }
-      - run: sh course/lab batch "$LAB" class --out results --resume || [ $? -eq 1 ]
+      - run: |
+          if [ -n "$SECRET" ]; then printf %s "$SECRET" > "$RUNNER_TEMP/secret" && set -- --seed-secret "$RUNNER_TEMP/secret"; fi
+          unset SECRET
+          sh course/lab batch "$LAB" class --out results --resume "$@" || [ $? -eq 1 ]
+        env: { SECRET: "${{ secrets.LABS_SEED_SECRET }}" }
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: results, path: results, overwrite: true }

@@ -1,5 +1,6 @@
-# Grades a class as an indexed job, with a pod for each share. Replace LAB and class-data: a volume to which many pods can write, with the
-# output of 'labs handout' in course/ and the submissions in class/. Start the job, and wait until it is complete or has failed:
+# Grades a class as an indexed job, with a pod for each share. Replace LAB and class-data: a volume that many pods can mount, with the
+# output of 'labs handout' in course/ and the submissions in class/. User 1000 must be able to write to it. Start the job, and wait until
+# it is complete or has failed:
 #   kubectl apply -f kubernetes.yaml
 #   until kubectl get job labs-batch -o jsonpath='{.status.conditions[?(@.status=="True")].type}' | grep -E 'Complete|Failed'; do sleep 30; done
 # Then write the gradebook and the overview, in any pod with this image and volume. The command also grades what a failed pod has left:
@@ -17,8 +18,12 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
-      # A new volume belongs to root. This makes it writable for the pods' group.
-      securityContext: { fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch }
+      securityContext:
+        # Only some drivers give a shared volume to this group. With the others, change its owner yourself.
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        # A namespace with the security level 'restricted' starts no pod without this.
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: share
           image: mcr.microsoft.com/dotnet/sdk:10.0
@@ -28,13 +33,13 @@ spec:
             # The user has no home folder in the image.
             - name: HOME
               value: /tmp
-          # Each pod installs the tool in its own copy of the course.
+          # Each pod installs the tool in its own copy of the course, and fails if it can't.
           # Indexes begin at 0, shares at 1. Status 1 means that points were lost, which is not an error. Status 3 means that the grader
           # failed for a student, whom the last command grades again.
           command: ["/bin/bash", "-c"]
           args:
             - >-
-              cp -R /data/course /tmp/course || exit 3;
+              cp -R /data/course /tmp/course && sh /tmp/course/lab --version || exit 3;
               sh /tmp/course/lab batch LAB /data/class --out /data/results --resume
               --jobs 1 --shard $((JOB_COMPLETION_INDEX + 1))/$SHARES || [[ $? == [13] ]]
           resources:

@@ -22,6 +22,9 @@ LAB = os.environ.get("LABS_LAB", "raft")
 # The runner ends the job after 15 minutes, and then publishes no result. Trials that would begin after these seconds fail without running.
 TOTAL_TIME_LIMIT = 600
 
+# The report becomes the text of a release. GitHub refuses more than 125,000 characters, and then no score is published.
+REPORT_BYTES_MAX = 120_000
+
 # The beginnings of the paths that a grade depends on.
 NEEDED = ("lab", "course/", "global.json", "nuget.config")
 MANIFEST = Path(__file__).resolve().with_name("handout.json")
@@ -87,6 +90,14 @@ def install_sdk(course):
     os.environ["PATH"] = f"{sdk}{os.pathsep}{os.environ['PATH']}"
 
 
+def shorten_report():
+    """Cuts a long report at the end of a line. The notice comes first, because the cut may be inside a block of code."""
+    report = REPORT.read_bytes() if REPORT.exists() else b""
+    if len(report) > REPORT_BYTES_MAX:
+        notice = f"**This report is too long, so its end is missing.** To see all of it, run `./lab grade {LAB}`.\n\n"
+        REPORT.write_bytes(notice.encode() + report[:report.rfind(b"\n", 0, REPORT_BYTES_MAX) + 1])
+
+
 def main():
     # A student may have committed files of these names.
     for file in (RESULT, REPORT):
@@ -106,6 +117,7 @@ def main():
     if release and release != release_of(Path.cwd()) and REPORT.exists():
         notice = f"**Update the course.** This was graded with release {release[0]} ({release[1]}), which you don't have. Run `./lab update`.\n\n"
         REPORT.write_bytes(notice.encode() + REPORT.read_bytes())
+    shorten_report()
     # Lost points (1) and a submission that does not compile (2) are results. Classroom 50 discards the result of any other status than 0.
     if status in (0, 1, 2) and RESULT.exists():
         return 0
