@@ -1,5 +1,6 @@
 """Searches packages and handouts for solutions, mutants and paths of the build: secrets.py CLONE FOLDER..."""
 
+import io
 import re
 import sys
 import zipfile
@@ -14,10 +15,12 @@ STATEMENT_MIN = 30
 def contents(folder: Path) -> Iterator[tuple[str, bytes]]:
     """Yield the name and content of each file, and of each file in a package."""
     for path in sorted(folder.rglob("*")):
-        if path.suffix == ".nupkg":
-            with zipfile.ZipFile(path) as package:
+        if path.name.endswith((".nupkg", ".nupkg.1")):
+            # A handout has the tool's package in pieces.
+            pieces = sorted(path.parent.glob(f"{path.stem}.?")) if path.suffix == ".1" else [path]
+            with zipfile.ZipFile(io.BytesIO(b"".join(piece.read_bytes() for piece in pieces))) as package:
                 yield from ((f"{path}/{name}", package.read(name)) for name in package.namelist())
-        elif path.is_file():
+        elif path.is_file() and not path.stem.endswith(".nupkg"):
             yield str(path), path.read_bytes()
 
 

@@ -140,7 +140,8 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         using (var part = new FileStream(Full(PartPath), FileMode.CreateNew, FileAccess.Write))
         {
             part.Write(content);
-            part.Flush(flushToDisk: true);
+            part.Flush();
+            DiskFlush.Flush(part.SafeFileHandle, Full(path));
         }
 
         if (!OperatingSystem.IsWindows() && content.AsSpan().StartsWith("#!"u8))

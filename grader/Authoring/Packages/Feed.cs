@@ -12,16 +12,27 @@ internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFi
 {
     private const string Name = "labs";
 
+    // GitHub has refused to copy a template with a file of more than 10,000,000 bytes.
+    private const int PieceBytesMax = 8_000_000;
+
+    // The launchers join up to nine pieces in a new folder, and install the tool from there with these settings.
+    private const string PiecesConfiguration = """
+        <configuration>
+          <packageSources>
+            <add key="labs" value="." />
+          </packageSources>
+        </configuration>
+        """;
+
     /// <summary>Creates a folder feed inside the repository.</summary>
     /// <remarks>NuGet reads a package's version from its content, and needs only some number in the file's name. Git sends a changed file
     /// as a difference only if its path stays the same, and if no other path has a similar end.</remarks>
     public static Feed InRepository(PackageSet packages)
     {
-        var files = packages.Files.Select(file => file with
-        {
-            Path = $"{CourseLayout.Packages}/{file.Path.Replace(packages.Version, "0", StringComparison.Ordinal)}",
-        });
-        return new Feed(CourseLayout.Packages, packages.Version, [.. files]);
+        var files = packages.Files.SelectMany(file => file.Path.StartsWith($"{PackageSet.ToolId}.", StringComparison.Ordinal)
+            ? InPieces(file)
+            : [file with { Path = file.Path.Replace(packages.Version, "0", StringComparison.Ordinal) }]);
+        return new Feed(CourseLayout.Packages, packages.Version, [.. files.Select(file => file.In(CourseLayout.Packages))]);
     }
 
     /// <summary>Refers to a feed that the instructor names.</summary>
@@ -62,6 +73,10 @@ internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFi
         static XElement Mapping(string source, string pattern) =>
             new("packageSource", new XAttribute("key", source), new XElement("package", new XAttribute("pattern", pattern)));
     }
+
+    private static IEnumerable<HandoutFile> InPieces(HandoutFile tool) => tool.Content.Chunk(PieceBytesMax)
+        .Select((piece, index) => new HandoutFile($"{PackageSet.ToolId}.nupkg.{index + 1}", piece))
+        .Append(HandoutFile.OfText("pieces.config", PiecesConfiguration));
 
     // A folder feed has its packages at the top, or in a folder for each name and version.
     private static bool Contains(string folder, string package) => Directory.Exists(folder) && Directory.EnumerateFiles(

@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using System.Xml.Linq;
 
 namespace Labs.Grader.Authoring;
@@ -41,9 +44,14 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Hand
     public HandoutFile Write(string version)
     {
         using var archive = new MemoryStream();
-        HandoutFolder.WriteArchive(archive, Entries(version));
+        HandoutFolder.WriteArchive(archive, Entries(version), DateOf(version));
         return new HandoutFile($"{Id}.{version}.nupkg", archive.ToArray());
     }
+
+    // NuGet gives an unpacked file its date in the package, and MSBuild doesn't copy a file whose size and date are unchanged. So each
+    // version gets another date, within about 17 years. A zip archive stores only even seconds.
+    private static DateTimeOffset DateOf(string version) =>
+        HandoutFolder.Date.AddSeconds(2 * (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(version))) >> 4));
 
     private XElement Manifest(string version) => Element("package", Element(
         "metadata",

@@ -91,7 +91,7 @@ internal sealed class PackageSet
               </PropertyGroup>
             </Project>
             """);
-        var own = Kit.Files.ContentOf(Kit.Sdk).Concat(_program.Of("Labs.Analyzers")).Append(properties).Select(file => file.In("Sdk"));
+        var own = Kit.Files.ContentOf(Kit.Sdk).Concat(_program.Analyzers()).Append(properties).Select(file => file.In("Sdk"));
         return new Package(
             SdkId, "Builds labs, with compile errors for code that would leave the simulation.", [.. own, .. Kit.BuildFiles()])
         {

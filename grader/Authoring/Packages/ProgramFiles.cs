@@ -9,6 +9,9 @@ internal sealed class ProgramFiles
 
     private static readonly string[] Settings = [DependencyFile, "labs.runtimeconfig.json", "AllowedTypes.txt", "BannedSymbols.txt"];
 
+    private static readonly string[] BanAnalyzers =
+        ["Microsoft.CodeAnalysis.BannedApiAnalyzers.dll", "Microsoft.CodeAnalysis.CSharp.BannedApiAnalyzers.dll"];
+
     private readonly FileTree _folder = new(AppContext.BaseDirectory);
     private readonly JsonObject _libraries;
 
@@ -34,6 +37,9 @@ internal sealed class ProgramFiles
 
     /// <summary>Reads one of the framework's assemblies, with its symbols and documentation.</summary>
     public IEnumerable<HandoutFile> Of(string assembly) => PathsOf(assembly).Select(_folder.Read);
+
+    /// <summary>Reads the analyzers that find forbidden code.</summary>
+    public IEnumerable<HandoutFile> Analyzers() => [.. Of("Labs.Analyzers"), .. BanAnalyzers.Select(_folder.Read)];
 
     /// <summary>Lists the packages that one of the framework's assemblies needs. The framework's own ones have no version.</summary>
     public IEnumerable<(string Id, string? Version)> DependenciesOf(string assembly) =>

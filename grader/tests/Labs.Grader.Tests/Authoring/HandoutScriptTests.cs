@@ -127,6 +127,31 @@ public sealed class HandoutScriptTests
     }
 
     [Test]
+    public void On_Gradescope_the_trials_end_long_before_the_40_minutes()
+    {
+        Write("autograder/source/lab.txt", "one\n");
+        Write("autograder/source/lab", "echo \"$@\"\n");
+
+        var (_, output, _) = Bash("autograder/source/run_autograder", [("AUTOGRADER_ROOT", At("autograder"))]);
+
+        Assert.That(output, Does.Contain(" --total-time-limit 1500 --jobs 1"));
+    }
+
+    [TestCase("11.0.0", "the course needs .NET 10, and this machine has only other versions.")]
+    [TestCase("10.0.3", "this machine has no SDK of .NET 10.")]
+    public void With_only_a_later_SDK_the_launcher_asks_for_the_right_one(string runtime, string reason)
+    {
+        Write("repository/lab", File.ReadAllText(Path.Combine(Templates, "..", "Packages", "course", "lab")));
+        Write("repository/course/version", "1.3.0\n");
+        FakeDotnet($"[[ $1 == --list-runtimes ]] || exit 145; echo 'Microsoft.NETCore.App {runtime} [/any]'");
+
+        var (status, _, error) = Bash("repository/lab list", []);
+
+        Assert.That(status, Is.EqualTo(3));
+        Assert.That(error, Does.StartWith($"lab: {reason} Install the .NET SDK 10").And.EndWith("/download/dotnet/10.0\n"));
+    }
+
+    [Test]
     public void Gradescope_gets_a_result_even_if_the_grader_fails()
     {
         Write("autograder/source/lab.txt", "one\n");
@@ -158,6 +183,21 @@ public sealed class HandoutScriptTests
 
         Assert.That(run.Status, Is.EqualTo(expected), run.Output + run.Error);
         Assert.That(File.Exists(At("student/result.json")), Is.EqualTo(result.Length > 0));
+    }
+
+    [Test]
+    public void The_autograder_for_Classroom_50_cuts_a_report_that_GitHub_would_refuse()
+    {
+        Commit();
+        FakeDotnet("[[ -z $classroom50 ]] && exit 0; echo {} > \"$classroom50\"; seq 100000 > \"$markdown\"");
+        string script = Path.Combine(Templates, "..", "..", "recipes", "classroom50", "autograder.py");
+
+        var run = Run("bash", ["-c", $"cd repository && python3 '{script}'"], [("LABS_COURSE", At("repository")), ("LABS_LAB", "one")]);
+
+        Assert.That(run.Status, Is.Zero, run.Output + run.Error);
+        Assert.That(
+            _folder.Read("repository/release-body.md"),
+            Does.StartWith("**This report is too long").And.Contain("\n1\n2\n").And.Length.InRange(100_000, 125_000));
     }
 
     [Test]

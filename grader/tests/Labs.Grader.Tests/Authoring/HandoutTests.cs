@@ -42,7 +42,7 @@ public sealed class HandoutTests
             "framework/Labs.Framework/INode.cs", "framework/Labs.Framework/BannedSymbols.txt", "handout.json", "labs/README.md",
         ];
         Assert.That(_files.Keys, Is.SupersetOf(wanted));
-        Assert.That(_files.Keys, Is.SupersetOf(PackageSet.Ids.Select(id => $"course/packages/{id}.0.nupkg")));
+        Assert.That(_files.Keys, Is.SupersetOf(PackageSet.Ids.Except([PackageSet.ToolId]).Select(id => $"course/packages/{id}.0.nupkg")));
         Assert.That(CourseLayout.VersionIn(Students), Does.Match("-h[0-9a-f]{10}$"));
         Assert.That(_files.Keys.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal)), Has.All.StartsWith("labs/"));
         foreach (string lab in Directory.EnumerateDirectories(Path.Combine(Repository, "labs")).Select(path => Path.GetFileName(path)!))
@@ -50,6 +50,28 @@ public sealed class HandoutTests
             foreach (string part in (string[])["README.md", "lab.json", "api/", "src/", "tests/"])
                 Assert.That(_files.Keys, Has.Some.StartsWith($"labs/{lab}/{part}"));
         }
+    }
+
+    [Test]
+    public void No_file_is_too_large_for_a_template_on_GitHub()
+    {
+        Assert.That(_files.Where(file => file.Value.Length >= 10_000_000).Select(file => file.Key), Is.Empty);
+        Assert.That(PiecesOfTool().Count(), Is.InRange(1, 9), "the launchers join at most nine pieces");
+    }
+
+    // MSBuild would not copy an assembly with the same size and date.
+    [Test]
+    public void The_files_of_another_version_of_a_package_have_another_date()
+    {
+        var package = new Package("Any", "Any.", [new HandoutFile("lib/Any.dll", [1])]);
+
+        var dates = ((string[])["1.3.0-h0123456789", "1.3.0-h012345678a", "1.3.0"]).Select(version =>
+        {
+            using var archive = new ZipArchive(new MemoryStream(package.Write(version).Content));
+            return archive.GetEntry("lib/Any.dll")!.LastWriteTime.DateTime;
+        });
+
+        Assert.That(dates.Append(new DateTime(2000, 1, 1)), Is.Unique.And.All.LessThan(new DateTime(2020, 1, 1)));
     }
 
     [Test]
@@ -228,8 +250,7 @@ public sealed class HandoutTests
     public void A_handout_of_some_labs_has_nothing_of_the_others()
     {
         var files = new CourseFiles(new LabCatalog(Repository)).Of(["kv-server"]);
-        using var tool = new ZipArchive(
-            new MemoryStream(_files.Single(file => file.Key.Contains("/Labs.Tool.", StringComparison.Ordinal)).Value));
+        using var tool = new ZipArchive(new MemoryStream([.. PiecesOfTool().SelectMany(piece => piece)]));
 
         Assert.That(files.Select(file => file.Path), Has.All.Match(@"^(labs|course/suites)/kv-server/|^labs/[A-Z]+\.md$|^Labs\.sln$"));
         Assert.That(
@@ -301,6 +322,9 @@ public sealed class HandoutTests
         HandoutFolder.Write(root, [.. files.Select(file => new HandoutFile(file.Key, file.Value))]);
         return new LabCatalog(root);
     }
+
+    private IEnumerable<byte[]> PiecesOfTool() =>
+        _files.Where(file => file.Key.StartsWith("course/packages/Labs.Tool.nupkg.", StringComparison.Ordinal)).Select(file => file.Value);
 
     private static string Refusal(LabCatalog course) =>
         Assert.Throws<InputException>(() => new CourseFiles(course).Of(["kv-server"]))!.Message;

@@ -6,8 +6,8 @@ namespace Labs.Grader.Authoring;
 /// <remarks>It never overwrites other files, such as those of an existing repository.</remarks>
 internal static class HandoutFolder
 {
-    // A fixed date makes archives reproducible. NuGet gives an unpacked file this date, which must be valid in each time zone.
-    private static readonly DateTimeOffset Date = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    /// <summary>The date of the files in an archive. A fixed date makes archives reproducible.</summary>
+    public static readonly DateTimeOffset Date = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private static UnixFileMode Readable =>
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -44,14 +44,14 @@ internal static class HandoutFolder
 
     /// <summary>Writes the files into an archive.</summary>
     /// <remarks>The same files always give the same bytes.</remarks>
-    public static void WriteArchive(Stream stream, IReadOnlyList<HandoutFile> files)
+    public static void WriteArchive(Stream stream, IReadOnlyList<HandoutFile> files, DateTimeOffset? date = null)
     {
         using var archive = new ZipArchive(stream, ZipArchiveMode.Create, leaveOpen: true);
         foreach (var file in files)
         {
-            bool isPacked = file.Path.EndsWith(".nupkg", StringComparison.Ordinal);
+            bool isPacked = file.Path.Contains(".nupkg", StringComparison.Ordinal);
             var entry = archive.CreateEntry(file.Path, isPacked ? CompressionLevel.NoCompression : CompressionLevel.Optimal);
-            entry.LastWriteTime = Date;
+            entry.LastWriteTime = date ?? Date;
             entry.ExternalAttributes = (int)(file.IsProgram ? Executable : Readable) << 16;
             using var content = entry.Open();
             content.Write(file.Content);
