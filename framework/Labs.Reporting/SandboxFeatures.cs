@@ -33,4 +33,7 @@ public enum SandboxFeatures
 
     /// <summary>The process can't open other sockets than TCP's, such as UDP and Unix sockets.</summary>
     Sockets = 256,
+
+    /// <summary>The process can read only the files that it needs, such as those of .NET, the grader and the suite.</summary>
+    Reads = 512,
 }

@@ -12,5 +12,5 @@ internal sealed record ChildKind(string Verb, JsonSerializerContext Json)
     public IReadOnlyList<string> SwitchedOff { get; init; } = [];
 
     /// <summary>The access that the process keeps in its sandbox.</summary>
-    public SandboxAccess Access { get; init; } = SandboxAccess.None;
+    public SandboxAccess Access { get; init; } = SandboxAccess.Reading();
 }

@@ -15,6 +15,11 @@ internal static class ProcessSandbox
         AsStarted | SandboxFeatures.Session | SandboxFeatures.Files | SandboxFeatures.Programs | SandboxFeatures.Tcp
         | SandboxFeatures.Signals | SandboxFeatures.Sockets;
 
+    /// <summary>The features whose absence a grade reports.</summary>
+    /// <remarks>Each kernel with the needed features can limit reads. Only an unusual file system prevents it, and that must not stop the
+    /// grading of a course.</remarks>
+    public const SandboxFeatures Expected = Needed | SandboxFeatures.Reads;
+
     // Every child process has these two from its start.
     private const SandboxFeatures AsStarted = SandboxFeatures.Memory | SandboxFeatures.Environment;
 
@@ -37,6 +42,7 @@ internal static class ProcessSandbox
             return WithFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
 
         var session = StartSession() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
+        Landlock.HoldPaths(access);
         Restart(session | RestrictThread(access));
         // The restart has failed, so some threads are still outside.
         return WithFilter(session, access, isForAllThreads: true);
@@ -46,7 +52,7 @@ internal static class ProcessSandbox
     public static SandboxFeatures Probe()
     {
         if (!OperatingSystem.IsLinux()) return AsStarted;
-        var (active, access) = (AsStarted, SandboxAccess.None);
+        var (active, access) = (AsStarted, SandboxAccess.Reading());
         var thread = new Thread(
             () => active = WithFilter(SandboxFeatures.Session | RestrictThread(access), access, isForAllThreads: false));
         thread.Start();

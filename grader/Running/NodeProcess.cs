@@ -25,7 +25,8 @@ internal sealed class NodeProcess : IDisposable
     public NodeProcess(NodeJob job, Action<NodeProcess, NodeReport?> received)
     {
         CutOff = job.CutOff;
-        var kind = Kind with { Access = new SandboxAccess(job.Disk, [.. job.Ports.Values.Distinct()]) };
+        var access = SandboxAccess.Reading(job.Suite.All()) with { Folder = job.Disk, Ports = [.. job.Ports.Values.Distinct()] };
+        var kind = Kind with { Access = access };
         _process = ProcessStarter.Run(() => new ChildProcess<NodeReport>(kind, Memory));
         _process.Send(job);
         new Thread(() =>

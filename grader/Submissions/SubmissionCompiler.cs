@@ -39,11 +39,16 @@ internal static class SubmissionCompiler
     /// <summary>Compiles the sources of one lab.</summary>
     /// <param name="name">The assembly's name.</param>
     /// <param name="files">The sources.</param>
-    /// <param name="references">The paths of the framework's and the contract's assemblies.</param>
+    /// <param name="references">The paths of assemblies that the sources may use.</param>
+    /// <param name="libraries">The bytes of more such assemblies.</param>
     /// <param name="what">What the sources are, for the error message.</param>
     /// <exception cref="InputException">The sources don't compile; the message contains the compiler's errors.</exception>
     public static CompiledSubmission Compile(
-        string name, IReadOnlyList<SourceFile> files, IEnumerable<string> references, string what = "the submission")
+        string name,
+        IReadOnlyList<SourceFile> files,
+        IEnumerable<string> references,
+        IEnumerable<byte[]>? libraries = null,
+        string what = "the submission")
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
@@ -59,7 +64,11 @@ internal static class SubmissionCompiler
                 Parse("implicit usings", SourceText.From(ImplicitUsings, Encoding.UTF8)),
                 .. files.Select(file => Parse(file.Path, encoding.TextOf(file))),
             ],
-            [.. Net100.References.All, .. references.Select(path => MetadataReference.CreateFromFile(path))],
+            [
+                .. Net100.References.All,
+                .. references.Select(path => MetadataReference.CreateFromFile(path)),
+                .. (libraries ?? []).Select(bytes => MetadataReference.CreateFromImage(bytes)),
+            ],
             options);
 
         using var assembly = new MemoryStream();

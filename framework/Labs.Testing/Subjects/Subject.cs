@@ -43,9 +43,19 @@ public sealed class Subject
     /// <param name="images">The assemblies.</param>
     /// <param name="references">The paths of the assemblies that they reference, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
-    public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references)
+    public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
+        Weave(images, references, []);
+
+    /// <summary>Adds the step budget and the stack probe to a submission, in a process that can't open all of its references.</summary>
+    /// <param name="images">The assemblies.</param>
+    /// <param name="references">The paths of some assemblies that they reference.</param>
+    /// <param name="libraries">The bytes of the other assemblies that they reference, except those of the runtime.</param>
+    /// <exception cref="SubjectException">An assembly can't be read.</exception>
+    public static IReadOnlyList<SubmissionAssembly> Weave(
+        IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references, IEnumerable<byte[]> libraries)
     {
-        using var resolver = new SubjectReferences(images, references);
+        var others = libraries.Select(bytes => new SubmissionAssembly(bytes, null));
+        using var resolver = new SubjectReferences([.. others, .. images], references);
         return [.. images.Select(image => Weaver.Weave(image, resolver))];
     }
 

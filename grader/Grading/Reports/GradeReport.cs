@@ -75,7 +75,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintFailures(result, traced);
             foreach (string line in Advice.Lines(result)) Print(line);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
-            PrintMissing(ProcessSandbox.Needed & ~result.Sandbox);
+            PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
         }
 
         Print(isComplete ? Summary(result) : $"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");

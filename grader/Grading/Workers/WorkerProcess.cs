@@ -55,7 +55,7 @@ internal sealed class WorkerProcess : IDisposable
             return;
         }
 
-        _process = new ChildProcess<TrialReport>(isLong ? Long : Short, memory);
+        _process = new ChildProcess<TrialReport>((isLong ? Long : Short) with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
         _process.Send(job);
         (_loaded, _myTests) = (job.Images, job.MyTests);
     }

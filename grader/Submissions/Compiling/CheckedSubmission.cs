@@ -4,14 +4,16 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>A submission that was read, compiled and checked against the rules.</summary>
-/// <param name="Name">The name of its folder.</param>
 /// <param name="Files">The number of its files.</param>
 /// <param name="SourceHash">A hash of its files.</param>
 /// <param name="Images">The lab's assembly, then those of the labs that it builds on.</param>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
 internal sealed record CheckedSubmission(
-    string Name, int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<Violation> Violations)
+    int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<Violation> Violations)
 {
+    /// <summary>The name of its folder.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>The folder to which the paths of violations are relative; null if the files are in an archive.</summary>
     public string? Root { get; init; }
 

@@ -1,31 +1,37 @@
-using System.Diagnostics;
 using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Compiles submissions in a separate process, which is reused.</summary>
-/// <remarks>If a source crashes, blocks or floods the compiler, only that submission fails.</remarks>
-internal sealed class Compiler(CompilerLimits limits) : IDisposable
+/// <summary>Reads submissions, and has them compiled in a separate process, which can't read any of them itself.</summary>
+/// <param name="limits">The limits for one submission.</param>
+/// <param name="cache">The answers of earlier commands; null to compile each time.</param>
+internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null) : IDisposable
 {
     /// <summary>The hidden command that starts the process.</summary>
     public const string Verb = "compiler";
 
-    private static readonly ChildKind Kind = new(Verb, CompilerJson.Default);
+    /// <summary>The process that compiles.</summary>
+    public static readonly ChildKind Compiling = new(Verb, CompilerJson.Default);
 
-    // The interval at which the processor time is checked.
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+    /// <summary>The process that reads submissions with archives, because a damaged archive can fill the memory.</summary>
+    public static readonly ChildKind Unpacking = Compiling with { Access = new SandboxAccess(Readable: null) };
 
-    private readonly Lock _lock = new();
-    private ChildProcess<CompileReport>? _process;
+    private readonly CompilerProcess _compiler = new(Compiling, limits);
+    private readonly CompilerProcess _unpacker = new(Unpacking, limits);
 
     /// <summary>Reads, compiles and verifies a submission.</summary>
-    /// <remarks>Calls must not overlap.</remarks>
     /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
     public CheckedSubmission Check(CompileOrder order, CancellationToken cancel)
     {
-        var report = Ask(order, cancel);
-        if (report.Refused is { } refused) throw new InputException(refused);
-        return report.Submission ?? throw new GraderException($"the submission could not be compiled: {report.Broken}");
+        var (job, root) = order.Prepare(read => Read(read, cancel));
+        var report = cache?.Find(job);
+        if (report is null)
+        {
+            report = _compiler.Ask(new CompilerRequest(job), cancel);
+            cache?.Keep(job, report);
+        }
+
+        return (report.Submission ?? throw ErrorOf(report)) with { Name = order.Choice.Name, Root = root };
     }
 
     /// <summary>Hashes all files of a submission as in its result; returns an empty text if they can't be read.</summary>
@@ -33,67 +39,23 @@ internal sealed class Compiler(CompilerLimits limits) : IDisposable
 
     /// <summary>Returns the same hash as <see cref="HashOf"/>, and then those that earlier releases may have stored.</summary>
     public IReadOnlyList<string> HashesOf(SubmissionChoice choice, string lab, CancellationToken cancel) =>
-        Ask(new CompileOrder(choice.ToAbsolute(), lab, []) { IsHashOnly = true }, cancel).Hashes ?? [""];
+        SubmissionCheck.HashesOf(() => Read(new ReadOrder(choice.ToAbsolute(), lab), cancel));
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (_process is { } process) KeptProcesses.Release(process, limits);
-        _process = null;
+        _compiler.Dispose();
+        _unpacker.Dispose();
     }
 
-    private CompileReport Ask(CompileOrder order, CancellationToken cancel)
+    private ReadSubmission Read(ReadOrder order, CancellationToken cancel)
     {
-        lock (_lock)
-        {
-            return Await(order, cancel) ?? Await(order, cancel) ?? throw new GraderException(
-                "the compiler failed twice: it was killed, got no processor time, or the .NET runtime crashed; use fewer --jobs, or a machine with more memory");
-        }
+        if (order.IsPlainFolder()) return order.Read();
+        var report = _unpacker.Ask(new CompilerRequest(Read: order), cancel);
+        return report.Read ?? throw ErrorOf(report);
     }
 
-    // Returns null if the system is the cause, and not the submission.
-    private CompileReport? Await(CompileOrder order, CancellationToken cancel)
-    {
-        var process = _process ??= Take();
-        var before = process.ProcessorTime;
-        var watch = Stopwatch.StartNew();
-        bool isDone = false;
-        try
-        {
-            process.Send(order);
-            while (true)
-            {
-                if (process.TryTake(out var report, PollPeriod, cancel))
-                {
-                    isDone = true;
-                    return report;
-                }
-
-                if (process.HasClosed) return Blame(process.Death());
-                if (process.ProcessorTime - before > limits.Processor)
-                    return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");
-                if (watch.Elapsed > limits.Wall) return null;
-            }
-        }
-        finally
-        {
-            if (!isDone)
-            {
-                process.Dispose();
-                _process = null;
-            }
-        }
-    }
-
-    private ChildProcess<CompileReport> Take() =>
-        KeptProcesses.Take<CompileReport>(limits) ?? new ChildProcess<CompileReport>(Kind, limits.Memory);
-
-    private CompileReport? Blame(ChildDeath death) =>
-        death.Status == ChildExit.Killed || death.IsRuntimeCrash ? null : DoesNotCompile(DescribeExit(death.Status));
-
-    private string DescribeExit(int status) => status == ChildExit.Memory
-        ? $"the compiler used more than {limits.Memory / (1024 * 1024)} MB of memory"
-        : $"the compiler crashed (exit status {status}), for example because the code is nested thousands of levels deep";
-
-    private static CompileReport DoesNotCompile(string why) => new(Refused: $"the submission does not compile: {why}");
+    private static Exception ErrorOf(CompileReport report) => (report.Refused ?? report.Exhausted) is { } refused
+        ? new InputException(refused)
+        : new GraderException($"the submission could not be compiled: {report.Broken}");
 }

@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The compiler process: reads orders from a pipe and answers each with a report.</summary>
+/// <summary>A <see cref="CompilerProcess"/> from the inside: it reads orders from a pipe and answers each with a report.</summary>
 /// <remarks>It never loads a submission's code.</remarks>
 internal static class CompilerSide
 {
@@ -16,18 +16,18 @@ internal static class CompilerSide
     {
         var sandbox = ProcessSandbox.Enter();
         using var side = new ChildSide(orders, reports, CompilerJson.Default);
-        var inbox = new OrderInbox<CompileOrder>(side.Incoming);
+        var inbox = new OrderInbox<CompilerRequest>(side.Incoming);
         while (true)
             side.Outgoing.Write(Answer(inbox.Take(), sandbox));
     }
 
-    private static CompileReport Answer(CompileOrder order, SandboxFeatures sandbox)
+    private static CompileReport Answer(CompilerRequest request, SandboxFeatures sandbox)
     {
         try
         {
-            if (order.IsHashOnly)
-                return new CompileReport(Hashes: SubmissionCheck.HashesOf(order.Choice, order.Choice.Catalog.LabOf(order.Lab)));
-            return new CompileReport((order.MyTests?.Check() ?? SubmissionCheck.Run(order)) with { Sandbox = sandbox });
+            return request.Job is { } job
+                ? new CompileReport(SubmissionCheck.Run(job) with { Sandbox = sandbox })
+                : new CompileReport(Read: request.Read!.Read());
         }
         catch (InputException error)
         {

@@ -18,20 +18,28 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
     private static readonly Type[] Libraries =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(ScenarioAttribute).BaseType!];
 
-    /// <summary>Compiles the files, and looks for code that would leave the simulation.</summary>
+    /// <summary>Reads the suite, and returns the compiler's job.</summary>
+    public CompileJob ToJob() => new(
+        CompileKind.MyTests,
+        [new LabSources(MyTests.Folder, MyTests.NameBeside(Path.GetFileNameWithoutExtension(Suite.Assembly)), Files)],
+        [.. Suite.Contracts.Prepend(Suite.Assembly).Select(File.ReadAllBytes)]);
+
+    /// <summary>Compiles the files of such a job, and looks for code that would leave the simulation.</summary>
     /// <exception cref="InputException">They don't compile.</exception>
-    public CheckedSubmission Check()
+    public static CheckedSubmission Check(CompileJob job)
     {
-        string[] references = [.. Libraries.Select(type => type.Assembly.Location), Suite.Assembly, .. Suite.Contracts];
+        var sources = job.Labs.Single();
+        string[] framework = [.. Libraries.Select(type => type.Assembly.Location)];
         var compiled = SubmissionCompiler.Compile(
-            MyTests.NameBeside(Path.GetFileNameWithoutExtension(Suite.Assembly)),
-            [new SourceFile("implicit usings of tests", Encoding.UTF8.GetBytes(Usings)), .. Files],
-            references,
+            sources.Assembly,
+            [new SourceFile("implicit usings of tests", Encoding.UTF8.GetBytes(Usings)), .. sources.Files],
+            framework,
+            job.Libraries,
             MyTests.Folder);
         // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
         var found = SourceRules.Check(compiled.Compilation, BanList.Read(), CancellationToken.None);
         var banned = Causes.Of([.. found.Where(one => one.Rule == BanList.Rule).OrderBy(one => one.Location)]);
-        return new CheckedSubmission(MyTests.Folder, Files.Count, "", Subject.Weave([compiled.Image], references), banned)
+        return new CheckedSubmission(sources.Files.Count, "", Subject.Weave([compiled.Image], framework, job.Libraries), banned)
         {
             Warnings = compiled.Warnings,
         };

@@ -5,61 +5,38 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Reads, compiles and verifies a submission.</summary>
+/// <summary>Compiles and verifies a submission, in the process that calls it.</summary>
 internal static class SubmissionCheck
 {
-    /// <summary>Checks one submission.</summary>
+    private static string Api => typeof(INode).Assembly.Location;
+
+    /// <summary>Reads and checks one submission.</summary>
     /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
     public static CheckedSubmission Run(CompileOrder order)
     {
-        var catalog = order.Choice.Catalog;
-        var lab = catalog.LabOf(order.Lab);
-        if (order.Changed is { } changed) return CheckChanged(lab, changed, order.Contracts);
-        var sources = order.Choice.Read(lab);
-        List<string> notes = [];
-        List<CompiledSubmission> submitted = [CompileWithSkeleton(catalog, lab, sources, order.Contracts, notes)];
-        List<CompiledSubmission> references = [];
-        List<SourceFile> files = [.. sources.Files];
-        foreach (var below in catalog.LabsBelow(lab))
-        {
-            var (other, isSubmitted) = order.Choice.ReadBelow(below, lab);
-            if (!isSubmitted)
-            {
-                references.Add(CompileReference(below, other.Files, order.Contracts));
-                continue;
-            }
-
-            submitted.Add(CompileWithSkeleton(catalog, below, other, order.Contracts, notes));
-            files.AddRange(other.Files);
-        }
-
-        IReadOnlyList<SubmissionAssembly> images = [.. submitted.Concat(references).Select(one => one.Image)];
-        Findings[] findings = [.. submitted.Select(one => Verifier.Check(one, CancellationToken.None))];
-        return new CheckedSubmission(
-            order.Choice.Name,
-            files.Count,
-            SourceHash.Of(files),
-            order.IsSimulated ? Subject.Weave(images, [typeof(StepBudget).Assembly.Location, .. References(order.Contracts)]) : images,
-            [.. findings.SelectMany(one => one.Violations).OrderBy(found => found.Location)])
-        {
-            Warnings = [.. findings.SelectMany(one => one.Warnings), .. submitted.SelectMany(one => one.Warnings)],
-            Root = sources.Root,
-            Sources = [.. submitted.Select(SourcesOf)],
-            FormerHashes = SourceHash.Former(files),
-            Notes = notes,
-        };
+        var (job, root) = order.Prepare(read => read.Read());
+        return Run(job) with { Name = order.Choice.Name, Root = root };
     }
 
+    /// <summary>Checks the sources of a job.</summary>
+    /// <exception cref="InputException">They don't compile.</exception>
+    public static CheckedSubmission Run(CompileJob job) => job.Kind switch
+    {
+        CompileKind.MyTests => MyTestsSources.Check(job),
+        CompileKind.ChangedCopy => CheckChanged(job),
+        _ => CheckSubmission(job),
+    };
+
     /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
-    public static string HashOf(SubmissionChoice choice, Lab lab) => HashesOf(choice, lab)[0];
+    public static string HashOf(SubmissionChoice choice, Lab lab) => HashesOf(new ReadOrder(choice, lab.Name).Read)[0];
 
     /// <summary>Returns the same hash as <see cref="HashOf"/>, and then those that earlier releases may have stored.</summary>
-    public static IReadOnlyList<string> HashesOf(SubmissionChoice choice, Lab lab)
+    /// <param name="read">Reads the submission.</param>
+    public static IReadOnlyList<string> HashesOf(Func<ReadSubmission> read)
     {
         try
         {
-            var below = choice.Catalog.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab)).Where(one => one.IsSubmitted);
-            SourceFile[] files = [.. choice.Read(lab).Files, .. below.SelectMany(one => one.Sources.Files)];
+            var files = SubmittedFiles(read().Labs);
             return [SourceHash.Of(files), .. SourceHash.Former(files)];
         }
         catch (InputException)
@@ -73,14 +50,47 @@ internal static class SubmissionCheck
         ? ""
         : SourceHash.Of(labs.SelectMany(lab => SubmissionLocator.ReadSolution(catalog, catalog.LabOf(lab)).Files));
 
-    // The analyzers have seen the original. The assembly is checked again, because a change can bring dead code to life.
-    private static CheckedSubmission CheckChanged(Lab lab, IReadOnlyList<SourceFile> files, IReadOnlyList<string> contracts)
+    /// <summary>Compiles one lab's files.</summary>
+    /// <param name="lab">The lab.</param>
+    /// <param name="files">The files.</param>
+    /// <param name="contracts">The assemblies that suites share with submissions.</param>
+    /// <exception cref="InputException">The files don't compile.</exception>
+    public static CompiledSubmission Compile(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
+        SubmissionCompiler.Compile(lab.Assembly, files, [Api, .. contracts]);
+
+    private static CheckedSubmission CheckSubmission(CompileJob job)
     {
-        var compiled = Compile(lab, files, contracts);
-        var images = Subject.Weave([compiled.Image], [typeof(StepBudget).Assembly.Location, .. References(contracts)]);
-        var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
-        return new CheckedSubmission(lab.Name, files.Count, SourceHash.Of(files), images, [.. violations.Select(one => one.Violation)]);
+        List<string> notes = [];
+        CompiledSubmission[] submitted = [.. job.Labs.Where(lab => !lab.IsReference).Select(lab => CompileWithSpares(job, lab, notes))];
+        var references = job.Labs.Where(lab => lab.IsReference).Select(lab => CompileReference(job, lab));
+        IReadOnlyList<SubmissionAssembly> images = [.. submitted.Concat(references).Select(one => one.Image)];
+        Findings[] findings = [.. submitted.Select(one => Verifier.Check(one, CancellationToken.None))];
+        var files = SubmittedFiles(job.Labs);
+        return new CheckedSubmission(
+            files.Length,
+            SourceHash.Of(files),
+            job.Kind == CompileKind.Simulated ? Weave(job, images) : images,
+            [.. findings.SelectMany(one => one.Violations).OrderBy(found => found.Location)])
+        {
+            Warnings = [.. findings.SelectMany(one => one.Warnings), .. submitted.SelectMany(one => one.Warnings)],
+            Sources = [.. submitted.Select(SourcesOf)],
+            FormerHashes = SourceHash.Former(files),
+            Notes = notes,
+        };
     }
+
+    // The analyzers have seen the original. The assembly is checked again, because a change can bring dead code to life.
+    private static CheckedSubmission CheckChanged(CompileJob job)
+    {
+        var lab = job.Labs.Single();
+        var compiled = Compile(job, lab, lab.Files);
+        var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
+        return new CheckedSubmission(
+            lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(one => one.Violation)]);
+    }
+
+    private static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>
+        [.. labs.Where(lab => !lab.IsReference).SelectMany(lab => lab.Files)];
 
     private static IReadOnlyList<SourceFile> SourcesOf(CompiledSubmission compiled) =>
     [
@@ -89,18 +99,17 @@ internal static class SubmissionCheck
     ];
 
     // A missing file of the skeleton is replaced by the original, so that only the parts that need it lose points.
-    private static CompiledSubmission CompileWithSkeleton(
-        LabCatalog catalog, Lab lab, SubmissionSources sources, IReadOnlyList<string> contracts, List<string> notes)
+    private static CompiledSubmission CompileWithSpares(CompileJob job, LabSources lab, List<string> notes)
     {
-        if (sources.Note is { } note) notes.Add(note);
-        List<SourceFile> files = [.. sources.Files];
+        if (lab.Note is { } note) notes.Add(note);
+        List<SourceFile> files = [.. lab.Files];
         string? refusal = null;
         while (true)
         {
             try
             {
-                var compiled = Compile(lab, files, contracts);
-                string added = string.Join(", ", files.Skip(sources.Files.Count).Select(file => file.Path));
+                var compiled = Compile(job, lab, files);
+                string added = string.Join(", ", files.Skip(lab.Files.Count).Select(file => file.Path));
                 if (added.Length > 0) notes.Add($"The submission lacks some files, which were taken from the original lab: {added}.");
                 if (new SourceEncoding(files) is { IsGuess: true, Explanation: { } guess }) notes.Add(guess);
                 return compiled;
@@ -108,41 +117,35 @@ internal static class SubmissionCheck
             catch (InputException error)
             {
                 refusal ??= error.Message;
-                var present = files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
-                int count = files.Count;
-                files.AddRange(SubmissionLocator.ReadSkeleton(catalog, lab)
-                    .Where(file => !present.Contains(file.Path))
-                    .Where(file => error.Message.Contains($"'{Path.GetFileNameWithoutExtension(file.Path)}'", StringComparison.Ordinal)));
-                if (files.Count == count) throw new InputException(refusal + LinksOf(sources));
+                var needed = lab.Spares.Except(files)
+                    .Where(file => error.Message.Contains($"'{Path.GetFileNameWithoutExtension(file.Path)}'", StringComparison.Ordinal))
+                    .ToList();
+                if (needed.Count == 0) throw new InputException(refusal + LinksOf(lab));
+                files.AddRange(needed);
             }
         }
     }
 
     // The missing code may be in a linked file, which was not read.
-    private static string LinksOf(SubmissionSources sources) =>
-        sources.Links.Count == 0 ? "" : $"\nnot read, because symbolic links are not followed: {string.Join(", ", sources.Links)}";
+    private static string LinksOf(LabSources lab) =>
+        lab.Links.Count == 0 ? "" : $"\nnot read, because symbolic links are not followed: {string.Join(", ", lab.Links)}";
 
     // An error in the reference solution is not the student's fault.
-    private static CompiledSubmission CompileReference(Lab lab, IReadOnlyList<SourceFile> files, IReadOnlyList<string> contracts)
+    private static CompiledSubmission CompileReference(CompileJob job, LabSources lab)
     {
         try
         {
-            return Compile(lab, files, contracts);
+            return SubmissionCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Libraries, "it");
         }
         catch (InputException error)
         {
-            string errors = error.Message.Replace("the submission", "it", StringComparison.Ordinal);
-            throw new GraderException($"the reference solution of {lab.Name} can't be used: {errors}");
+            throw new GraderException($"the reference solution of {lab.Lab} can't be used: {error.Message}");
         }
     }
 
-    /// <summary>Compiles one lab's files.</summary>
-    /// <param name="lab">The lab.</param>
-    /// <param name="files">The files.</param>
-    /// <param name="contracts">The assemblies that suites share with submissions.</param>
-    /// <exception cref="InputException">The files don't compile.</exception>
-    public static CompiledSubmission Compile(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
-        SubmissionCompiler.Compile(lab.Assembly, files, References(contracts));
+    private static CompiledSubmission Compile(CompileJob job, LabSources lab, IReadOnlyList<SourceFile> files) =>
+        SubmissionCompiler.Compile(lab.Assembly, files, [Api], job.Libraries);
 
-    private static IEnumerable<string> References(IEnumerable<string> contracts) => [typeof(INode).Assembly.Location, .. contracts];
+    private static IReadOnlyList<SubmissionAssembly> Weave(CompileJob job, IReadOnlyList<SubmissionAssembly> images) =>
+        Subject.Weave(images, [typeof(StepBudget).Assembly.Location, Api], job.Libraries);
 }

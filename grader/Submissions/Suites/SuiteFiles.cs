@@ -9,4 +9,7 @@ internal sealed record SuiteFiles(string Lab, string Assembly, IReadOnlyList<str
     /// <summary>Lists the paths of the assemblies and their symbols.</summary>
     public IEnumerable<string> Binaries() =>
         Contracts.Prepend(Assembly).SelectMany(path => (string[])[path, Path.ChangeExtension(path, ".pdb")]).Where(File.Exists);
+
+    /// <summary>Lists all files that a process reads to run the suite.</summary>
+    public IEnumerable<string> All() => Binaries().Append(Lab);
 }

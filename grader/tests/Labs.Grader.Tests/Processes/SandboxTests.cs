@@ -1,10 +1,13 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Labs.Grader.Grading;
 using Labs.Grader.Processes;
+using Labs.Grader.Running;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -62,7 +65,10 @@ public sealed class SandboxTests
             throw new InvalidOperationException($"<{Everything()}|{InFinalizer(Everything)}>");
 
             static string Everything() =>
-                Try("write", () => File.WriteAllText("{{folder.Path}}/new", "text"))
+                Try("read", () => File.ReadAllText("{{folder.Path}}/old"))
+                + Try("list", () => Directory.GetFiles("{{folder.Path}}"))
+                + Try("root", () => File.ReadAllText("/proc/self/root{{folder.Path}}/old"))
+                + Try("write", () => File.WriteAllText("{{folder.Path}}/new", "text"))
                 + Try("mode", () => File.SetUnixFileMode("{{folder.Path}}/old", UnixFileMode.UserRead))
                 + Try("time", () => File.SetLastWriteTime("{{folder.Path}}/old", DateTime.UnixEpoch))
                 + Try("program", () => System.Diagnostics.Process.Start("true"))
@@ -77,7 +83,7 @@ public sealed class SandboxTests
         var result = submission.GradeUnverified(trials: 1, seed: 1);
         other.Kill();
 
-        string open = (ThisKernel.Landlock >= 1 ? "" : "write ")
+        string open = (ThisKernel.Landlock >= 1 ? "" : "read list root write ")
             + (ThisKernel.HasFilters ? "" : "mode time program ")
             + (ThisKernel.Offers.HasFlag(SandboxFeatures.Tcp) || result.Sandbox.HasFlag(SandboxFeatures.Network) ? "" : "tcp ")
             + (ThisKernel.HasFilters ? "" : "udp unix ")
@@ -140,6 +146,64 @@ public sealed class SandboxTests
     }
 
     [Test]
+    [Platform("Linux")]
+    public void The_compiler_cannot_open_the_files_of_a_course_but_the_unpacker_can()
+    {
+        using var course = new KeeperCourse();
+        var request = new CompilerRequest(Read: new ReadOrder(new SubmissionChoice(new LabCatalog(course.Root), null, []), "keeper"));
+        using var compiler = new CompilerProcess(Compiler.Compiling, CompilerLimits.Default);
+        using var unpacker = new CompilerProcess(Compiler.Unpacking, CompilerLimits.Default);
+
+        var report = compiler.Ask(request, CancellationToken.None);
+
+        Assert.That(unpacker.Ask(request, CancellationToken.None).Read!.Labs[0].Files, Is.Not.Empty);
+        if (ThisKernel.Landlock >= 1) Assert.That(report.Broken, Does.Contain("denied"));
+        else Assert.That(report.Read, Is.Not.Null);
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task A_real_server_can_read_its_own_disk_but_not_that_of_another()
+    {
+        using var folder = new ScratchFolder();
+        foreach (string disk in (string[])["own", "other"])
+            File.WriteAllText(Path.Combine(Directory.CreateDirectory($"{folder.Path}/{disk}").FullName, "note"), "");
+        string source = $$"""
+            public sealed class Theirs : Labs.Echo.IEcho
+            {
+                public Theirs(Labs.Framework.INode node) => throw new InvalidOperationException($"<{Read("own")}{Read("other")}>");
+                public string Say(string text) => text;
+                private static string Read(string disk) => Try(disk, () => File.ReadAllText($"{{folder.Path}}/{disk}/note"));
+                {{Attempts}}
+            }
+            """;
+        var suite = new LabCatalog(LabsProcess.Root).Open("echo");
+        var compiled = SubmissionCheck.Compile(suite.Suite.Lab, [new("A.cs", Encoding.UTF8.GetBytes(source))], suite.Files.Contracts);
+        string server = Deployment.ServerAddress(0);
+        var job = new NodeJob(suite.Files, [compiled.Image], new Dictionary<string, int> { [server] = FreePort() }, new byte[32])
+        {
+            Address = server,
+            Disk = $"{folder.Path}/own",
+            Options = new ServiceOptions(Servers: 1, Reads: null),
+        };
+        var failure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        using var process = new NodeProcess(job, (_, report) =>
+        {
+            if (report is null or { Failure: not null }) failure.TrySetResult(report?.Failure?.Message);
+        });
+
+        Assert.That(await failure.Task, Does.Contain(ThisKernel.Landlock >= 1 ? "<own >" : "<own other >"));
+
+        static int FreePort()
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, 0);
+            listener.Start();
+            return ((IPEndPoint)listener.LocalEndpoint).Port;
+        }
+    }
+
+    [Test]
     public void A_heap_limit_that_is_too_small_for_the_runtime_is_refused()
     {
         var kind = new ChildKind(WorkerProcess.Verb, WorkerJson.Default);
@@ -157,7 +221,7 @@ public sealed class SandboxTests
         var strict = submission.Grade("--trials", "1", "--require-isolation");
 
         Assert.That(json, Does.Contain("\"walls\": [\n    \"memory\",\n    \"environment\""));
-        bool lacksOne = !OperatingSystem.IsLinux() || !ThisKernel.Offers.HasFlag(ProcessSandbox.Needed);
+        bool lacksOne = !OperatingSystem.IsLinux() || !ThisKernel.Offers.HasFlag(ProcessSandbox.Expected);
         Assert.That(outcome.Output.Contains("This system lacks parts of the sandbox: ", StringComparison.Ordinal), Is.EqualTo(lacksOne));
         Assert.That(strict.Status, Is.EqualTo(lacksOne ? 3 : outcome.Status), strict.Error);
     }

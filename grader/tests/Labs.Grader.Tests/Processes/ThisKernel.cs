@@ -12,6 +12,7 @@ internal static class ThisKernel
         | (HasFilters ? SandboxFeatures.Programs | SandboxFeatures.Sockets : SandboxFeatures.None)
         | (HasFilters && Landlock >= 3 ? SandboxFeatures.Files : SandboxFeatures.None)
         | (HasFilters || Landlock >= 4 ? SandboxFeatures.Tcp : SandboxFeatures.None)
+        | (Landlock >= 1 ? SandboxFeatures.Reads : SandboxFeatures.None)
         | (Landlock >= 6 ? SandboxFeatures.Signals : SandboxFeatures.None);
 
     /// <summary>The version of Landlock; negative if it is missing or disabled.</summary>

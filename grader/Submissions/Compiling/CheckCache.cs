@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>The compiler's answers to earlier commands of this user, with one file for each job.</summary>
+/// <remarks>A file's name is a hash of the job and of the grader's program, so a file is never out of date. A missing, damaged or
+/// unwritable file only costs the time to compile.</remarks>
+/// <param name="folder">The folder, which must not be part of any submission or repository.</param>
+/// <param name="bytesMax">The size above which the files that were used longest ago are deleted.</param>
+internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024)
+{
+    /// <summary>The environment variable that names another folder for the cache, or turns it off.</summary>
+    public const string Variable = "LABS_CACHE";
+
+    private const string Extension = ".checked";
+    private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    // The code and the lists of rules. The list of dependencies stands for the other libraries, and the runtime's version for the runtime.
+    private static readonly Lazy<byte[]> Program = new(() => SHA256.HashData(
+    [
+        .. Directory.GetFiles(AppContext.BaseDirectory).Where(IsOfProgram).Order(StringComparer.Ordinal)
+            .SelectMany(path => SHA256.HashData(File.ReadAllBytes(path))),
+        .. System.Text.Encoding.UTF8.GetBytes(Environment.Version.ToString()),
+    ]));
+
+    /// <summary>Finds the user's cache; returns null if there is no place for one, or if it is turned off.</summary>
+    /// <param name="variable">Reads an environment variable.</param>
+    public static CheckCache? OfUser(Func<string, string?> variable)
+    {
+        // A relative path could lead into a submission.
+        string? above = variable(Variable) is { Length: > 0 } given ? given : Standard(variable);
+        return above is not null && Path.IsPathFullyQualified(above) ? new CheckCache(Path.Combine(above, "checked")) : null;
+    }
+
+    /// <summary>Returns the answer to a job; null if it has not been kept.</summary>
+    public CompileReport? Find(CompileJob job)
+    {
+        try
+        {
+            byte[] key = KeyOf(job);
+            string path = PathOf(key);
+            if (!File.Exists(path) || !IsPrivate()) return null;
+            byte[] file = File.ReadAllBytes(path);
+            byte[] content = file[Math.Min(SHA256.HashSizeInBytes, file.Length)..];
+            if (!file.AsSpan().StartsWith(HMACSHA256.HashData(key, content))) return null;
+            File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
+            return JsonSerializer.Deserialize(content, CompilerJson.Default.CompileReport);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Keeps the answer to a job, unless the machine or its limits have decided it.</summary>
+    public void Keep(CompileJob job, CompileReport report)
+    {
+        if (report is { Submission: null, Refused: null }) return;
+        try
+        {
+            byte[] key = KeyOf(job);
+            byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
+            if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
+            else Directory.CreateDirectory(folder, OnlyOwner);
+            if (!IsPrivate()) return;
+            // The file appears at once. What a killed command leaves is deleted like any old file.
+            string part = PathOf(RandomNumberGenerator.GetBytes(8));
+            File.WriteAllBytes(part, [.. HMACSHA256.HashData(key, content), .. content]);
+            File.Move(part, PathOf(key), overwrite: true);
+            Trim();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The next command compiles again.
+        }
+    }
+
+    private static string? Standard(Func<string, string?> variable)
+    {
+        if (variable("XDG_CACHE_HOME") is { Length: > 0 } caches) return Path.Combine(caches, "labs");
+        if (OperatingSystem.IsWindows()) return variable("LOCALAPPDATA") is { } local ? Path.Combine(local, "labs") : null;
+        return variable("HOME") is { } home ? Path.Combine(home, OperatingSystem.IsMacOS() ? "Library/Caches" : ".cache", "labs") : null;
+    }
+
+    private static bool IsOfProgram(string path) =>
+        Path.GetFileName(path) is var name && (name is "labs.deps.json" || name.EndsWith(".txt", StringComparison.Ordinal)
+            || (name.StartsWith("labs.", StringComparison.OrdinalIgnoreCase) && name.EndsWith(".dll", StringComparison.Ordinal)));
+
+    private static byte[] KeyOf(CompileJob job) =>
+        HMACSHA256.HashData(Program.Value, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));
+
+    private string PathOf(byte[] key) => Path.Combine(folder, Convert.ToHexStringLower(key) + Extension);
+
+    // Someone else may have made the folder, for example in /tmp. Git and archives create folders that others can read.
+    private bool IsPrivate() => OperatingSystem.IsWindows() || (File.GetUnixFileMode(folder) & ~UnixFileMode.SetGroup) == OnlyOwner;
+
+    private void Trim()
+    {
+        long bytes = 0;
+        foreach (var file in new DirectoryInfo(folder).GetFiles($"*{Extension}").OrderByDescending(file => file.LastWriteTimeUtc))
+        {
+            if ((bytes += file.Length) > bytesMax) file.Delete();
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace Labs.Grader.Submissions;
+
+/// <summary>What the sources of a <see cref="CompileJob"/> are.</summary>
+internal enum CompileKind
+{
+    /// <summary>A submission for the simulation, which needs the step budget.</summary>
+    Simulated,
+
+    /// <summary>A submission for real processes.</summary>
+    Real,
+
+    /// <summary>A copy of a checked submission, with a planted bug.</summary>
+    ChangedCopy,
+
+    /// <summary>A student's own tests.</summary>
+    MyTests,
+}

@@ -1,0 +1,64 @@
+using Labs.Testing;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>A request to read the sources of one submission.</summary>
+/// <param name="Choice">The submission.</param>
+/// <param name="Lab">The lab's name.</param>
+internal sealed record ReadOrder(SubmissionChoice Choice, string Lab)
+{
+    /// <summary>Whether the submission is a folder that can be listed, and has no archive.</summary>
+    public bool IsPlainFolder()
+    {
+        if (!Directory.Exists(Choice.Folder)) return false;
+        try
+        {
+            using var files = HandedInFiles.Open(Choice.Folder, new ArchiveBudget(ArchiveLimits.Submission));
+            return files.Archives.Count == 0;
+        }
+        catch (Exception error) when (error is InputException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads the sources in this process.</summary>
+    /// <exception cref="InputException">The submission is missing or invalid.</exception>
+    public ReadSubmission Read()
+    {
+        var lab = Choice.Catalog.LabOf(Lab);
+        var sources = Choice.Read(lab);
+        List<LabSources> labs = [Submitted(lab, sources)];
+        foreach (var below in Choice.Catalog.LabsBelow(lab))
+        {
+            var (other, isSubmitted) = Choice.ReadBelow(below, lab);
+            labs.Add(isSubmitted ? Submitted(below, other) : new(below.Name, below.Assembly, other.Files) { IsReference = true });
+        }
+
+        return new ReadSubmission(labs, sources.Root);
+    }
+
+    private LabSources Submitted(Lab lab, SubmissionSources sources)
+    {
+        var present = sources.Files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return new LabSources(lab.Name, lab.Assembly, sources.Files)
+        {
+            Spares = [.. SkeletonOf(lab).Where(file => !present.Contains(file.Path))],
+            Note = sources.Note,
+            Links = sources.Links,
+        };
+    }
+
+    // In a student's repository, the skeleton's folder has the student's own work. An error there must not stop another submission.
+    private IReadOnlyList<SourceFile> SkeletonOf(Lab lab)
+    {
+        try
+        {
+            return SubmissionLocator.ReadSkeleton(Choice.Catalog, lab);
+        }
+        catch (InputException)
+        {
+            return [];
+        }
+    }
+}
