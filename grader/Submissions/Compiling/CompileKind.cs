@@ -1,6 +1,6 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>What the sources of a <see cref="CompileJob"/> are.</summary>
+/// <summary>The kind of the sources in a <see cref="CompileJob"/>.</summary>
 internal enum CompileKind
 {
     /// <summary>A submission for the simulation, which needs the step budget.</summary>
