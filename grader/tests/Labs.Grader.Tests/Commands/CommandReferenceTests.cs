@@ -38,6 +38,7 @@ public sealed class CommandReferenceTests
         ("LABS_TIME_LIMIT", "`dotnet test`", "The wall-clock time of one trial, in seconds."),
         ("LABS_APPROVE", "`dotnet test`", "With `1`, tests rewrite their approved texts, such as this page, unless `CI` is `true`."),
         ("LABS_ROOT", "`labs`", "The repository of the course ([default](packages.md#which-labs-a-command-uses))."),
+        ("LABS_CACHE", "`labs`", "An absolute path for the [cache of checked submissions](limits.md#the-cache), or `off`."),
         ("LABS_COURSE", "the recipe for Classroom 50", "The Git address of the course's repository."),
         ("LABS_LAB", "the recipe for Classroom 50", "The lab to grade."),
     ];
