@@ -10,6 +10,7 @@ return args switch
 {
     [WorkerProcess.Verb, var orders, var reports] => Worker.Run(orders, reports),
     [Compiler.Verb, var orders, var reports] => CompilerSide.Run(orders, reports),
+    [CompilerServer.Verb, var socket] => CompilerServer.Run(socket),
     [NodeSide.Verb, var orders, var reports] => NodeSide.Run(orders, reports),
     [SourceList.Verb] => SourceList.Run(),
     _ => RunCommand(args),

@@ -181,6 +181,7 @@ internal sealed partial class BatchCommand
     {
         var catalog = skeleton.Catalog;
         var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
         // An earlier release may have read the same file as another secret.
         if (_context.PathOf(parsed.GetValue(_out)) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;

@@ -126,7 +126,7 @@ internal sealed class GradeCommand
     private GradeRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice choice, ResultCheck? check)
     {
         var shard = parsed.GetValue(_shard);
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = Compiler.For(choice);
         var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, _context.Cancel) : null;
         var (parts, pattern) = (parsed.GetValue(_part), parsed.GetValue(_scenario));
         var scenarios = mine is not null
@@ -135,6 +135,7 @@ internal sealed class GradeCommand
         string? all = shard is null ? null : Shard.HashOf(scenarios, parsed.GetValue(_trials));
         scenarios = shard?.Of(scenarios) ?? scenarios;
         var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
         if (check is not null && secret is not null)
             secret = secret.For(check.BaseSeed) ?? throw new InputException("the result was graded with the seeds of another secret");
         ulong baseSeed = secret?.SetId ?? check?.BaseSeed ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name);

@@ -104,6 +104,7 @@ internal sealed class QuizCommand
         var secret = SeedSecret.Read(
             _context.PathOf(parsed.GetValue(_seedSecret)) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
             lab.Name);
+        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
         var results = new ResultsFolder(path);
         var import = Import(parsed, download, results, course, lab);
         var quiz = new ClassQuiz

@@ -39,7 +39,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = Compiler.For(choice);
         return ForTerminal(suite, choice, () => Load(compiler, suite, choice, cancel, isSimulated));
     }
 
@@ -67,7 +67,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public static (LoadedSubmission Submission, IReadOnlyList<Violation> Violations) Check(
         BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel)
     {
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = Compiler.For(choice);
         return ForTerminal(suite, choice, () => Check(compiler, suite, choice, cancel));
     }
 

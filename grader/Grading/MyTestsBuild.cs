@@ -16,7 +16,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     /// <inheritdoc cref="Load(Compiler, LabCatalog, BuiltSuite, CancellationToken)"/>
     public static MyTestsBuild Load(LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)
     {
-        using var compiler = new Compiler(CompilerLimits.Default);
+        using var compiler = Compiler.For(new SubmissionChoice(catalog, null, []));
         return Load(compiler, catalog, suite, cancel);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Labs.Grader.Processes;
 
 namespace Labs.Grader.Grading;
 
@@ -35,6 +36,15 @@ internal sealed class SeedSecret
         if (path is null) return null;
         if (seed is not null) throw new InputException("--seed and --seed-secret can't be combined; use one of them");
         return Read(path, lab);
+    }
+
+    /// <summary>Warns if the sandbox can't hide a secret's file from submissions.</summary>
+    /// <param name="path">The secret's file; null for none.</param>
+    /// <param name="errors">The writer for the warning.</param>
+    public static void WarnIfReadable(UserPath? path, TextWriter errors)
+    {
+        if (path is not null && ProgramPaths.Covering(path) is { } folder)
+            errors.WriteLine($"Warning: the sandbox can't hide the secret {path}, because submissions must be able to read {folder}. Move the secret out of that folder.");
     }
 
     /// <summary>Reads a secret's file, and ignores white space around the secret.</summary>

@@ -6,8 +6,6 @@ namespace Labs.Grader.Processes;
 /// <summary>The files and folders that each process of the grader reads on Linux, whatever its work is.</summary>
 internal static class ProgramPaths
 {
-    private const int LinksMax = 40;
-
     // A path that this system lacks is ignored.
     private static readonly string[] OfSystem =
     [
@@ -27,11 +25,7 @@ internal static class ProgramPaths
         : [];
 
     /// <summary>Returns the path that makes a file readable in each sandbox; null if there is none.</summary>
-    public static string? Covering(string file)
-    {
-        string real = Real(file);
-        return All.Select(Real).FirstOrDefault(path => real == path || real.StartsWith($"{path}/", StringComparison.Ordinal));
-    }
+    public static string? Covering(string file) => All.FirstOrDefault(path => RealPath.IsIn(file, path));
 
     // Only parts of .NET's folder, because it may have been unpacked into a folder with other files.
     private static IEnumerable<string> OfDotnet()
@@ -57,18 +51,5 @@ internal static class ProgramPaths
             .Select(line => line.IndexOf('/', StringComparison.Ordinal) is >= 0 and var start ? line[start..] : "")
             .Where(path => path.EndsWith(".so", StringComparison.Ordinal) || path.Contains(".so.", StringComparison.Ordinal))
             .Distinct();
-    }
-
-    private static string Real(string path) => Follow(Path.GetFullPath(path), LinksMax);
-
-    // The kernel follows the links in each part of a path.
-    private static string Follow(string path, int linksLeft)
-    {
-        path = Path.TrimEndingDirectorySeparator(path);
-        if (Path.GetDirectoryName(path) is not { } above) return path;
-        string folder = Follow(above, linksLeft), entry = Path.Combine(folder, Path.GetFileName(path));
-        return linksLeft > 0 && new FileInfo(entry).LinkTarget is { } target
-            ? Follow(Path.GetFullPath(target, folder), linksLeft - 1)
-            : entry;
     }
 }

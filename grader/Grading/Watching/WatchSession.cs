@@ -8,7 +8,7 @@ namespace Labs.Grader.Grading;
 /// from when they are saved until they pass. At other times they run after the lab's first answer, and get one line.</remarks>
 internal sealed class WatchSession : IDisposable
 {
-    private readonly Compiler _compiler = new(CompilerLimits.Default);
+    private readonly Compiler _compiler;
     private readonly WorkerPool _pool = new(Environment.ProcessorCount, WorkerLimits.Default);
     private readonly SortedSet<string> _leftOut = [];
     private readonly BuiltSuite _suite;
@@ -30,6 +30,7 @@ internal sealed class WatchSession : IDisposable
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report)
     {
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
+        _compiler = Compiler.For(choice);
         _files = new SavedFiles(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, suite.Suite.Lab.Name) { IsLeftOut = LeaveOut };
         // A test that needs unwritten code is only news for a student who is working on it.

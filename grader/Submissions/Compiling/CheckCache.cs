@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 
 namespace Labs.Grader.Submissions;
@@ -6,7 +7,7 @@ namespace Labs.Grader.Submissions;
 /// <summary>The compiler's answers to earlier commands of this user, with one file for each job.</summary>
 /// <remarks>A file's name is a hash of the job and of the grader's program, so a file is never out of date. A missing, damaged or
 /// unwritable file only costs the time to compile.</remarks>
-/// <param name="folder">The folder, which must not be part of any submission or repository.</param>
+/// <param name="folder">The folder, which must not have come with a submission.</param>
 /// <param name="bytesMax">The size above which the files that were used longest ago are deleted.</param>
 internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024)
 {
@@ -14,21 +15,39 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     public const string Variable = "LABS_CACHE";
 
     private const string Extension = ".checked";
+    private const int SocketPathMax = 100;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    // The code and the lists of rules. The list of dependencies stands for the other libraries, and the runtime's version for the runtime.
+    // An answer names the sandbox of the machine that gave it, and several machines may share a home folder.
     private static readonly Lazy<byte[]> Program = new(() => SHA256.HashData(
     [
-        .. Directory.GetFiles(AppContext.BaseDirectory).Where(IsOfProgram).Order(StringComparer.Ordinal)
-            .SelectMany(path => SHA256.HashData(File.ReadAllBytes(path))),
-        .. System.Text.Encoding.UTF8.GetBytes(Environment.Version.ToString()),
+        .. ProgramFiles().SelectMany(path => SHA256.HashData(File.ReadAllBytes(path))),
+        .. Encoding.UTF8.GetBytes($"{Environment.Version} {Environment.MachineName}"),
     ]));
+
+    /// <summary>The folder with the files.</summary>
+    public string Folder => folder;
+
+    /// <summary>The path at which the <see cref="CompilerServer"/> of this program listens; null if it can't have one.</summary>
+    /// <remarks>On Windows, a running program can't be replaced or deleted, so no process stays.</remarks>
+    public string? ServerSocket
+    {
+        get
+        {
+            if (OperatingSystem.IsWindows()) return null;
+            // A build changes the files of a server that is running, even if a later build brings their content back.
+            var files = ProgramFiles().Select(path => $"{path} {File.GetLastWriteTimeUtc(path).Ticks}");
+            byte[] hash = HMACSHA256.HashData(Program.Value, Encoding.UTF8.GetBytes(string.Join('\n', files)));
+            string path = Path.Combine(folder, Convert.ToHexStringLower(hash.AsSpan(0, 8)));
+            return Encoding.UTF8.GetByteCount(path) <= SocketPathMax ? path : null;
+        }
+    }
 
     /// <summary>Finds the user's cache; returns null if there is no place for one, or if it is turned off.</summary>
     /// <param name="variable">Reads an environment variable.</param>
     public static CheckCache? OfUser(Func<string, string?> variable)
     {
-        // A relative path could lead into a submission.
+        // This ignores 'off', and other relative paths, which could lead into a submission.
         string? above = variable(Variable) is { Length: > 0 } given ? given : Standard(variable);
         return above is not null && Path.IsPathFullyQualified(above) ? new CheckCache(Path.Combine(above, "checked")) : null;
     }
@@ -56,14 +75,11 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     /// <summary>Keeps the answer to a job, unless the machine or its limits have decided it.</summary>
     public void Keep(CompileJob job, CompileReport report)
     {
-        if (report is { Submission: null, Refused: null }) return;
+        if (report is { Submission: null, Refused: null } || !TryCreate()) return;
         try
         {
             byte[] key = KeyOf(job);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
-            if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
-            else Directory.CreateDirectory(folder, OnlyOwner);
-            if (!IsPrivate()) return;
             // The file appears at once. What a killed command leaves is deleted like any old file.
             string part = PathOf(RandomNumberGenerator.GetBytes(8));
             File.WriteAllBytes(part, [.. HMACSHA256.HashData(key, content), .. content]);
@@ -76,6 +92,21 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         }
     }
 
+    /// <summary>Creates the folder if it is missing, and returns whether it can be used.</summary>
+    public bool TryCreate()
+    {
+        try
+        {
+            if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
+            else Directory.CreateDirectory(folder, OnlyOwner);
+            return IsPrivate();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     private static string? Standard(Func<string, string?> variable)
     {
         if (variable("XDG_CACHE_HOME") is { Length: > 0 } caches) return Path.Combine(caches, "labs");
@@ -83,9 +114,10 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         return variable("HOME") is { } home ? Path.Combine(home, OperatingSystem.IsMacOS() ? "Library/Caches" : ".cache", "labs") : null;
     }
 
-    private static bool IsOfProgram(string path) =>
-        Path.GetFileName(path) is var name && (name is "labs.deps.json" || name.EndsWith(".txt", StringComparison.Ordinal)
-            || (name.StartsWith("labs.", StringComparison.OrdinalIgnoreCase) && name.EndsWith(".dll", StringComparison.Ordinal)));
+    // The code and the lists of rules. The list of dependencies stands for the other libraries.
+    private static IEnumerable<string> ProgramFiles() => ((string[])["labs.dll", "Labs.*.dll", "labs.deps.json", "*.txt"])
+        .SelectMany(pattern => Directory.GetFiles(AppContext.BaseDirectory, pattern))
+        .Order(StringComparer.Ordinal);
 
     private static byte[] KeyOf(CompileJob job) =>
         HMACSHA256.HashData(Program.Value, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));

@@ -5,7 +5,8 @@ namespace Labs.Grader.Submissions;
 /// <summary>Reads submissions, and has them compiled in a separate process, which can't read any of them itself.</summary>
 /// <param name="limits">The limits for one submission.</param>
 /// <param name="cache">The answers of earlier commands; null to compile each time.</param>
-internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null) : IDisposable
+/// <param name="server">The socket of the <see cref="CompilerServer"/> to use; null for a process that ends with this object.</param>
+internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, string? server = null) : IDisposable
 {
     /// <summary>The hidden command that starts the process.</summary>
     public const string Verb = "compiler";
@@ -19,18 +20,21 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null) 
     private readonly CompilerProcess _compiler = new(Compiling, limits);
     private readonly CompilerProcess _unpacker = new(Unpacking, limits);
 
+    /// <summary>Creates the compiler for a command on one submission, which reuses the work of the user's earlier commands.</summary>
+    public static Compiler For(SubmissionChoice choice)
+    {
+        // A cache inside the submission came with it, for example if a container has the student's repository as its home folder.
+        var cache = choice.Catalog.Cache is { } found && !RealPath.IsIn(found.Folder, choice.Folder) ? found : null;
+        // Only students compile again and again. After the grade of someone else's work, no process stays.
+        return new Compiler(CompilerLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
+    }
+
     /// <summary>Reads, compiles and verifies a submission.</summary>
     /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
     public CheckedSubmission Check(CompileOrder order, CancellationToken cancel)
     {
         var (job, root) = order.Prepare(read => Read(read, cancel));
-        var report = cache?.Find(job);
-        if (report is null)
-        {
-            report = _compiler.Ask(new CompilerRequest(job), cancel);
-            cache?.Keep(job, report);
-        }
-
+        var report = cache?.Find(job) ?? Compile(job, cancel);
         return (report.Submission ?? throw ErrorOf(report)) with { Name = order.Choice.Name, Root = root };
     }
 
@@ -46,6 +50,16 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null) 
     {
         _compiler.Dispose();
         _unpacker.Dispose();
+    }
+
+    private CompileReport Compile(CompileJob job, CancellationToken cancel)
+    {
+        var report = server is not null && cache?.TryCreate() == true ? CompilerServer.TryAsk(server, job, cancel) : null;
+        cancel.ThrowIfCancellationRequested();
+        report ??= _compiler.Ask(new CompilerRequest(job), cancel);
+        // A hunt compiles dozens of copies, and each only once.
+        if (job.Kind != CompileKind.ChangedCopy) cache?.Keep(job, report);
+        return report;
     }
 
     private ReadSubmission Read(ReadOrder order, CancellationToken cancel)

@@ -204,6 +204,22 @@ public sealed class SandboxTests
     }
 
     [Test]
+    [Platform("Linux")]
+    public void A_secret_gets_a_warning_only_if_submissions_can_read_its_folder()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        string beside = Path.Combine(submission.Folder, "secret"), linked = Path.Combine(submission.Folder, "linked");
+        File.WriteAllText(beside, "0123456789abcdef0123");
+        // Any small file can be a secret.
+        File.CreateSymbolicLink(linked, Path.Combine(AppContext.BaseDirectory, "labs.runtimeconfig.json"));
+
+        Assert.That(submission.Grade("--seed-secret", "secret").Error, Is.Empty);
+        Assert.That(
+            submission.Grade("--seed-secret", "linked").Error,
+            Does.StartWith("Warning: the sandbox can't hide the secret linked, because").And.Contain(AppContext.BaseDirectory));
+    }
+
+    [Test]
     public void A_heap_limit_that_is_too_small_for_the_runtime_is_refused()
     {
         var kind = new ChildKind(WorkerProcess.Verb, WorkerJson.Default);

@@ -24,6 +24,7 @@ internal sealed class PromptProcess : IDisposable
             WorkingDirectory = LabsProcess.Root,
         };
         start.Environment["LABS_ROOT"] = LabsProcess.Root;
+        start.Environment["LABS_CACHE"] = "off";
         _process = DefaultSignals.Start(start);
         _process.OutputDataReceived += (_, line) => Take(line.Data);
         _process.ErrorDataReceived += (_, line) => Take(line.Data);

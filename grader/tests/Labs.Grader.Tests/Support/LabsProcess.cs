@@ -23,6 +23,7 @@ internal sealed class LabsProcess : IDisposable
             WorkingDirectory = folder,
         };
         start.Environment["LABS_ROOT"] = Root;
+        start.Environment["LABS_CACHE"] = "off";
         // These tests may run in a job of GitHub, whose log the grader must not use.
         start.Environment.Remove("GITHUB_ACTIONS");
         _process = DefaultSignals.Start(start);

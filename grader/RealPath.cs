@@ -1,0 +1,24 @@
+namespace Labs.Grader;
+
+/// <summary>Compares paths after following their symbolic links.</summary>
+internal static class RealPath
+{
+    private const int LinksMax = 40;
+
+    /// <summary>Whether a path leads to a place, or to something inside it. Neither has to exist.</summary>
+    public static bool IsIn(string path, string place)
+    {
+        string relative = Path.GetRelativePath(Follow(Path.GetFullPath(place), LinksMax), Follow(Path.GetFullPath(path), LinksMax));
+        return !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
+    }
+
+    private static string Follow(string path, int linksLeft)
+    {
+        path = Path.TrimEndingDirectorySeparator(path);
+        if (Path.GetDirectoryName(path) is not { } above) return path;
+        string folder = Follow(above, linksLeft), entry = Path.Combine(folder, Path.GetFileName(path));
+        return linksLeft > 0 && Path.Exists(entry) && new FileInfo(entry).LinkTarget is { } target
+            ? Follow(Path.GetFullPath(target, folder), linksLeft - 1)
+            : entry;
+    }
+}

@@ -1,0 +1,208 @@
+using System.Diagnostics;
+using System.Globalization;
+using Labs.Grader.Submissions;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests what commands leave to later ones: the compiler's answers, and the compiler itself.</summary>
+public sealed class CheckCacheTests
+{
+    private static readonly CompileReport Answer = new(Refused: "the kept answer");
+
+    private ScratchFolder _folder = null!;
+
+    private string CacheFolder => Path.Combine(_folder.Path, "checked");
+
+    [SetUp]
+    public void MakeFolder() => _folder = new ScratchFolder();
+
+    [TearDown]
+    public void DeleteFolder() => _folder.Dispose();
+
+    [Test]
+    public void An_answer_is_found_only_for_the_same_sources_contracts_and_kind()
+    {
+        var cache = new CheckCache(CacheFolder);
+
+        cache.Keep(Job(1), Answer);
+
+        Assert.That(new CheckCache(CacheFolder).Find(Job(1)), Is.EqualTo(Answer));
+        CompileJob[] others = [Job(2), Job(1) with { Libraries = [[1]] }, Job(1) with { Kind = CompileKind.Real }];
+        Assert.That(others.Select(cache.Find), Is.All.Null);
+    }
+
+    [Test]
+    public void An_answer_that_depends_on_the_machine_is_not_kept()
+    {
+        var cache = new CheckCache(CacheFolder);
+
+        cache.Keep(Job(1), new CompileReport(Exhausted: "too slow"));
+        cache.Keep(Job(2), new CompileReport(Broken: "a bug"));
+
+        Assert.That((cache.Find(Job(1)), cache.Find(Job(2))), Is.EqualTo(((CompileReport?)null, (CompileReport?)null)));
+    }
+
+    [Test]
+    public void A_file_that_was_cut_or_changed_is_ignored_and_replaced()
+    {
+        var cache = new CheckCache(CacheFolder);
+        cache.Keep(Job(1), Answer);
+        string path = Directory.GetFiles(CacheFolder).Single();
+        byte[] whole = File.ReadAllBytes(path);
+
+        for (int place = 0; place < whole.Length; place++)
+        {
+            File.WriteAllBytes(path, whole[..place]);
+            Assert.That(cache.Find(Job(1)), Is.Null, $"cut at {place}");
+            File.WriteAllBytes(path, [.. whole[..place], (byte)(whole[place] ^ 1), .. whole[(place + 1)..]]);
+            Assert.That(cache.Find(Job(1)), Is.Null, $"changed at {place}");
+        }
+
+        cache.Keep(Job(1), Answer);
+        Assert.That(cache.Find(Job(1)), Is.EqualTo(Answer));
+    }
+
+    [Test]
+    public void A_full_cache_loses_the_answer_that_was_used_longest_ago()
+    {
+        var cache = new CheckCache(CacheFolder, bytesMax: 25_000);
+        var large = new CompileReport(Refused: new string('x', 10_000));
+        cache.Keep(Job(1), large);
+        cache.Keep(Job(2), large);
+        foreach (string file in Directory.GetFiles(CacheFolder)) File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+
+        cache.Find(Job(1));
+        cache.Keep(Job(3), large);
+
+        Assert.That(Enumerable.Range(1, 3).Select(number => cache.Find(Job(number)) is not null), Is.EqualTo([true, false, true]));
+    }
+
+    [Test]
+    public void Commands_at_the_same_time_get_the_right_answer_or_none()
+    {
+        var cache = new CheckCache(CacheFolder, bytesMax: 600);
+
+        Parallel.For(0, 400, step =>
+        {
+            cache.Keep(Job(step % 7), new CompileReport(Refused: $"{step % 7}"));
+            Assert.That(cache.Find(Job(step % 5))?.Refused, Is.Null.Or.EqualTo($"{step % 5}"));
+        });
+    }
+
+    [Test]
+    public void A_folder_that_cannot_be_written_or_that_others_can_open_is_not_used()
+    {
+        _folder.Write("file", "");
+        var (blocked, open) = (new CheckCache(Path.Combine(_folder.Path, "file", "checked")), new CheckCache(CacheFolder));
+
+        blocked.Keep(Job(1), Answer);
+        open.Keep(Job(1), Answer);
+
+        Assert.That(blocked.Find(Job(1)), Is.Null);
+        if (OperatingSystem.IsWindows()) return;
+        File.SetUnixFileMode(CacheFolder, File.GetUnixFileMode(CacheFolder) | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute);
+        Assert.That(open.Find(Job(1)), Is.Null);
+    }
+
+    [Test]
+    public void A_grade_from_the_cache_has_the_same_result_and_an_edit_is_noticed()
+    {
+        using var submission = EchoSubmission.Saying(EchoSubmission.Unreliable);
+
+        string[] first = Grade(_folder.Path), second = Grade(_folder.Path);
+
+        Assert.That(Directory.GetFiles(CacheFolder), Has.Length.EqualTo(1), "one answer, and no socket of a compiler that stays");
+        Assert.That(second, Is.EqualTo(first).And.EqualTo(Grade("off")));
+        submission.Write("echo/src/More.cs", "// more");
+        Assert.That(Grade(_folder.Path), Is.Not.EqualTo(first));
+
+        string[] Grade(string cache)
+        {
+            string[] arguments = ["grade", "echo", "--submission", EchoSubmission.Name, "--json", "result.json"];
+            var outcome = LabsProcess.RunWith([(CheckCache.Variable, cache)], submission.Folder, arguments);
+            Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
+            var lines = File.ReadLines($"{submission.Folder}/result.json");
+            return [.. lines.Where(line => !line.Contains("wallSeconds", StringComparison.Ordinal))];
+        }
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void A_cache_that_came_with_a_submission_is_never_trusted()
+    {
+        var attack = Attack.All.Single(one => $"{one}" == "brings-its-own-cache");
+        string theirs = Path.Combine(_folder.Path, "theirs");
+        foreach (var file in attack.Sources())
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName($"{theirs}/{file.Path}")!);
+            File.WriteAllBytes($"{theirs}/{file.Path}", file.Content);
+        }
+
+        var choice = new SubmissionChoice(new LabCatalog(Releases.Root), theirs, []);
+        var (job, _) = new CompileOrder(choice, attack.Lab, attack.Suite().Files.Contracts).Prepare(order => order.Read());
+        var forged = new CompileReport(SubmissionCheck.Run(job) with { Violations = [] });
+        foreach (string place in (string[])["theirs", "theirs/.labs", "theirs/.cache/labs", "own"])
+            new CheckCache($"{_folder.Path}/{place}/checked").Keep(job, forged);
+
+        Assert.That(Check(CheckCache.Variable, $"{_folder.Path}/own"), Is.Zero, "the forgery would work in the user's own cache");
+        Assert.That(Check(CheckCache.Variable, $"{_folder.Path}/empty"), Is.EqualTo(2));
+        Assert.That(Check(CheckCache.Variable, ".labs"), Is.EqualTo(2));
+        Assert.That(Check(CheckCache.Variable, $"{theirs}/.labs"), Is.EqualTo(2));
+        Assert.That(Check("HOME", theirs), Is.EqualTo(2));
+
+        int Check(string variable, string value) =>
+            LabsProcess.RunWith([("LABS_ROOT", Releases.Root), (variable, value)], theirs, "check", attack.Lab, "--submission", ".").Status;
+    }
+
+    [Test]
+    [Platform("Linux")]
+    [Category("Thorough")]
+    public void A_students_commands_share_a_compiler_that_is_replaced_if_killed_and_ends_with_the_cache()
+    {
+        using var course = new KeeperCourse();
+
+        Assert.That(Check("class Fine;").Status, Is.Zero);
+        int first = Servers().Single();
+        Assert.That(Check("class Banned { long Now => DateTime.Now.Ticks; }").Output, Does.Contain("RS0030"));
+        Assert.That(Check("class {").Error, Does.Contain("does not compile"));
+        Assert.That(Servers(), Is.EqualTo([first]));
+
+        using (var server = Process.GetProcessById(first)) server.Kill();
+        Assert.That(Servers, Is.Empty.After(60_000, 50));
+        Assert.That(Check("class FineAgain;").Status, Is.Zero);
+        Assert.That(Servers(), Has.Length.EqualTo(1));
+
+        Directory.Delete(CacheFolder, recursive: true);
+        Assert.That(Servers, Is.Empty.After(60_000, 50));
+
+        LabsProcess.Outcome Check(string source)
+        {
+            course.Write("labs/keeper/src/More.cs", source);
+            return LabsProcess.RunWith([("LABS_ROOT", course.Root), (CheckCache.Variable, _folder.Path)], course.Root, "check", "keeper");
+        }
+    }
+
+    private static CompileJob Job(int number) =>
+        new(CompileKind.Simulated, [new LabSources("lab", "Lab", [new SourceFile("A.cs", [(byte)number])])], []);
+
+    // The processes whose command line names this test's cache.
+    private int[] Servers() =>
+    [
+        .. from folder in Directory.GetDirectories("/proc")
+           let name = Path.GetFileName(folder)
+           where name.All(char.IsAsciiDigit) && CommandLineOf(folder).Contains(CacheFolder, StringComparison.Ordinal)
+           select int.Parse(name, CultureInfo.InvariantCulture),
+    ];
+
+    private static string CommandLineOf(string process)
+    {
+        try
+        {
+            return File.ReadAllText($"{process}/cmdline");
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+}
