@@ -4,9 +4,32 @@ namespace Labs.Simulation;
 /// <param name="At">The virtual time since the start of the run.</param>
 /// <param name="Node">The node, such as <c>raft/2</c>; <c>tester</c> for the scenario itself and <c>world</c> for faults.</param>
 /// <param name="Kind">The kind of event: <c>send</c>, <c>receive</c>, <c>reply</c>, <c>save</c>, <c>log</c>, <c>crash</c>...</param>
-/// <param name="Text">A description.</param>
+/// <param name="Text">A description for readers. Its wording can change, so code should use the other members.</param>
 public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Text)
 {
+    private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
+    private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
+
+    /// <summary>The kind of event as a word. Code should use <see cref="Event"/>.</summary>
+    public string Kind { get; init => (field, Event) = (value, Kinds.GetValueOrDefault(value)); } = Kind;
+
+    /// <summary>The kind of event.</summary>
+    public EventKind Event { get; private init; } = Kinds.GetValueOrDefault(Kind);
+
+    /// <summary>The special case of its kind.</summary>
+    public EventVariant Variant { get; init; }
+
+    /// <summary>The thing that the text is about: a message, a saved state or a call as a record, such as <c>Vote { Term = 3 }</c>; the
+    /// reason why a message was lost; or the key of a deviation. It is <see langword="null"/> for other events.</summary>
+    public string? Value { get; init; }
+
+    /// <summary>The facts of a client's operation; <see langword="null"/> for other events, and if the suite gives none.</summary>
+    public OperationDetail? Operation { get; init; }
+
+    /// <summary>The nodes that the node is cut off from in at least one direction; <see langword="null"/> if that has not
+    /// changed.</summary>
+    public IReadOnlyList<string>? CutOff { get; init; }
+
     /// <summary>The event's number in its run, from 1.</summary>
     public int Id { get; init; }
 
@@ -25,7 +48,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>For a message, the node at the other end.</summary>
     public string? Peer { get; init; }
 
-    /// <summary>The type of a message, or the key of a client's operation.</summary>
+    /// <summary>The type of a request, a saved state or an exception; the kind of a deviation; or the key of an operation.</summary>
     public string? Type { get; init; }
 
     /// <summary>The size of a message that is sent, in bytes.</summary>
@@ -46,12 +69,16 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// waited since.</summary>
     public SourceLine? Caller { get; init; }
 
+    /// <summary>Creates an event.</summary>
+    public static TraceEvent Of(TimeSpan at, string node, EventKind kind, string text) => new(at, node, Words[(int)kind], text);
+
     /// <summary>Whether all values of two events are equal.</summary>
     public bool Equals(TraceEvent? other) => other is not null
         && (At, Node, Kind, Text, Incarnation) == (other.At, other.Node, other.Kind, other.Text, other.Incarnation)
         && (Id, Cause, Call) == (other.Id, other.Cause, other.Call)
         && (Peer, Type, Size, Content) == (other.Peer, other.Type, other.Size, other.Content)
-        && (Source, Caller) == (other.Source, other.Caller)
+        && (Source, Caller, Variant, Value, Operation) == (other.Source, other.Caller, other.Variant, other.Value, other.Operation)
+        && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])
         && (State ?? []).SequenceEqual(other.State ?? []);
 
     /// <inheritdoc/>

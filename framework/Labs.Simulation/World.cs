@@ -140,7 +140,7 @@ public sealed partial class World
     public void AddInvariant(Action<SimulatedNode> check)
     {
         ArgumentNullException.ThrowIfNull(check);
-        Kernel.AddInvariant(check);
+        Kernel.Checks.AddInvariant(check);
     }
 
     /// <summary>Adds a check of the state that servers show through a probe.</summary>
@@ -151,7 +151,7 @@ public sealed partial class World
     public void AddExplanation(Action<SimulatedNode> check)
     {
         ArgumentNullException.ThrowIfNull(check);
-        Kernel.AddExplanation(check);
+        Kernel.Checks.AddExplanation(check);
     }
 
     /// <summary>Adds the nodes' state to the trace.</summary>
@@ -198,7 +198,7 @@ public sealed partial class World
     public void NoteTimeout(string what) => Kernel.Waits?.TimeOut(what);
 
     /// <summary>Adds a line about the scenario to the trace.</summary>
-    public void Note(string text) => Kernel.Trace.Note(Kernel.Now, "tester", "note", text);
+    public void Note(string text) => Kernel.Trace.Note(Kernel.Now, "tester", EventKind.Note, text);
 
     /// <summary>Adds a step of a client's operation to the trace.</summary>
     /// <param name="client">The client.</param>
@@ -211,15 +211,21 @@ public sealed partial class World
     public int NoteOperation(SimulatedNode client, string kind, string text, string key, int operation = 0, int cause = 0)
     {
         ArgumentNullException.ThrowIfNull(client);
+        return NoteOperation(new TraceEvent(Now, client.Address, kind, text) { Type = key, Call = operation, Cause = cause });
+    }
+
+    /// <summary>Adds a step of a client's operation to the trace, with its facts.</summary>
+    /// <param name="step">The step. Its <see cref="TraceEvent.Type"/> is the key, and its <see cref="TraceEvent.Call"/> is the event that
+    /// began the operation, or 0 for the first step.</param>
+    /// <returns>The number of the new event; 0 if no events are kept.</returns>
+    public int NoteOperation(TraceEvent step)
+    {
+        ArgumentNullException.ThrowIfNull(step);
         var trace = Kernel.Trace;
-        int noted = trace.Note(new TraceEvent(Now, client.Address, kind, text)
-        {
-            Cause = cause,
-            Call = operation == 0 ? trace.Next : operation,
-            Type = key,
-        });
+        int noted = trace.Note(step with { Call = step.Call == 0 ? trace.Next : step.Call });
         // The scenario may begin other operations in the same turn.
         trace.BeginPart(noted);
+        Kernel.Waits?.NoteOperation(noted);
         return noted;
     }
 
@@ -243,7 +249,11 @@ public sealed partial class World
 
     /// <summary>Adds a sentence to the story of the run, such as 'server 1 leads term 2'.</summary>
     /// <remarks>Explanations of failures include it.</remarks>
-    public void Tell(string text) => Kernel.Trace.Note(Kernel.Now, "tester", "story", text);
+    public void Tell(string text) => Kernel.Trace.Note(Kernel.Now, "tester", EventKind.Story, text);
+
+    /// <summary>Adds to the story that a search ends all faults, after the last step of its plan.</summary>
+    internal void TellRepair() =>
+        Kernel.Trace.Note(TraceEvent.Of(Now, "tester", EventKind.Story, "all faults end") with { Variant = EventVariant.EndsFault });
 
     /// <summary>Returns whether a client should do an operation.</summary>
     /// <remarks>It is always true, except while a failure is being shrunk.</remarks>
@@ -283,7 +293,7 @@ public sealed partial class World
         if (Kernel.Error is { } error)
             throw error is SetupException ? error : new SuiteException(error);
         return new RunResult(
-            Explained(Kernel.Failure, Kernel.Explanation),
+            Explained(Kernel.Failure, Kernel.Checks.Explanation),
             Kernel.Inconclusive,
             Now,
             Kernel.Trace.Hash,
@@ -295,9 +305,9 @@ public sealed partial class World
         {
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
-            Explanation = Kernel.Explanation,
+            Explanation = Kernel.Checks.Explanation,
             Search = Search,
-            CanBeExplained = Kernel.CanBeExplained && NeedsExplanation(Kernel.Failure),
+            CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(Kernel.Failure),
         };
     }
 
@@ -360,14 +370,14 @@ public sealed partial class World
 
     internal void CompleteForTester(TaskCompletionSource source) => CompleteForTester(() => source.TrySetResult());
 
-    internal void TraceFault(SimulatedNode? node, string kind, string text)
+    internal void TraceFault(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default)
     {
         Kernel.Trace.Add(TraceKind.Fault, node?.Index ?? 0, 0);
         if (!Kernel.Trace.IsKept)
             return;
-        int fault = Kernel.Trace.Note(Kernel.Now, node?.Address ?? "world", kind, text);
+        int fault = Kernel.Trace.Note(TraceEvent.Of(Now, node?.Address ?? "world", kind, text) with { Variant = variant });
         foreach (var other in _nodes)
-            Kernel.States.NoteCut(other, Network.CutFrom(other), fault);
+            Kernel.States.NoteCut(other, fault);
     }
 
     private void Note(Margin margin)

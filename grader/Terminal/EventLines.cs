@@ -16,15 +16,11 @@ internal sealed class EventLines(string? servers, int? last)
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = Choose([.. nodes]);
         var shown = trace
-            .Where(happened => chosen?.Contains(happened.Node) != false || IsFault(happened))
+            .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
             // Lost and late messages have separate events.
-            .Where(happened => happened.Kind != "deviates" || happened.Type == "operation");
+            .Where(happened => happened.Event != EventKind.Deviates || happened.Type == "operation");
         return Fold(shown, RepeatedCalls.In(trace)).TakeLast(last ?? int.MaxValue);
     }
-
-    // The first start of a server has no text.
-    private static bool IsFault(TraceEvent happened) =>
-        happened.Kind is "crash" or "pause" or "resume" or "cut" or "join" or "latency" || happened is { Kind: "start", Text.Length: > 0 };
 
     private HashSet<string>? Choose(string[] nodes)
     {

@@ -46,7 +46,11 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     {
         _used.Add(deviation.Key, deviation);
         string kind = deviation.Key.Split(' ', 2)[0];
-        Noted = kernel.Trace.Note(new TraceEvent(deviation.At, "world", "deviates", deviation.Text) { Type = kind });
+        Noted = kernel.Trace.Note(TraceEvent.Of(deviation.At, "world", EventKind.Deviates, deviation.Text) with
+        {
+            Type = kind,
+            Value = deviation.Key,
+        });
     }
 
     private static bool IsKind(string key) => !key.Contains(' ', StringComparison.Ordinal);

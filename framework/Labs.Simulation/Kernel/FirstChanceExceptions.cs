@@ -37,8 +37,9 @@ internal static class FirstChanceExceptions
             var frame = new StackTrace(fNeedFileInfo: true).GetFrames().FirstOrDefault(StudentFrames.Has);
             var where = frame is null ? "" : $"at {StudentFrames.Describe(frame)}";
             string text = $"{args.Exception.GetType().Name} {where}".TrimEnd();
-            kernel.Trace.Note(new TraceEvent(TimeSpan.FromTicks(kernel.Now), node.Node.Address, "throw", text)
+            kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Throw, text) with
             {
+                Type = args.Exception.GetType().Name,
                 Source = frame?.GetFileName() is { } file ? new SourceLine(file, frame.GetFileLineNumber()) : null,
             });
         }

@@ -21,11 +21,8 @@ internal sealed partial class Kernel
     private readonly EventQueue _queue = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<Fault> _faults = [];
-    private readonly List<Action<SimulatedNode>> _invariants = [];
-    private readonly List<Action<SimulatedNode>> _explanations = [];
+    private readonly WorkLimits _limits;
     private readonly PrintedLines? _printed;
-    private int _eventsThisInstant;
-    private long _steps;
     private int _logLines;
     private SimulatedNode? _activeNode;
     private Thread? _thread = Thread.CurrentThread;
@@ -37,6 +34,8 @@ internal sealed partial class Kernel
     public Kernel(WorldOptions options)
     {
         _options = options;
+        _limits = new WorkLimits(options);
+        Checks = new Checks(this, options.Explains);
         Exploration = new Exploration(options);
         Trace = new Trace(options.KeepTrace, options.TraceLimit);
         States = new StateWatch(Trace);
@@ -54,6 +53,8 @@ internal sealed partial class Kernel
     public Exploration Exploration { get; }
 
     public Trace Trace { get; }
+
+    public Checks Checks { get; }
 
     /// <summary>Records the nodes' states for the trace.</summary>
     public StateWatch States { get; }
@@ -94,14 +95,8 @@ internal sealed partial class Kernel
 
     public Failure? Failure { get; private set; }
 
-    /// <summary>The first wrong state that a probe showed; null if there was none.</summary>
-    public Explanation? Explanation { get; private set; }
-
-    /// <summary>Whether the run skipped checks that could explain a failure.</summary>
-    public bool CanBeExplained { get; private set; }
-
     /// <summary>Whether the running code only looks for an explanation, and so can't fail the run.</summary>
-    public bool IsExplaining { get; private set; }
+    public bool IsExplaining { get; set; }
 
     public string? Inconclusive { get; private set; }
 
@@ -123,16 +118,6 @@ internal sealed partial class Kernel
         return fault;
     }
 
-    public void AddInvariant(Action<SimulatedNode> check) => _invariants.Add(check);
-
-    public void AddExplanation(Action<SimulatedNode> check)
-    {
-        if (_options.Explains)
-            _explanations.Add(check);
-        else
-            CanBeExplained = true;
-    }
-
     /// <summary>Ends the run with a failure.</summary>
     /// <remarks>Only the first failure counts, because later ones are its consequences.</remarks>
     public void Fail(FailureKind kind, string text, string details = "") => Fail(kind, new Violation(text), details);
@@ -145,7 +130,9 @@ internal sealed partial class Kernel
         Failure = Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(Now), ExceptionText.Shorten(details));
         if (kind == FailureKind.Liveness)
             Waits?.Note();
-        Trace.Note(Now, "world", "failure", violation.ToString());
+        if (kind == FailureKind.Safety)
+            Waits?.NoteWrongResult();
+        Trace.Note(Now, "world", EventKind.Failure, violation.ToString());
         _isOver = true;
         // The failed code may be in an endless loop, which need not use up its whole budget.
         StepBudget.Limit(StepsAfterFailure);
@@ -343,7 +330,7 @@ internal sealed partial class Kernel
         Execute(work.Owner, work.Run, work.State, work.IsCode);
         _printed?.EndLine();
         if (Trace.IsKept && _activeNode is not null)
-            RecordState(_activeNode);
+            Checks.RecordState(_activeNode);
         CheckAfterEvent(work, _activeNode);
         _activeNode = null;
     }
@@ -358,96 +345,23 @@ internal sealed partial class Kernel
         }
 
         Now = time;
-        _eventsThisInstant = 0;
-        _steps += _options.StepLimitPerInstant - StepBudget.Left;
-        StepBudget.Grant(this, _options.StepLimitPerInstant);
+        _limits.BeginInstant(this);
         return true;
     }
 
     private void CheckAfterEvent(Work work, SimulatedNode? node)
     {
         // Runs even if the event has failed, because the wrong state may be visible only now.
-        if (node is not null && _explanations.Count > 0)
-            Explain(node);
+        if (node is not null)
+            Checks.Explain(node);
         if (_foreignThread is { } reason)
             Fail(FailureKind.LeftSimulation, reason);
         else if (_caught is { } caught)
             Fail(FailureKind.Exception, caught);
-        else if (++_eventsThisInstant > _options.EventLimitPerInstant)
-            Fail(FailureKind.BusyLoop, $"{work.Owner?.Node.Address ?? "the world"} ran {_eventsThisInstant:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield");
-        else if (Events >= _options.EventLimit)
-            Fail(FailureKind.BusyLoop, $"the run reached its limit of {_options.EventLimit:N0} events; look for messages or timers that repeat too often");
-        else if (_steps > _options.StepLimit)
-            Fail(FailureKind.BusyLoop, $"the submission's code took {_steps:N0} steps, but a run can have at most {_options.StepLimit:N0}; look for a loop that does too much work");
+        else if (_limits.Exceeded(work.Owner, Events) is { } limit)
+            Fail(FailureKind.BusyLoop, limit);
         else if (node is not null)
-            CheckInvariants(node);
-    }
-
-    private void CheckInvariants(SimulatedNode node)
-    {
-        foreach (var check in _invariants)
-        {
-            try
-            {
-                check(node);
-            }
-            catch (FailureException failure)
-            {
-                Fail(failure.Kind, failure.Violation);
-            }
-            catch (InconclusiveException inconclusive)
-            {
-                End(inconclusive.Message);
-            }
-
-            if (_isOver)
-                return;
-        }
-    }
-
-    /// <summary>Records changes of a node's state in the trace.</summary>
-    /// <remarks>Errors in the node's probe can't fail the run.</remarks>
-    public void RecordState(SimulatedNode node)
-    {
-        IsExplaining = true;
-        try
-        {
-            States.Record(node);
-        }
-        catch (Exception error) when (error is not SuiteException)
-        {
-            // A state that can't be read is not shown.
-        }
-
-        IsExplaining = false;
-    }
-
-    // The first wrong state explains the failure, so the search ends there.
-    private void Explain(SimulatedNode node)
-    {
-        IsExplaining = true;
-        for (var i = 0; i < _explanations.Count; i++)
-        {
-            try
-            {
-                _explanations[i](node);
-            }
-            catch (NotImplementedException)
-            {
-                // The student has not written this probe yet.
-                _explanations.RemoveAt(i--);
-            }
-            catch (Exception found)
-            {
-                var violation = (found as FailureException)?.Violation
-                    ?? new($"the probe of {node.Address} can't be read: {found.GetType().Name}: {ExceptionText.Message(found)}");
-                Explanation = new Explanation("", TimeSpan.FromTicks(Now)) { Violation = violation.WithTexts(ExceptionText.Shorten) };
-                Trace.Note(Now, "world", "explanation", violation.ToString());
-                _explanations.Clear();
-            }
-        }
-
-        IsExplaining = false;
+            Checks.CheckInvariants(node);
     }
 
     private string Awaited() => WaitingFor is null ? "" : $" for {WaitingFor}";

@@ -5,22 +5,26 @@ namespace Labs.Simulation;
 
 /// <summary>Remembers what the scenario and the nodes' code are waiting for, in a run that keeps its events.</summary>
 /// <remarks>Nearly all waits end, and would only fill the trace. So a wait becomes an event only if the run fails for lack of progress.
-/// The event is at the moment when the wait began.</remarks>
+/// The event is at the moment when the wait began. Likewise, a call of the scenario becomes events only if its result is wrong.</remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
     private const int ShownMax = 100;
 
     private readonly List<Wait> _waits = [];
     private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
+    private readonly HashSet<int> _operations = [];
+    private readonly Dictionary<int, (TraceEvent Call, TraceEvent Return)> _returned = [];
     private TraceEvent? _current;
     private TraceEvent? _overdue;
     private int _waitsKept = 64;
-    private (Task? Task, string Text) _named;
+    private (Task? Task, EventVariant Variant, string Text) _named;
 
     /// <summary>Records that the scenario begins to wait for something; null if its wait has ended.</summary>
     public void Expect(string? what)
     {
-        _current = what is null ? null : kernel.Trace.Reserve(new TraceEvent(TimeSpan.FromTicks(kernel.Now), "tester", "expects", what));
+        _current = what is null
+            ? null
+            : kernel.Trace.Reserve(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
         if (_current is not null)
             _expected[_current.Text] = _current;
     }
@@ -29,24 +33,47 @@ internal sealed class OpenWaits(Kernel kernel)
     public void TimeOut(string what) => _overdue = _expected.GetValueOrDefault(what);
 
     /// <summary>Describes a task that a node's code is about to await, such as <c>a delay of 3 s</c>.</summary>
-    public void Name(Task task, string text) => _named = (task, text);
+    public void Name(Task task, EventVariant variant, string text) => _named = (task, variant, text);
 
     /// <summary>Records that a line of the running node awaits a task.</summary>
     public void Await(Task task, SourceLine line)
     {
         if (kernel.Current is not { IsAlive: true, IsTester: false } node || kernel.IsExplaining)
             return;
-        string text = _named.Task == task ? $"for {_named.Text}" : "for a task";
+        var (variant, text) = _named.Task == task ? (_named.Variant, $"for {_named.Text}") : (EventVariant.None, "for a task");
         if (!IsAsyncMethod(task))
-            Add(task, node, new TraceEvent(default, "", "waits", text) { Source = line });
-        else if (_waits is [.., { Event: { Kind: "waits", Caller: null } } inner] && inner.Turn == kernel.Trace.Turn)
-            _waits[^1] = inner with { Event = inner.Event with { Caller = line } };
+            Add(task, node, TraceEvent.Of(default, "", EventKind.Waits, text) with { Variant = variant, Source = line });
+        else if (_waits is [.., { Begin: { Event: EventKind.Waits, Caller: null } } inner] && inner.Turn == kernel.Trace.Turn)
+            _waits[^1] = inner with { Begin = inner.Begin with { Caller = line } };
     }
 
     /// <summary>Records that the scenario calls a node, and makes the call the cause of what the node does next.</summary>
     public void Call(Task returned, Incarnation node) =>
         kernel.Trace.BeginPart(
-            Add(returned, node, new TraceEvent(default, "", "pending", "the scenario calls this node, and never gets a result")));
+            Add(returned, node, TraceEvent.Of(default, "", EventKind.Pending, "the scenario calls this node, and never gets a result")));
+
+    /// <summary>Records a step of an operation that the suite shows itself, so that the call which follows needs no events.</summary>
+    public void NoteOperation(int step) => _operations.Add(step);
+
+    /// <summary>Records that a call of the scenario ends, and makes that the cause of what follows.</summary>
+    public void Return(Task returned)
+    {
+        var now = TimeSpan.FromTicks(kernel.Now);
+        // A call that returns at once is already among the causes.
+        if (_waits.FindLast(wait => wait.Task == returned)?.Begin is not { } call || call.At == now || _operations.Contains(call.Cause))
+            return;
+        var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
+        var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node");
+        _returned[end.Id] = (begin with { Id = call.Id, Cause = call.Cause, Call = call.Id }, end with { Call = call.Id });
+        kernel.Trace.BeginPart(end);
+    }
+
+    /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>
+    public void NoteWrongResult()
+    {
+        if (_returned.TryGetValue(kernel.Trace.Cause, out var wrong) && wrong.Return.At.Ticks == kernel.Now)
+            kernel.Trace.Insert([wrong.Call, wrong.Return]);
+    }
 
     /// <summary>Adds the waits that have not ended to the trace, except short ones on nodes that the scenario doesn't wait for.</summary>
     public void Note()
@@ -54,9 +81,10 @@ internal sealed class OpenWaits(Kernel kernel)
         var expected = _overdue ?? _current;
         var now = TimeSpan.FromTicks(kernel.Now);
         var least = (now - (expected?.At ?? TimeSpan.Zero)) / 4;
-        TraceEvent[] open = [.. _waits.Where(wait => wait.IsOpen).Select(wait => wait.Event)];
-        TraceEvent[] calls = [.. open.Where(wait => wait.Kind == "pending" && now - wait.At >= least).Take(ShownMax)];
-        var waits = open.Where(wait => wait.Kind == "waits" && (now - wait.At >= least || calls.Any(call => call.Node == wait.Node)));
+        TraceEvent[] open = [.. _waits.Where(wait => wait.IsOpen).Select(wait => wait.Begin)];
+        TraceEvent[] calls = [.. open.Where(wait => wait.Event == EventKind.Pending && now - wait.At >= least).Take(ShownMax)];
+        var waits = open.Where(wait =>
+            wait.Event == EventKind.Waits && (now - wait.At >= least || calls.Any(call => call.Node == wait.Node)));
         kernel.Trace.Insert([.. calls, .. waits.Take(ShownMax), .. expected is null ? [] : new[] { expected }]);
     }
 
@@ -79,7 +107,7 @@ internal sealed class OpenWaits(Kernel kernel)
         return reserved;
     }
 
-    private sealed record Wait(Task Task, Incarnation Node, int Turn, TraceEvent Event)
+    private sealed record Wait(Task Task, Incarnation Node, int Turn, TraceEvent Begin)
     {
         public bool IsOpen => !Task.IsCompleted && Node.IsAlive;
     }

@@ -54,7 +54,7 @@ internal sealed class PrintedLines(Kernel kernel, int linesMax) : TextWriter
     public void EndLine()
     {
         if (_line.Length > 0 && _lines++ < linesMax)
-            _printer!.Note("log", _line.ToString(), _origin);
+            _printer!.Note(EventKind.Log, _line.ToString(), _origin);
         _line.Clear();
     }
 }

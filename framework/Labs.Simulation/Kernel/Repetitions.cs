@@ -19,7 +19,7 @@ internal static class Repetitions
         // A call is removed as a whole, so that none seems to lack its reply.
         bool IsRepetition(TraceEvent happened) => happened.State is null && (happened.Peer is not null
             ? happened.Call >= firstId && happened.Call < endId
-            : happened.Kind is "save" or "log" or "call" && happened.Id >= firstId && happened.Id < endId);
+            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call && happened.Id >= firstId && happened.Id < endId);
     }
 
     // Returns the earliest place after which at most one message in a hundred is new.
@@ -28,7 +28,7 @@ internal static class Repetitions
         var known = new HashSet<(string, string?, ulong)>();
         (int Index, bool IsNew)[] messages =
         [
-            .. events.Index().Where(one => one.Item.Kind is "send" or "reply")
+            .. events.Index().Where(one => one.Item.Event is EventKind.Send or EventKind.Reply)
                 .Select(one => (one.Index, known.Add((one.Item.Node, one.Item.Peer, one.Item.Content)))),
         ];
         var (start, news) = (events.Count, 0);

@@ -35,11 +35,18 @@ internal sealed class StateWatch(Trace trace)
     }
 
     /// <summary>Records from which other nodes a node is cut off, after a fault or its end.</summary>
-    public void NoteCut(SimulatedNode node, string others, int fault)
+    public void NoteCut(SimulatedNode node, int fault)
     {
-        var changed = Changed(node, [new StateValue("cut off from", others, StateRole.Cut)]);
-        if (changed.Count > 0)
-            trace.Note(new TraceEvent(TimeSpan.FromTicks(node.Kernel.Now), node.Address, "state", "") { Cause = fault, State = changed });
+        var others = node.World.Network.CutFrom(node);
+        string text = string.Join(' ', others.Select(other => other.Arrow + other.Address));
+        if (Changed(node, [new StateValue("cut off from", text, StateRole.Cut)]) is not [_] changed)
+            return;
+        trace.Note(TraceEvent.Of(node.World.Now, node.Address, EventKind.State, "") with
+        {
+            Cause = fault,
+            State = changed,
+            CutOff = [.. others.Select(other => other.Address)],
+        });
     }
 
     private List<StateValue> Changed(SimulatedNode node, IEnumerable<StateValue> state)

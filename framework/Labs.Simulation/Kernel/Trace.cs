@@ -9,9 +9,8 @@ internal sealed class Trace(bool isKept, int limit)
 
     private readonly List<TraceEvent> _events = [];
 
-    // The last state of each node in the dropped events, because later events have only changes. The kind is that of the node's last start,
-    // crash, pause or resume.
-    private readonly Dictionary<string, TraceEvent> _droppedStates = new(StringComparer.Ordinal);
+    // The last state of each node in the dropped events, because later events have only changes.
+    private readonly Dictionary<string, (TraceEvent Known, bool IsHalted)> _droppedStates = new(StringComparer.Ordinal);
 
     // For each turn, the event that caused everything that the turn schedules.
     private readonly List<int> _causes = [0];
@@ -67,8 +66,8 @@ internal sealed class Trace(bool isKept, int limit)
     }
 
     /// <summary>Adds an event to the list if events are kept.</summary>
-    public int Note(long time, string node, string kind, string text) =>
-        isKept ? Note(new TraceEvent(TimeSpan.FromTicks(time), node, kind, text)) : 0;
+    public int Note(long time, string node, EventKind kind, string text) =>
+        isKept ? Note(TraceEvent.Of(TimeSpan.FromTicks(time), node, kind, text)) : 0;
 
     /// <summary>Adds an event to the list if events are kept.</summary>
     /// <remarks>By default, its cause is that of the current turn.</remarks>
@@ -133,7 +132,7 @@ internal sealed class Trace(bool isKept, int limit)
                 _events[i] = _events[i] with { Cause = Cause };
         }
 
-        _events.Insert(first, new TraceEvent(TimeSpan.FromTicks(time), node, "state", "")
+        _events.Insert(first, TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = Cause,
             Cause = before,
@@ -159,15 +158,19 @@ internal sealed class Trace(bool isKept, int limit)
         });
         if (_dropped == 0)
             return events;
-        TraceEvent[] states = [.. _droppedStates.Values.Where(known => known is { Kind: not ("crash" or "pause"), State.Count: > 0 })];
+        TraceEvent[] states =
+            [.. _droppedStates.Values.Where(node => !node.IsHalted && node.Known.State is [_, ..]).Select(node => node.Known)];
         int first = _dropped - states.Length;
         return
         [
-            new TraceEvent(TimeSpan.Zero, "world", "note", $"{_dropped:N0} earlier events were dropped") { Id = first },
-            .. states.Select((known, i) => known with { At = events[0].At, Kind = "state", Id = first + i + 1 }),
+            Gap(TimeSpan.Zero, first, $"{_dropped:N0} earlier events were dropped"),
+            .. states.Select((known, i) => known with { At = events[0].At, Id = first + i + 1 }),
             .. events,
         ];
     }
+
+    private static TraceEvent Gap(TimeSpan at, int id, string text) =>
+        TraceEvent.Of(at, "world", EventKind.Note, text) with { Id = id, Variant = EventVariant.Gap };
 
     private void MakeRoom()
     {
@@ -175,7 +178,7 @@ internal sealed class Trace(bool isKept, int limit)
         if (removed > 0)
         {
             string text = $"{removed:N0} events were dropped here, because nearly all of them repeat earlier ones";
-            _events.Insert(gap, new TraceEvent(_events[gap - 1].At, "world", "note", text) { Id = ++_noted });
+            _events.Insert(gap, Gap(_events[gap - 1].At, ++_noted, text));
             _turnStart = Math.Max(0, _turnStart - removed + 1);
             return;
         }
@@ -190,15 +193,17 @@ internal sealed class Trace(bool isKept, int limit)
 
     private void RememberState(TraceEvent dropped)
     {
-        bool isTurningPoint = dropped.Kind is "start" or "crash" or "pause" or "resume";
+        bool isTurningPoint = dropped.Event is EventKind.Start or EventKind.Crash or EventKind.Pause or EventKind.Resume;
         if (dropped.State is null && !isTurningPoint)
             return;
-        var known = _droppedStates.GetValueOrDefault(dropped.Node, new TraceEvent(dropped.At, dropped.Node, "start", "") { State = [] });
+        var (known, isHalted) =
+            _droppedStates.GetValueOrDefault(dropped.Node, (TraceEvent.Of(dropped.At, dropped.Node, EventKind.State, ""), false));
         IReadOnlyList<StateValue> changed = dropped.State ?? [];
-        _droppedStates[dropped.Node] = known with
+        known = known with
         {
-            Kind = isTurningPoint ? dropped.Kind : known.Kind,
-            State = [.. known.State!.Where(value => changed.All(other => other.Name != value.Name)), .. changed],
+            State = [.. (known.State ?? []).Where(value => changed.All(other => other.Name != value.Name)), .. changed],
+            CutOff = dropped.CutOff ?? known.CutOff,
         };
+        _droppedStates[dropped.Node] = (known, isTurningPoint ? dropped.Event is EventKind.Crash or EventKind.Pause : isHalted);
     }
 }

@@ -36,22 +36,33 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
 
     /// <summary>Adds an event about this call to the trace, if events are kept.</summary>
     /// <param name="at">The node at which it happened.</param>
-    /// <param name="kind">The kind of event, in a word.</param>
-    /// <param name="text">A description.</param>
+    /// <param name="kind">The kind of event.</param>
+    /// <param name="value">The message, or the reason of its loss; null for a timeout.</param>
     /// <param name="cause">The event that caused it; by default that of the current turn.</param>
     /// <param name="content">The hash of the message, if it is sent now.</param>
     /// <param name="size">The size of the message in bytes, if it is sent now.</param>
     /// <param name="origin">The code that sends the message, if it is sent now.</param>
     /// <returns>The event's number, which later events can give as their cause.</returns>
-    public int Note(SimulatedNode at, string kind, string text, int cause = 0, ulong content = 0, long size = 0, Origin? origin = null)
+    public int Note(
+        SimulatedNode at, EventKind kind, string? value, int cause = 0, ulong content = 0, long size = 0, Origin? origin = null)
     {
         var kernel = at.Kernel;
-        return kernel.Trace.Note(new TraceEvent(TimeSpan.FromTicks(kernel.Now), at.Address, kind, text)
+        string peer = (at == source ? target : source).Address;
+        string text = kind switch
         {
+            EventKind.Send or EventKind.Reply => $"{value} to {peer}",
+            EventKind.Late => $"{value} from {peer} arrives, but the caller no longer waits",
+            EventKind.Lost => $"{Text} to {peer}: {value}",
+            EventKind.Timeout => Unanswered,
+            _ => $"{value} from {peer}",
+        };
+        return kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), at.Address, kind, text) with
+        {
+            Value = value,
             Cause = cause,
             Call = Sent,
-            Incarnation = kind is "lost" or "late" ? 0 : at.Incarnation,
-            Peer = (at == source ? target : source).Address,
+            Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,
+            Peer = peer,
             Type = type.Request.Name,
             Size = size,
             Content = content,

@@ -13,7 +13,7 @@ public sealed partial class Network
             $"cut {source.Address}>{target.Address}", () => $"{source.Address} can no longer reach {target.Address}");
         LinkBetween(source, target).Cut(happens);
         if (happens)
-            _world.TraceFault(source, "cut", $"its messages to {target.Address}");
+            _world.TraceFault(source, EventKind.Cut, $"its messages to {target.Address}");
     }
 
     /// <summary>Restores a link in one direction.</summary>
@@ -22,7 +22,7 @@ public sealed partial class Network
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(target);
         LinkBetween(source, target).Join();
-        _world.TraceFault(source, "join", $"its messages to {target.Address}");
+        _world.TraceFault(source, EventKind.Join, $"its messages to {target.Address}");
     }
 
     /// <summary>Cuts a node off from all others, in both directions.</summary>
@@ -33,7 +33,7 @@ public sealed partial class Network
         foreach (var link in LinksAround(node))
             link.Cut(happens);
         if (happens)
-            _world.TraceFault(node, "cut", "from and to all others");
+            _world.TraceFault(node, EventKind.Cut, "from and to all others");
     }
 
     /// <summary>Connects a node with all others, in both directions, even with nodes that were isolated themselves.</summary>
@@ -42,7 +42,7 @@ public sealed partial class Network
         ArgumentNullException.ThrowIfNull(node);
         foreach (var link in LinksAround(node))
             link.Join();
-        _world.TraceFault(node, "join", "from and to all others");
+        _world.TraceFault(node, EventKind.Join, "from and to all others");
     }
 
     /// <summary>Splits the network.</summary>
@@ -67,7 +67,7 @@ public sealed partial class Network
         }
 
         if (happens)
-            _world.TraceFault(null, "partition", Names(" "));
+            _world.TraceFault(null, EventKind.Partition, Names(" "));
 
         string Names(string separator) =>
             string.Join(" | ", sides.Select(side => string.Join(separator, side.Select(node => node.Address))));
@@ -82,7 +82,7 @@ public sealed partial class Network
             link.ResetLatency();
         }
 
-        _world.TraceFault(null, "heal", "every link");
+        _world.TraceFault(null, EventKind.Heal, "every link");
     }
 
     /// <summary>Sets the delay of a link in one direction, which replaces the profile's delay.</summary>
@@ -96,7 +96,7 @@ public sealed partial class Network
             $"latency {source.Address}>{target.Address}", () => $"messages from {source.Address} to {target.Address} take {range}");
         LinkBetween(source, target).SetLatency(new(least, most), happens);
         if (happens)
-            _world.TraceFault(source, "latency", $"{range} to {target.Address}");
+            _world.TraceFault(source, EventKind.Latency, $"{range} to {target.Address}");
     }
 
     /// <summary>Whether the link between two nodes works in both directions.</summary>
@@ -109,14 +109,11 @@ public sealed partial class Network
 
     /// <summary>Lists the nodes that a node is cut off from.</summary>
     /// <remarks>An arrow marks a node that is cut off in only one direction.</remarks>
-    internal string CutFrom(SimulatedNode node) => string.Join(' ', _world.Nodes.Where(other => other != node).Select(other =>
-        (IsCut(node, other), IsCut(other, node)) switch
-        {
-            (true, true) => other.Address,
-            (true, false) => $"\u2192{other.Address}",
-            (false, true) => $"\u2190{other.Address}",
-            _ => "",
-        }).Where(name => name.Length > 0));
+    internal List<(string Arrow, string Address)> CutFrom(SimulatedNode node) =>
+    [
+        .. _world.Nodes.Where(other => other != node && (IsCut(node, other) || IsCut(other, node)))
+            .Select(other => (!IsCut(other, node) ? "\u2192" : !IsCut(node, other) ? "\u2190" : "", other.Address)),
+    ];
 
     private bool IsCut(SimulatedNode source, SimulatedNode target) =>
         _links.TryGetValue((source.Index, target.Index), out var link) && link.IsCut;

@@ -38,7 +38,11 @@ internal class Effects<TContract> : DispatchProxy
         trace.Add(TraceKind.Callback, _owner.Node.Index, Content.Hash(copies));
         int cause = trace.Cause;
         if (trace.IsKept)
-            trace.Cause = _owner.Note("call", $"{targetMethod!.Name}({Content.Describe(copies)})", _owner.Kernel.Trail?.Take());
+        {
+            string text = $"{targetMethod!.Name}({Content.Describe(copies)})";
+            trace.Cause = _owner.Note(EventKind.Call, text, _owner.Kernel.Trail?.Take(), static call => call with { Value = call.Text });
+        }
+
         _owner.Node.World.RunAsTester(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
         trace.Cause = cause;
         _owner.EndEffect(EffectKind.Callback);

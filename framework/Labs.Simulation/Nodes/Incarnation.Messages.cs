@@ -31,7 +31,7 @@ internal sealed partial class Incarnation
     public void ResumeWithoutReply(Envelope request, Action resume)
     {
         if (Kernel.Trace.IsKept && IsAlive)
-            Kernel.Trace.Cause = request.Note(request.Source, "timeout", request.Unanswered);
+            Kernel.Trace.Cause = request.Note(request.Source, EventKind.Timeout, null);
         _endingCall = request;
         resume();
         _endingCall = null;
@@ -72,7 +72,7 @@ internal sealed partial class Incarnation
     {
         Kernel.Trace.Add(TraceKind.Receive, Node.Index, envelope.Key);
         if (Kernel.Trace.IsKept)
-            Kernel.Trace.Cause = envelope.Note(Node, "receive", $"{envelope.Text} from {envelope.Source.Address}", envelope.Sent);
+            Kernel.Trace.Cause = envelope.Note(Node, EventKind.Receive, envelope.Text, envelope.Sent);
         if (!_handlers.TryGetValue(envelope.Type.Request, out var handler))
         {
             // A missing handler is reported like a method that is not written yet.

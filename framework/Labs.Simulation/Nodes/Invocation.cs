@@ -36,6 +36,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         }
         catch (Exception error)
         {
+            target.Kernel.Waits?.Return(Task);
             target.Escaped(error, $"a call of {typeof(TService).Name}");
             return;
         }
@@ -44,6 +45,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         if (!target.IsAlive)
             return;
         target.Finish(this);
+        target.Kernel.Waits?.Return(Task);
         target.Node.World.CompleteForTester(() => _returned.SetResult(result));
     }
 }

@@ -13,7 +13,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
-        owner.Note("read", $"the names that begin with \"{prefix}\"", origin);
+        owner.Note(EventKind.Read, $"the names that begin with \"{prefix}\"", origin);
         owner.Kernel.Gate?.Did(owner.Node, effect: null);
         return names;
     }
@@ -24,7 +24,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         string? text = folder.Read(name);
-        owner.Note("read", text is null ? $"{name}, which is missing" : name, origin);
+        owner.Note(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin);
         owner.Kernel.Gate?.Did(owner.Node, effect: null);
         return text;
     }
@@ -56,7 +56,7 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         if (!owner.BeginEffect(kind))
             return;
         owner.Kernel.Trace.Add(kind == EffectKind.Write ? TraceKind.Write : TraceKind.Rename, owner.Node.Index, Content.Hash(content));
-        owner.Note(kind == EffectKind.Write ? "write" : "rename", text, origin);
+        owner.Note(kind == EffectKind.Write ? EventKind.Write : EventKind.Rename, text, origin);
         change();
         owner.EndEffect(kind);
     }

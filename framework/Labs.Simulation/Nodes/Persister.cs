@@ -53,15 +53,22 @@ internal sealed class Persister(Incarnation owner) : IPersister
         var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
         owner.Kernel.Trace.Add(TraceKind.Save, owner.Node.Index, content);
         if (owner.Kernel.Trace.IsKept)
-            owner.Note("save", Describe(state, snapshot), owner.Kernel.Trail?.Take());
+            Note(state, snapshot);
         owner.EndEffect(EffectKind.Save);
     }
 
-    private static string Describe<T>(T state, byte[]? snapshot)
+    private void Note<T>(T state, byte[]? snapshot)
         where T : class
     {
         var text = new StringBuilder();
         Shape.Of<T>().Describe(state, text);
-        return snapshot is null ? text.ToString() : $"{text} and a snapshot of {snapshot.Length} bytes";
+        string value = text.ToString();
+        string whole = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
+        owner.Note(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
+        {
+            Value = value,
+            Type = typeof(T).Name.Split('`')[0],
+            Variant = snapshot is null ? EventVariant.None : EventVariant.WithSnapshot,
+        });
     }
 }

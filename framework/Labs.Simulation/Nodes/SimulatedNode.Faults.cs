@@ -54,7 +54,7 @@ public sealed partial class SimulatedNode
         var happens = Happens("pause", () => $"{Address} is paused, like a suspended machine");
         _pause.Inject(happens);
         if (happens)
-            World.TraceFault(this, "pause", "");
+            World.TraceFault(this, EventKind.Pause, "");
     }
 
     /// <summary>Resumes a paused node.</summary>
@@ -64,7 +64,7 @@ public sealed partial class SimulatedNode
         _pause.End();
         if (isSuppressed)
             return;
-        World.TraceFault(this, "resume", "");
+        World.TraceFault(this, EventKind.Resume, "");
         foreach (var work in _deferred)
             Kernel.Enqueue(Kernel.Now, 0, work);
         _deferred.Clear();
@@ -94,7 +94,7 @@ public sealed partial class SimulatedNode
             _drift.Inject(Happens("drift", () => $"the clock of {Address} runs {DescribeRate(partsPerMillion)} from now on"));
         var rate = _drift.IsInForce ? partsPerMillion : 0;
         Clock.SetRate(rate);
-        World.TraceFault(this, "drift", $"{rate} parts in a million");
+        World.TraceFault(this, EventKind.Drift, $"{rate} parts in a million", rate == 0 ? EventVariant.EndsFault : EventVariant.None);
     }
 
     /// <summary>Changes the node's wall-clock time (<c>GetUtcNow</c>), but not its timers and timestamps.</summary>
@@ -103,7 +103,7 @@ public sealed partial class SimulatedNode
         if (!Happens("jump", () => $"the wall clock of {Address} jumps by {by.TotalMilliseconds} ms"))
             return;
         Clock.Jump(by);
-        World.TraceFault(this, "clock", $"jumps by {by.TotalMilliseconds} ms");
+        World.TraceFault(this, EventKind.Clock, $"jumps by {by.TotalMilliseconds} ms");
     }
 
     /// <summary>Crashes the node if a crash was planned on this side of the effect, and returns whether it did.</summary>

@@ -107,7 +107,12 @@ public sealed partial class SimulatedNode
         Incarnation++;
         Live = new Incarnation(this, _starts);
         Kernel.Trace.Add(TraceKind.Begin, Index, (ulong)Incarnation);
-        int start = Live.Note("start", Incarnation == 1 ? "" : $"incarnation {Incarnation}, with {(PersistedSize + SnapshotSize > 0 ? "its saved state" : "an empty disk")}");
+        var (variant, disk) = PersistedSize + SnapshotSize > 0
+            ? (EventVariant.WithSavedState, "its saved state")
+            : (EventVariant.WithEmptyDisk, "an empty disk");
+        int start = Incarnation == 1
+            ? Live.Note(EventKind.Start, "")
+            : Live.Note(EventKind.Start, $"incarnation {Incarnation}, with {disk}", addFacts: again => again with { Variant = variant });
         var live = Live;
         // Priority 0 makes sure that the handlers exist before any other event at this time.
         Kernel.Enqueue(Kernel.Now, 0, new Work(live, _ => Construct(live, start), null, IsCode: true));

@@ -27,7 +27,7 @@ public sealed partial class Network
                 LinkBetween(from, to).Join();
         }
 
-        _world.TraceFault(node, isCut ? "cut" : "join", text);
+        _world.TraceFault(node, isCut ? EventKind.Cut : EventKind.Join, text);
     }
 
     private Action Gated(Transit message)

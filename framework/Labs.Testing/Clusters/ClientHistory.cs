@@ -52,8 +52,9 @@ public class ClientHistory(World world, Func<string, string> see)
             return value ?? "";
         }
 
+        operation.Value = value;
         Note(operation, $"\"{value}\"");
-        return operation.Value = value ?? throw Unsafe($"{operation} and is told null; the value of a missing key is the empty string", "wrong-answer");
+        return value ?? throw Unsafe($"{operation} and is told null; the value of a missing key is the empty string", "wrong-answer");
     }
 
     /// <summary>Fails the run if the operations of all clients are not linearizable.</summary>
@@ -99,7 +100,7 @@ public class ClientHistory(World world, Func<string, string> see)
     {
         ArgumentNullException.ThrowIfNull(about);
         foreach (var operation in about)
-            NoteFinding(operation, "conflict", "contradicts the results of other clients");
+            NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
         return Expect.Unsafe(world, $"{what}; {See(anchor)}");
     }
 
@@ -112,7 +113,7 @@ public class ClientHistory(World world, Func<string, string> see)
             .MaxBy(operation => operation.Returned);
         if (last is null)
             return "the answer is not known";
-        NoteFinding(last, "conflict", "no server could know this answer");
+        NoteFinding(last, EventKind.Conflict, "no server could know this answer");
         return $"{last} and is told {last.ResultText}";
     }
 
@@ -123,7 +124,7 @@ public class ClientHistory(World world, Func<string, string> see)
     {
         _operations.Add(operation);
         if (world.Tester.IsLogging)
-            operation.Events = (world.NoteOperation(operation.Client.Node, "invoke", $"{operation}", operation.Key), 0);
+            operation.Events = (Note(operation, EventKind.Invoke, $"{operation}"), 0);
         return operation;
     }
 
@@ -137,11 +138,25 @@ public class ClientHistory(World world, Func<string, string> see)
     {
         operation.ResultText = result;
         if (world.Tester.IsLogging)
-            operation.Events = operation.Events with { Ended = Note(operation, "return", $"{operation}, and is told {result}") };
+            operation.Events = (operation.Events.Began, Note(operation, EventKind.Return, $"{operation}, and is told {result}"));
     }
 
-    private int Note(ClientOperation operation, string kind, string text, int cause = 0) =>
-        world.NoteOperation(operation.Client.Node, kind, text, operation.Key, operation.Events.Began, cause);
+    private int Note(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
+        world.NoteOperation(TraceEvent.Of(world.Now, operation.Client.Node.Address, kind, text) with
+        {
+            Type = operation.Key,
+            Call = operation.Events.Began,
+            Cause = cause,
+            Operation = new OperationDetail
+            {
+                Kind = $"{operation.Kind}",
+                Value = operation.Value,
+                Version = operation.Version,
+                Result = operation.Returned is null ? null : $"{operation.Result}",
+                Told = operation.ResultText,
+                Place = place,
+            },
+        });
 
     // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.
     private void Note(Contradiction found)
@@ -152,18 +167,18 @@ public class ClientHistory(World world, Func<string, string> see)
         foreach (var operation in _operations)
             known.TryAdd(operation.ToOperation(), operation);
         for (int i = Math.Max(0, found.Prefix.Count - PlacesMax); i < found.Prefix.Count; i++)
-            NoteFinding(known[found.Prefix[i]], "order", $"{i + 1} of {found.Prefix.Count} in the longest legal order");
+            NoteFinding(known[found.Prefix[i]], EventKind.Order, $"{i + 1} of {found.Prefix.Count} in the longest legal order", i + 1);
         if (found.Missed is { } missed)
-            NoteFinding(known[missed], "conflict", "a later operation doesn't show its effect");
-        NoteFinding(known[found.Blocked], "conflict", "doesn't fit into any legal order");
+            NoteFinding(known[missed], EventKind.Conflict, "a later operation doesn't show its effect");
+        NoteFinding(known[found.Blocked], EventKind.Conflict, "doesn't fit into any legal order");
     }
 
-    private protected void NoteFinding(ClientOperation operation, string kind, string text)
+    private protected void NoteFinding(ClientOperation operation, EventKind kind, string text, int place = 0)
     {
         if (!world.Tester.IsLogging)
             return;
         string result = operation.Returned is null ? "" : $", and is told {operation.ResultText}";
-        Note(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended);
+        Note(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended, place);
     }
 
     // A client may have several pending operations. An operation that a crash ended keeps its line.

@@ -107,7 +107,7 @@ public sealed class VersionedHistory(World world, Func<string, string> see) : Cl
             && put.Key == key && put.Version == version && put.Floor == version);
         if (refused is null)
             return "";
-        NoteFinding(refused, "conflict", "the key still has this version");
+        NoteFinding(refused, EventKind.Conflict, "the key still has this version");
         return $". Earlier, {refused} and is told {refused.ResultText}, although the key still has this version";
     }
 

@@ -14,7 +14,8 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     /// the suite's first.</summary>
     /// <remarks>A staged scenario's name and comment say what it does, whereas a search's trial must be shrunk first. So if a staged
     /// scenario of a later part breaks the same rule in most trials, it replaces a search or a rare failure. A specific wrong result comes
-    /// before a history that no order explains, which is harder to understand.</remarks>
+    /// before a history that no order explains, which is harder to understand. A trial that the grader had to end, such as a hang, has
+    /// neither a hint nor a picture, so any failure with those comes before it.</remarks>
     public FailureReport First { get; } = Clearest(
     [
         .. failures
@@ -75,6 +76,8 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     private static FailureReport Clearest(FailureReport[] ordered)
     {
         var first = ordered[0];
+        if (IsBare(first))
+            first = Array.Find(ordered, other => !IsBare(other) && !other.IsUnwritten && other.CanShrink) ?? first;
         if (!first.IsUnwritten && !first.HasLine && !IsPlain(first))
             first = Array.Find(ordered, other => IsPlain(other) && RuleOf(other) == RuleOf(first)) ?? first;
         if (!IsAboutOrder(first))
@@ -82,6 +85,9 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         return Array.Find(ordered, other =>
             (other.Part, other.Kind, IsPlain(other)) == (first.Part, first.Kind, IsPlain(first)) && !IsAboutOrder(other)) ?? first;
     }
+
+    private static bool IsBare(FailureReport failure) =>
+        !FailureReport.IsRepeatable(failure.Kind) && failure.At is null && !failure.HasLine;
 
     private static bool IsFrequent(FailureReport failure) => failure.Share >= 0.5;
 

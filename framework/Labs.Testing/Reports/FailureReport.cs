@@ -108,7 +108,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     {
         ArgumentNullException.ThrowIfNull(traced);
         // The report shows an exception on a separate line.
-        var why = Stall.In(traced.Run)?.Clues.FirstOrDefault(clue => clue.Event.Kind != "throw");
+        var why = Stall.In(traced.Run)?.Clues.FirstOrDefault(clue => clue.Event.Event != EventKind.Throw);
         return this with { Thrown = LastThrown(traced), Why = why };
     }
 
@@ -119,14 +119,12 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         ArgumentNullException.ThrowIfNull(result);
         if (result.Run.Failure is { Kind: FailureKind.Exception })
             return "";
-        TraceEvent[] thrown = [.. result.Run.Trace.Where(happened => happened.Kind == "throw")];
+        TraceEvent[] thrown = [.. result.Run.Trace.Where(happened => happened.Event == EventKind.Throw)];
         if (thrown is not [.., var last])
             return "";
         // Each 'await' on its way throws the exception again. Only the first time shows the line that threw it.
-        string start = $"{last.Text.Split(' ')[0]} at ";
-        var first = thrown.FirstOrDefault(one =>
-            (one.Node, one.At) == (last.Node, last.At) && one.Text.StartsWith(start, StringComparison.Ordinal));
-        return $"{last.Node} threw {(first ?? last).Text}";
+        var first = thrown.Where(one => (one.Node, one.At, one.Type) == (last.Node, last.At, last.Type)).MinBy(one => one.Source is null)!;
+        return $"{last.Node} threw {first.Text}";
     }
 
     /// <summary>Returns the name of a kind in reports and result files, such as <c>left-simulation</c>.</summary>
@@ -137,7 +135,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     {
         List<string> after = [];
         Add(after, "why", TraceText.Plain(Why?.Text ?? ""));
-        Add(after, "code", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line}" : Frame());
+        Add(after, "seen at", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line} (the bug may be elsewhere)" : "");
+        Add(after, "code", Frame());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "read", Violation.FirstSection() ?? Explanation());
         Add(after, "picture", Picture ?? "");

@@ -19,7 +19,7 @@ public static partial class HiddenCode
     {
         Source = null,
         Caller = null,
-        Text = happened.Kind == "throw" ? happened.Text.Split(' ')[0] : happened.Text,
+        Text = happened.Event == EventKind.Throw ? happened.Type ?? "" : happened.Text,
     };
 
     [GeneratedRegex(@"^\s*(?:at |--- ).*\n?", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]

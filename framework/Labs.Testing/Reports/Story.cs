@@ -12,11 +12,11 @@ public static partial class Story
     private const int SentencesFirst = 10;
 
     // The end of these faults is mentioned only if their beginning was.
-    private static readonly Dictionary<string, string[]> Ends = new()
+    private static readonly Dictionary<EventKind, string[]> Ends = new()
     {
-        ["heal"] = ["cut", "isolate", "partition", "latency"],
-        ["resume"] = ["pause"],
-        ["drift"] = ["drift"],
+        [EventKind.Heal] = ["cut", "isolate", "partition", "latency"],
+        [EventKind.Resume] = ["pause"],
+        [EventKind.Drift] = ["drift"],
     };
 
     /// <summary>Returns the numbered sentences with their virtual times.</summary>
@@ -61,15 +61,8 @@ public static partial class Story
     }
 
     // Returns the name of the only group of servers; null if there are several.
-    private static string? OnlyGroup(RunResult run)
-    {
-        string[] groups =
-        [
-            .. run.Trace.Select(happened => happened.Node).Distinct().Select(node => node.Split('/'))
-                .Where(parts => parts.Length == 2 && parts[0] != "client").Select(parts => parts[0]).Distinct(),
-        ];
-        return groups.Length == 1 ? groups[0] : null;
-    }
+    private static string? OnlyGroup(RunResult run) =>
+        RunIndex.Of(run).Nodes.Select(TracedEvents.GroupOf).Distinct().Except(["client"]).ToList() is [var only] ? only : null;
 
     private static string WithNames(string text, string? onlyGroup) => Address().Replace(text, address =>
     {
@@ -83,10 +76,10 @@ public static partial class Story
     {
         var begun = new HashSet<string>();
         // The events after which a node could reach more or fewer others.
-        var changing = run.Trace.Where(happened => happened.State is [{ Role: StateRole.Cut }])
-            .Select(happened => happened.Cause).ToHashSet();
+        var changing = run.Trace.Where(happened => happened.CutOff is not null).Select(happened => happened.Cause).ToHashSet();
+        int kept = run.Trace.Count(happened => happened.Event == EventKind.Deviates);
         var ahead = new Queue<Deviation>(run.Deviations);
-        for (int dropped = run.Deviations.Count - run.Trace.Count(happened => happened.Kind == "deviates"); dropped > 0; dropped--)
+        while (ahead.Count > kept)
         {
             if (Begin(0) is { } sentence)
                 yield return sentence;
@@ -94,7 +87,7 @@ public static partial class Story
 
         foreach (var happened in run.Trace)
         {
-            var sentence = happened.Kind == "deviates" ? Begin(happened.Id)
+            var sentence = happened.Event == EventKind.Deviates ? Begin(happened.Id)
                 : Sentence(happened) is { } text ? new StorySentence(happened.At, text, happened.Id) : null;
             if (sentence is { } found && IsMentioned(happened))
                 yield return found;
@@ -114,24 +107,25 @@ public static partial class Story
         bool IsMentioned(TraceEvent happened)
         {
             // Scenarios also reconnect nodes that were not cut off.
-            if (happened.Kind == "join")
+            if (happened.Event == EventKind.Join)
                 return changing.Contains(happened.Id);
-            if (!Ends.TryGetValue(happened.Kind, out string[]? beginnings))
+            if (!Ends.TryGetValue(happened.Event, out string[]? beginnings))
                 return true;
             return begun.RemoveWhere(key => beginnings.Contains(DeviationKinds.Of(key))
-                && (happened.Kind == "heal" || key.Contains($" {happened.Node} ", StringComparison.Ordinal))) > 0;
+                && (happened.Event == EventKind.Heal || key.Contains($" {happened.Node} ", StringComparison.Ordinal))) > 0;
         }
     }
 
-    private static string? Sentence(TraceEvent happened) => happened.Kind switch
+    private static string? Sentence(TraceEvent happened) => (happened.Event, happened.Variant) switch
     {
-        "story" => happened.Text,
-        "start" when happened.Text.Length > 0 => $"{happened.Node} restarts {happened.Text.Split(", ", 2)[1]}",
-        "crash" when happened.Text.Length > 0 => $"{happened.Node} crashes {happened.Text}",
-        "resume" => $"{happened.Node} resumes",
-        "join" => $"{happened.Node} is reconnected: {happened.Text}",
-        "heal" => "all connections are restored",
-        "drift" when happened.Text.StartsWith("0 ", StringComparison.Ordinal) => $"the clock of {happened.Node} runs at the right speed again",
+        (EventKind.Story, _) => happened.Text,
+        (EventKind.Start, EventVariant.WithSavedState) => $"{happened.Node} restarts with its saved state",
+        (EventKind.Start, EventVariant.WithEmptyDisk) => $"{happened.Node} restarts with an empty disk",
+        (EventKind.Crash, EventVariant.InTurn) => $"{happened.Node} crashes {happened.Text}",
+        (EventKind.Resume, _) => $"{happened.Node} resumes",
+        (EventKind.Join, _) => $"{happened.Node} is reconnected: {happened.Text}",
+        (EventKind.Heal, _) => "all connections are restored",
+        (EventKind.Drift, EventVariant.EndsFault) => $"the clock of {happened.Node} runs at the right speed again",
         _ => null,
     };
 

@@ -138,7 +138,7 @@ public abstract class PlanSearch
     /// lost.</summary>
     protected void Repair()
     {
-        World.Tell("all faults end");
+        World.TellRepair();
         Time.Repair();
         Messages.Repair();
         Faults.Repair();

@@ -1,32 +1,32 @@
-using System.Text.RegularExpressions;
+using Labs.Simulation;
 using static Labs.Testing.StalledRun;
 
 namespace Labs.Testing;
 
 /// <summary>Finds calls that repeat without progress, that are given up too early, or that have ceased.</summary>
 /// <param name="run">The run.</param>
+/// <param name="refusals">The replies that differ from those that led to progress.</param>
 /// <param name="differing">The servers whose state differs from that of most others.</param>
-internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> differing)
+internal sealed class CallClues(StalledRun run, Refusals refusals, IReadOnlySet<string> differing)
 {
     private const int RoundsMin = 3;
-    private const int RefusalsMin = 5;
 
     // A server that calls random peers rarely calls one of them so often before it calls another one again.
     private const int OvertakenMin = 8;
 
     public IEnumerable<StallClue> Find()
     {
-        Exchange[][] links = [.. run.Calls.GroupBy(call => (call.Caller, call.Target, call.Send.Type)).Select(link => link.ToArray())];
+        TracedCall[][] links = [.. run.Calls.GroupBy(call => (call.Caller, call.Target, call.Send.Type)).Select(link => link.ToArray())];
         return links.Where(link => run.IsRunning(link[0].Caller)).GroupBy(link => link[0].Caller)
             .SelectMany(ofCaller => ofCaller.Select(link => Silent(link, ofCaller))
-                .Concat([Late(ofCaller), Refused(ofCaller) ?? AlwaysRefused(ofCaller), Cycle(ofCaller)]))
+                .Concat([Late(ofCaller), Refused(ofCaller), Cycle(ofCaller)]))
             .OfType<StallClue>();
     }
 
     // A refused request may change from round to round, as new work piles up, so only the replies must be equal.
-    private StallClue? Refused(IEnumerable<Exchange[]> links)
+    private StallClue? Refused(IEnumerable<TracedCall[]> links)
     {
-        Exchange[][] all =
+        TracedCall[][] all =
         [
             .. links.Where(link => link[0].IsWithinGroup)
                 .SelectMany(link => RepetitionsOf(link.Where(call => call.Answer is not null), call => call.Content.Reply)),
@@ -36,22 +36,7 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
             : null;
     }
 
-    // Elections and ballots fail with new numbers each time, so no two replies are equal.
-    private StallClue? AlwaysRefused(IEnumerable<Exchange[]> links)
-    {
-        var rounds = links.Where(link => link[0].IsWithinGroup)
-            .Select(link => link.Where(call => call.Answer is not null && call.Send.At >= run.Begin).Reverse().TakeWhile(IsNo).ToArray())
-            .Where(refused => refused.Length >= RefusalsMin && run.End - refused[0].Send.At <= run.Long
-                && run.End - refused[^1].Send.At >= run.Long)
-            .MinBy(refused => refused[^1].Send.Id);
-        if (rounds is not [.., var first])
-            return null;
-        string text = $"from {When(first.Send)} on, {first.Caller} sends {first.Send.Type} {run.Times(rounds.Length)} to {first.Target}, "
-            + $"and is always refused, at first with {MessageText.Brief(first.ReplyText)}";
-        return new StallClue(text, first.Answer!) { Weight = ClueWeight.ChangingRefusal, Source = first.Reply?.Source };
-    }
-
-    private StallClue? Cycle(IGrouping<string, Exchange[]> links)
+    private StallClue? Cycle(IGrouping<string, TracedCall[]> links)
     {
         var outward = links.Where(link => !link[0].IsWithinGroup);
         if (run.Awaited.Contains(links.Key))
@@ -59,10 +44,10 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
             // All that a node sends for a pending call is a retry, even if the requests differ. If the scenario itself keeps asking, the
             // answers were not wrong before it began to wait.
             var from = run.Pending.FirstOrDefault(call => call.Node == links.Key)?.At ?? run.Begin;
-            Exchange[][] retries =
+            TracedCall[][] retries =
                 [.. outward.SelectMany(link => RepetitionsOf(link.Where(call => call.Send.At >= from), call => call.Content.Reply))];
             // A caller that tries several servers does its duty. If those that it reaches don't reply, their silence says more.
-            Exchange[][] reached = [.. retries.Where(rounds => rounds.Any(call => call.Receive is not null))];
+            TracedCall[][] reached = [.. retries.Where(rounds => rounds.Any(call => call.Receive is not null))];
             bool isIgnored = reached.Length > 1 && reached.All(rounds => rounds[0].Answer is null);
             var weight = isIgnored ? ClueWeight.Polling : ClueWeight.AwaitedRepetition;
             if (FirstRound(reached.Length > 0 ? reached : retries, weight) is { } retried)
@@ -72,12 +57,12 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
         return (run.Awaited.Count == 0 ? FirstRound(Answered(outward), ClueWeight.Polling) : null)
             ?? FirstRound(Answered(links), ClueWeight.Repetition);
 
-        Exchange[][] Answered(IEnumerable<Exchange[]> some) =>
+        TracedCall[][] Answered(IEnumerable<TracedCall[]> some) =>
             [.. some.SelectMany(link => RepetitionsOf(link, call => call.Content)).Where(rounds => rounds[0].Answer is not null)];
     }
 
     // If a caller only retries nodes that it can't reach, the reply that sent it there says more than their silence.
-    private StallClue? TurnedAway(IEnumerable<Exchange[]> links, Exchange[][] retries, TimeSpan from)
+    private StallClue? TurnedAway(IEnumerable<TracedCall[]> links, TracedCall[][] retries, TimeSpan from)
     {
         if (retries.Any(rounds => rounds[0].Answer is not null || run.AreConnected(rounds[0].Caller, rounds[0].Target)))
             return null;
@@ -86,13 +71,13 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
             .MaxBy(call => call.Answer!.Id);
         if (last is null)
             return null;
-        string text = $"at {When(last.Answer!)}, {last.Caller} gets {MessageText.Brief(last.ReplyText)} from {last.Target}; then it keeps "
+        string text = $"at {When(last.Answer!)}, {last.Caller} gets {last.ReplyText} from {last.Target}; then it keeps "
             + $"sending {next.Send.Type} to {next.Target}, from which it is cut off";
         return new StallClue(text, last.Answer!) { Weight = ClueWeight.AwaitedRepetition, Source = last.Reply?.Source };
     }
 
     // A caller may repeat several calls in turn. The first complete round is the one in which the last of them appears.
-    private StallClue? FirstRound(Exchange[][] cycle, ClueWeight weight)
+    private StallClue? FirstRound(TracedCall[][] cycle, ClueWeight weight)
     {
         if (cycle.MaxBy(rounds => rounds[0].Send.Id) is not { } newest)
             return null;
@@ -102,9 +87,9 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
     }
 
     // Returns the rounds of each call that repeats until the end, from the last call of the link that brought something new.
-    private IEnumerable<Exchange[]> RepetitionsOf<TContent>(IEnumerable<Exchange> link, Func<Exchange, TContent> contentOf)
+    private IEnumerable<TracedCall[]> RepetitionsOf<TContent>(IEnumerable<TracedCall> link, Func<TracedCall, TContent> contentOf)
     {
-        Exchange[] ended = [.. link.Where(call => call.End is not null)];
+        TracedCall[] ended = [.. link.Where(call => call.End is not null)];
         var lasting = ended.GroupBy(contentOf)
             .Where(rounds => rounds.Count() >= RoundsMin && run.End - rounds.Last().Send.At <= run.Long)
             .Select(rounds => rounds.Key).ToHashSet();
@@ -113,44 +98,39 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
             .Select(rounds => rounds.ToArray()).Where(rounds => rounds.Length >= RoundsMin);
     }
 
-    // Weighs the signs that a repeated reply is not the usual one to a heartbeat: it says no, other servers reply in another way, or one
-    // of the two servers differs from the rest.
-    private int Suspicion(Exchange[] rounds, Exchange[][] all)
+    // Weighs the signs that a repeated reply is not the usual one to a heartbeat: it is a refusal, other servers reply in another way, or
+    // one of the two servers differs from the rest.
+    private int Suspicion(TracedCall[] rounds, TracedCall[][] all)
     {
         var last = rounds[^1];
-        string[] others =
-            [.. all.Select(other => other[^1]).Where(other => other.Send.Type == last.Send.Type && other != last).Select(FormOf)];
-        bool isOdd = others.Count(other => other != FormOf(last)) * 2 > others.Length;
-        return (IsNo(last) ? 2 : 0) + (isOdd ? 1 : 0) + (differing.Contains(last.Target) || differing.Contains(last.Caller) ? 1 : 0);
+        var others = all.Select(other => other[^1]).Where(other => other.Send.Type == last.Send.Type && other != last).ToList();
+        bool isOdd = others.Count(other => FormOf(other) != FormOf(last)) * 2 > others.Count;
+        return (refusals.IsRefusal(last) ? 2 : refusals.HasTurned(last) ? 1 : 0) + (isOdd ? 1 : 0)
+            + (differing.Contains(last.Target) || differing.Contains(last.Caller) ? 1 : 0);
     }
 
-    private static bool IsNo(Exchange call) =>
-        call.ReplyText.Contains(" = false", StringComparison.Ordinal) && !call.ReplyText.Contains(" = true", StringComparison.Ordinal);
+    // Replies of one form have the same flags, and come from one line.
+    private (string, SourceLine?, SourceLine?) FormOf(TracedCall call) => (refusals.FlagsOf(call), call.Reply?.Source, call.Reply?.Caller);
 
-    // Replies of one form differ only in their numbers and texts, and come from one line.
-    private static string FormOf(Exchange call) => $"{Values().Replace(call.ReplyText, "")} {call.Reply?.Source} {call.Reply?.Caller}";
-
-    private StallClue Repeated(Exchange[] rounds, ClueWeight weight)
+    private StallClue Repeated(TracedCall[] rounds, ClueWeight weight)
     {
         var first = rounds[0];
-        string? request = rounds.All(call => call.Send.Content == first.Send.Content)
-            ? MessageText.Brief(MessageText.WithoutPeer(first.Send))
-            : first.Send.Type;
+        string? request = rounds.All(call => call.Send.Content == first.Send.Content) ? first.RequestText : first.Send.Type;
         string start = $"from {When(first.Send)} on, {first.Caller} sends {request} {run.Times(rounds.Length)} to {first.Target}";
         return first.Answer is null
             ? new StallClue($"{start}, and gets no reply", first.Timeout!) { Weight = weight, Source = first.Send.Source }
-            : new StallClue($"{start}, and always gets {MessageText.Brief(first.ReplyText)}", first.Answer)
+            : new StallClue($"{start}, and always gets {first.ReplyText}{refusals.Contrast(first)}", first.Answer)
             {
                 Weight = weight,
                 Source = first.Reply?.Source,
             };
     }
 
-    private StallClue? Late(IEnumerable<Exchange[]> links)
+    private StallClue? Late(IEnumerable<TracedCall[]> links)
     {
-        Exchange[] replied =
+        TracedCall[] replied =
             [.. links.SelectMany(link => link).Where(call => call.Send.At >= run.Begin && (call.Answer ?? call.Late) is not null)];
-        Exchange[] late = [.. replied.Where(call => call is { Answer: null, Timeout: not null }).OrderBy(call => call.Send.Id)];
+        TracedCall[] late = [.. replied.Where(call => call is { Answer: null, Timeout: not null }).OrderBy(call => call.Send.Id)];
         if (late.Length < RoundsMin || late.Length * 2 <= replied.Length)
             return null;
         var (send, timeout, arrival) = (late[0].Send, late[0].Timeout!, late[0].Late!);
@@ -159,7 +139,7 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
         return new StallClue(text, timeout) { Weight = ClueWeight.LateReplies, Source = send.Source };
     }
 
-    private StallClue? Silent(Exchange[] link, IEnumerable<Exchange[]> ofCaller)
+    private StallClue? Silent(TracedCall[] link, IEnumerable<TracedCall[]> ofCaller)
     {
         var last = link[^1];
         if (!last.IsWithinGroup || !run.AreConnected(last.Caller, last.Target) || !run.IsCurrent(last.Send)
@@ -175,9 +155,4 @@ internal sealed partial class CallClues(StalledRun run, IReadOnlySet<string> dif
         var end = last.End ?? last.Send;
         return new StallClue(text, end) { Weight = ClueWeight.SilentLink, Source = last.Send.Source };
     }
-
-    [GeneratedRegex("""
-        "[^"]*"|-?\d+
-        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Values();
 }

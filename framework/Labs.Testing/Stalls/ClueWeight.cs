@@ -27,7 +27,10 @@ internal enum ClueWeight
     /// <summary>A node keeps asking a node of another kind, such as a coordinator, always with the same result.</summary>
     Polling,
 
-    /// <summary>Of several exchanges that repeat, one has another reply than the rest.</summary>
+    /// <summary>A server keeps trying with new numbers, and no reply of this type has ever led to progress.</summary>
+    FruitlessRounds,
+
+    /// <summary>Of several calls that repeat, one has another reply than the rest.</summary>
     OddReply,
 
     /// <summary>A server has heard from one with a newer state, and kept its own.</summary>
@@ -59,6 +62,9 @@ internal enum ClueWeight
 
     /// <summary>A call between servers repeats with a reply that stands out.</summary>
     Refusal,
+
+    /// <summary>A server refuses all others that try to lead, but doesn't try itself.</summary>
+    IdleRefuser,
 
     /// <summary>A server keeps calling others, but no longer one that it can reach.</summary>
     SilentLink,

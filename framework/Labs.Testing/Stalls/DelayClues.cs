@@ -17,11 +17,11 @@ internal sealed class DelayClues(StalledRun run)
             && receive.At >= run.Begin && reply.At - receive.At > run.Long / 4)
         .Select(HeldUp).FirstOrDefault(clue => clue is not null);
 
-    private StallClue? HeldUp(Exchange slow)
+    private StallClue? HeldUp(TracedCall slow)
     {
         var (receive, reply) = (slow.Receive!, slow.Reply!);
-        var ends = run.CausesOf(reply).TakeWhile(cause => cause.Id > receive.Id)
-            .Where(cause => cause.Node == reply.Node && cause.Kind is "answer" or "timeout").ToHashSet();
+        var ends = run.Index.CausesOf(reply).TakeWhile(cause => cause.Id > receive.Id)
+            .Where(cause => cause.Node == reply.Node && cause.Event is EventKind.Answer or EventKind.Timeout).ToHashSet();
         var inner = run.Calls.Where(call => call.End is { } end && ends.Contains(end)).MaxBy(call => call.Duration);
         if (inner is null || inner.Duration * 2 < reply.At - receive.At)
             return null;
@@ -39,14 +39,15 @@ internal sealed class DelayClues(StalledRun run)
             .Select(link => MissedBeats([.. link], change, epoch)).FirstOrDefault(clue => clue is not null);
     }
 
-    private StallClue? MissedBeats(Exchange[] link, TraceEvent change, StateValue epoch)
+    private StallClue? MissedBeats(TracedCall[] link, TraceEvent change, StateValue epoch)
     {
         int at = Array.FindLastIndex(link, call => call.Send.Id < change.Id);
         if (at < 0 || link[at] is not { Send.Source: not null } last || PeriodOf(link) is not { } period)
             return null;
         var silence = change.At - last.Send.At;
         bool isHalted = run.Events.Any(happened =>
-            happened.Node == last.Caller && happened.Kind is "crash" or "pause" && happened.Id > last.Send.Id && happened.Id < change.Id);
+            happened.Node == last.Caller && happened.Event is EventKind.Crash or EventKind.Pause
+            && happened.Id > last.Send.Id && happened.Id < change.Id);
         // The call has ended late, and only then did the caller continue.
         bool hasWaited = last.End is { } end && last.Duration > period * MissedMin
             && (at + 1 == link.Length || (link[at + 1].Send.At >= end.At && link[at + 1].Send.At - end.At <= 2 * period));
@@ -58,7 +59,7 @@ internal sealed class DelayClues(StalledRun run)
     }
 
     // Returns the time between two calls, if at least half of them follow each other at about the same distance.
-    private static TimeSpan? PeriodOf(Exchange[] link)
+    private static TimeSpan? PeriodOf(TracedCall[] link)
     {
         TimeSpan[] gaps = [.. link.Zip(link.Skip(1), (one, next) => next.Send.At - one.Send.At).Order()];
         if (gaps.Length < BeatsMin)
@@ -81,6 +82,6 @@ internal sealed class DelayClues(StalledRun run)
         return newest;
     }
 
-    private static string Describe(Exchange call) =>
+    private static string Describe(TracedCall call) =>
         $"{Span(call.Duration)} for the reply to its {call.Send.Type} from {call.Target}{(call.Answer is null ? ", and gets none" : "")}";
 }

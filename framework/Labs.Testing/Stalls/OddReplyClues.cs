@@ -2,7 +2,7 @@ using static Labs.Testing.StalledRun;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the one exchange that stands out among several which repeat until the end: it alone has another reply.</summary>
+/// <summary>Finds the one call that stands out among several which repeat until the end: it alone has another reply.</summary>
 /// <param name="run">The run.</param>
 internal sealed class OddReplyClues(StalledRun run)
 {
@@ -10,7 +10,7 @@ internal sealed class OddReplyClues(StalledRun run)
 
     public IEnumerable<StallClue> Find()
     {
-        Exchange[][] steady =
+        TracedCall[][] steady =
         [
             .. run.Calls.Where(call => call.Reply is not null).GroupBy(call => (call.Caller, call.Target, call.Send.Type))
                 .Select(link => LastEqual([.. link]))
@@ -24,21 +24,21 @@ internal sealed class OddReplyClues(StalledRun run)
         return unheeded.Concat(ofTarget.Select(Singled).OfType<StallClue>());
     }
 
-    private static Exchange[] LastEqual(Exchange[] link) => link[(Array.FindLastIndex(link, call =>
+    private static TracedCall[] LastEqual(TracedCall[] link) => link[(Array.FindLastIndex(link, call =>
         (call.Send.Content, call.Reply!.Content) != (link[^1].Send.Content, link[^1].Reply!.Content)) + 1)..];
 
-    private static (Exchange[] Odd, Exchange Usual)? Split(IEnumerable<Exchange[]> links) =>
+    private static (TracedCall[] Odd, TracedCall Usual)? Split(IEnumerable<TracedCall[]> links) =>
         links.GroupBy(rounds => rounds[0].Reply!.Content).OrderBy(equal => equal.Count()).Select(equal => equal.ToArray()).ToArray()
             is [[var odd], [var usual, _, ..]] ? (odd, usual[0]) : null;
 
     // One server has news, but the caller's request never shows that it has learned them.
-    private StallClue? Unheeded(IEnumerable<Exchange[]> links)
+    private StallClue? Unheeded(IEnumerable<TracedCall[]> links)
     {
         if (Split(links) is not var (odd, _))
             return null;
         var first = odd[0];
-        string text = $"from {When(first.Send)} on, only {first.Target} replies {MessageText.Brief(first.ReplyText)} to {first.Caller}, "
-            + $"{run.Times(odd.Length)}, but {first.Caller} keeps sending {MessageText.Brief(MessageText.WithoutPeer(first.Send))}";
+        string text = $"from {When(first.Send)} on, only {first.Target} replies {first.ReplyText} to {first.Caller}, "
+            + $"{run.Times(odd.Length)}, but {first.Caller} keeps sending {first.RequestText}";
         return new StallClue(text, first.Answer!)
         {
             Weight = run.Asked.Contains(first.Caller) ? ClueWeight.UnheededReply : ClueWeight.OddReply,
@@ -47,14 +47,14 @@ internal sealed class OddReplyClues(StalledRun run)
     }
 
     // The second round shows that the server repeats itself.
-    private StallClue? Singled(IEnumerable<Exchange[]> links)
+    private StallClue? Singled(IEnumerable<TracedCall[]> links)
     {
         if (Split(links) is not var (odd, usual))
             return null;
         var first = odd[0];
         string lost = odd.All(call => call.Answer is null) ? ", which gets none of these replies" : "";
-        string text = $"from {When(first.Send)} on, {first.Target} replies {MessageText.Brief(first.ReplyText)} {run.Times(odd.Length)} to "
-            + $"{first.Caller}{lost}; other callers get {MessageText.Brief(usual.ReplyText)}";
+        string text = $"from {When(first.Send)} on, {first.Target} replies {first.ReplyText} {run.Times(odd.Length)} to "
+            + $"{first.Caller}{lost}; other callers get {usual.ReplyText}";
         return new StallClue(text, odd[1].Reply!) { Weight = ClueWeight.OddReply };
     }
 }

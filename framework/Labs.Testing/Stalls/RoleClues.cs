@@ -24,11 +24,11 @@ internal sealed class RoleClues(StalledRun run)
         var leaders = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var happened in run.Events)
         {
-            string group = GroupOf(happened.Node);
+            string group = TracedEvents.GroupOf(happened.Node);
             string? leader = leaders.GetValueOrDefault(group);
             var role = happened.State?
                 .FirstOrDefault(value => value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads)?.Role;
-            if (happened.Kind == "crash" && happened.Node == leader)
+            if (happened.Event == EventKind.Crash && happened.Node == leader)
                 leaders.Remove(group);
             else if (role == StateRole.Leads)
                 leaders[group] = happened.Node;
@@ -45,19 +45,19 @@ internal sealed class RoleClues(StalledRun run)
 
     private StallClue SteppedDown(TraceEvent change)
     {
-        var news = run.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
-            .FirstOrDefault(cause => cause.Node == change.Node && cause.Kind is "receive" or "answer");
-        string why = news is null ? "by itself" : $"when it gets {MessageText.Brief(MessageText.WithoutPeer(news))} from {news.Peer}";
+        var news = run.Index.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
+            .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer);
+        string why = news is null ? "by itself" : $"when it gets {RecordText.Brief(news.Value ?? "")} from {news.Peer}";
         return new StallClue($"at {When(change)}, {change.Node} stops leading {why}", change) { Source = run.LineOf(change) };
     }
 
     private StallClue Challenged(TraceEvent change, string leader)
     {
         var last = run.Events.LastOrDefault(happened =>
-            happened.Id < change.Id && (happened.Kind, happened.Node, happened.Peer) == ("receive", change.Node, leader));
+            happened.Id < change.Id && (happened.Event, happened.Node, happened.Peer) == (EventKind.Receive, change.Node, leader));
         string heard = last is null ? "has never heard from it" : $"got its last {last.Type} {Span(change.At - last.At)} earlier";
         string text = $"at {When(change)}, {change.Node} begins an election although {leader} leads; it {heard}";
         // Usually the leader was silent, so its line says more than the candidate's.
-        return new StallClue(text, change) { Source = (last is null ? null : run.CauseOf(last)?.Source) ?? run.LineOf(change) };
+        return new StallClue(text, change) { Source = (last is null ? null : run.Index.CauseOf(last)?.Source) ?? run.LineOf(change) };
     }
 }

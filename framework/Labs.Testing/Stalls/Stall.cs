@@ -18,11 +18,13 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         ArgumentNullException.ThrowIfNull(run);
         if (run is not { Failure.Kind: FailureKind.Liveness, Explanation: null, Trace.Count: > 0 })
             return null;
-        var stalled = new StalledRun(run.Trace);
+        var stalled = new StalledRun(RunIndex.Of(run));
+        var refusals = new Refusals(stalled.Index);
         var states = new StateClues(stalled);
         StallClue[] clues =
         [
-            .. new WaitClues(stalled).Find().Concat(new CallClues(stalled, states.Differing).Find()).Concat(states.Find())
+            .. new WaitClues(stalled).Find().Concat(new CallClues(stalled, refusals, states.Differing).Find())
+                .Concat(new RefusalClues(stalled, refusals).Find()).Concat(states.Find())
                 .Concat(new OddReplyClues(stalled).Find()).Concat(new DelayClues(stalled).Find()).Concat(new RoleClues(stalled).Find())
                 .OrderByDescending(clue => clue.Weight).ThenBy(clue => clue.Event.Id)
                 .DistinctBy(clue => clue.Weight).DistinctBy(clue => clue.Event.Id),
@@ -32,10 +34,10 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         if (strong.Length > 0)
             return new Stall(stalled.Expected, [.. strong.Take(CluesMax)]);
         // Without a wait, a check may have failed at once, as for a needless election. Its causes then say more than a weak clue.
-        return stalled.Expected is null ? null : new Stall(stalled.Expected, clues[..1]);
+        return stalled.Expected is null || clues.Length == 0 ? null : new Stall(stalled.Expected, clues[..1]);
     }
 
-    /// <summary>Returns the clues as lines for a terminal, each with its line of code.</summary>
+    /// <summary>Returns the clues as lines for a terminal, each with the line of code at which it was seen.</summary>
     public IEnumerable<string> Lines()
     {
         yield return "Why it is stuck, the strongest clue first:";
@@ -43,7 +45,7 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         {
             yield return $"  - {TraceText.Plain(clue.Text)}";
             if (clue.Source is { } line)
-                yield return $"    {line}";
+                yield return $"    seen at {line}";
         }
     }
 }

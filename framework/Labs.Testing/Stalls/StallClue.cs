@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <param name="Event">The event to look at first.</param>
 public sealed record StallClue(string Text, TraceEvent Event)
 {
-    /// <summary>The submission's line to look at first; null if none is known.</summary>
+    /// <summary>The submission's line at which the clue was seen; null if none is known. The bug is often elsewhere.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
 
     internal ClueWeight Weight { get; init; }

@@ -2,43 +2,28 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The facts of a stalled run from which clues are made: its calls, its nodes at the end, and whom the scenario waited
-/// for.</summary>
+/// <summary>The facts of a stalled run from which clues are made: its nodes at the end, and whom the scenario waited for.</summary>
 internal sealed class StalledRun
 {
-    private readonly Dictionary<string, TraceEvent> _starts = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _halted = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string[]> _cuts = new(StringComparer.Ordinal);
-
-    public StalledRun(IReadOnlyList<TraceEvent> trace)
+    public StalledRun(RunIndex index)
     {
-        Events = trace;
-        var failure = trace.LastOrDefault(happened => happened.Kind == "failure") ?? trace[^1];
+        Index = index;
+        var failure = index.Last(EventKind.Failure) ?? Events[^1];
         End = failure.At;
-        Expected = trace.LastOrDefault(happened => happened.Kind == "expects");
-        Begin = Expected?.At ?? trace.LastOrDefault(happened => happened.Node == "world" && happened.Kind == "heal")?.At ?? TimeSpan.Zero;
-        HasGaps = trace.Any(happened => happened is { Node: "world", Kind: "note" });
-        var calls = new OrderedDictionary<int, Exchange>();
-        foreach (var happened in trace)
-        {
-            if (happened.Kind == "send")
-                calls.Add(happened.Id, new Exchange(happened));
-            else if (happened.Peer is not null)
-                calls.GetValueOrDefault(happened.Call)?.Add(happened);
-            ReadCondition(happened);
-        }
-
-        Calls = [.. calls.Values];
-        Nodes = [.. trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal))];
-        (Pending, Awaited) = FindAwaited(CauseOf(failure));
+        Expected = index.Last(EventKind.Expects);
+        Begin = (Expected ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
+        HasGaps = Events.Any(happened => happened.Variant == EventVariant.Gap);
+        (Pending, Awaited) = FindAwaited(index.CauseOf(failure));
         Asked = Calls.Where(call => call.Send.At >= Begin && Awaited.Contains(call.Caller)).Select(call => call.Target).ToHashSet();
     }
 
-    public IReadOnlyList<TraceEvent> Events { get; }
+    public RunIndex Index { get; }
 
-    public IReadOnlyList<Exchange> Calls { get; }
+    public IReadOnlyList<TraceEvent> Events => Index.Events;
 
-    public IReadOnlyList<string> Nodes { get; }
+    public IReadOnlyList<TracedCall> Calls => Index.Calls;
+
+    public IReadOnlyList<string> Nodes => Index.Nodes;
 
     /// <summary>Whether the trace was full, and has dropped events.</summary>
     public bool HasGaps { get; }
@@ -63,8 +48,6 @@ internal sealed class StalledRun
     /// <summary>The nodes that the awaited ones have called since progress was due.</summary>
     public IReadOnlySet<string> Asked { get; }
 
-    public static string GroupOf(string node) => node.Split('/')[0];
-
     /// <summary>Formats a moment for a clue, to the millisecond.</summary>
     public static string When(TraceEvent happened) => FormattableString.Invariant($"{happened.At.TotalSeconds:0.000} s");
 
@@ -74,61 +57,31 @@ internal sealed class StalledRun
     /// <summary>Formats a number of rounds for a clue.</summary>
     public string Times(int rounds) => FormattableString.Invariant($"{(HasGaps ? "at least " : "")}{rounds:N0} times");
 
-    public TraceEvent? CauseOf(TraceEvent happened) => Events.ElementAtOrDefault(happened.Cause - Events[0].Id) is { } cause
-        && cause.Id == happened.Cause ? cause : null;
-
-    /// <summary>Returns the chain of an event's causes, latest first.</summary>
-    public IEnumerable<TraceEvent> CausesOf(TraceEvent happened)
-    {
-        for (var cause = CauseOf(happened); cause is not null; cause = CauseOf(cause))
-            yield return cause;
-    }
-
     /// <summary>Returns the line of a change of state. It has none itself, but the save or the reply that follows it is usually in the same
     /// method.</summary>
-    public SourceLine? LineOf(TraceEvent change) => change.Source ?? EffectsOf(change)
+    public SourceLine? LineOf(TraceEvent change) => change.Source ?? Index.EffectsOf(change)
         .TakeWhile(effect => effect.At == change.At).Where(effect => effect.Node == change.Node)
-        .Select(effect => effect.Kind == "save" ? effect.Caller ?? effect.Source : effect.Source).FirstOrDefault(line => line is not null);
+        .Select(effect => effect.Event == EventKind.Save ? effect.Caller ?? effect.Source : effect.Source)
+        .FirstOrDefault(line => line is not null);
 
     /// <summary>Whether a node is up and not paused at the end.</summary>
-    public bool IsRunning(string node) => !_halted.Contains(node);
+    public bool IsRunning(string node) => AtEnd(node) is not ({ IsDown: true } or { IsPaused: true });
 
     /// <summary>Whether an event belongs to the incarnation that is running at the end.</summary>
-    public bool IsCurrent(TraceEvent happened) =>
-        IsRunning(happened.Node) && happened.Id >= (_starts.GetValueOrDefault(happened.Node)?.Id ?? 0);
+    public bool IsCurrent(TraceEvent happened) => IsRunning(happened.Node) && happened.Id >= (AtEnd(happened.Node)?.Start?.Id ?? 0);
 
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
-    public bool AreConnected(string one, string other) =>
-        IsRunning(one) && IsRunning(other) && !_cuts.GetValueOrDefault(one, []).Contains(other);
+    public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
 
-    /// <summary>Returns the events that an event has led to, in order, except what the scenario did later.</summary>
-    public IEnumerable<TraceEvent> EffectsOf(TraceEvent first)
-    {
-        HashSet<int> effects = [first.Id];
-        return Events.Skip(first.Id - Events[0].Id + 1).Where(happened =>
-            effects.Contains(happened.Cause) && happened.Kind is not ("pending" or "invoke" or "deviates" or "start")
-            && effects.Add(happened.Id));
-    }
-
-    private void ReadCondition(TraceEvent happened)
-    {
-        if (happened.Kind == "start")
-            _starts[happened.Node] = happened;
-        if (happened.Kind is "crash" or "pause")
-            _halted.Add(happened.Node);
-        else if (happened.Kind is "start" or "resume")
-            _halted.Remove(happened.Node);
-        if (happened.State is [{ Role: StateRole.Cut } cut])
-            _cuts[happened.Node] = [.. cut.Text.Split(' ').Select(other => other.TrimStart('\u2190', '\u2192'))];
-    }
+    private NodeCondition? AtEnd(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
 
     // The scenario waits for one operation, for the right answer to a question that it keeps asking, or else for all of its calls.
     private (TraceEvent[] Pending, HashSet<string> Awaited) FindAwaited(TraceEvent? cause)
     {
-        TraceEvent[] pending = [.. Events.Where(happened => happened.Kind == "pending" && IsRunning(happened.Node))];
-        if (pending.FirstOrDefault(call => call.Cause == Expected?.Cause && CauseOf(call) is { Kind: "invoke" }) is { } awaited)
+        TraceEvent[] pending = [.. Events.Where(happened => happened.Event == EventKind.Pending && IsRunning(happened.Node))];
+        if (pending.FirstOrDefault(call => call.Cause == Expected?.Cause && Index.CauseOf(call)?.Event == EventKind.Invoke) is { } awaited)
             return ([awaited], [awaited.Node]);
-        if (cause is { Kind: "answer" or "timeout" or "return" } && End - cause.At < Long)
+        if (cause is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } && End - cause.At < Long)
             return ([], [cause.Node]);
         return (pending, [.. pending.Select(call => call.Node)]);
     }

@@ -27,12 +27,12 @@ internal sealed class StateClues
         }
 
         // Clients need not agree with each other.
-        var servers = run.Calls.Select(call => GroupOf(call.Target)).ToHashSet();
-        var names = last.Keys.Select(key => (Group: GroupOf(key.Node), key.Name)).Distinct();
+        var servers = run.Calls.Select(call => TracedEvents.GroupOf(call.Target)).ToHashSet();
+        var names = last.Keys.Select(key => (Group: TracedEvents.GroupOf(key.Node), key.Name)).Distinct();
         foreach (var (group, name) in names.Where(key => servers.Contains(key.Group)))
         {
             // A server that is down or cut off has a right to differ.
-            string[] all = [.. run.Nodes.Where(node => GroupOf(node) == group)];
+            string[] all = [.. run.Nodes.Where(node => TracedEvents.GroupOf(node) == group)];
             var reachable = all.Where(node => all.Count(other => run.AreConnected(node, other)) * 2 > all.Length);
             Value[] values = [.. reachable.Select(node => last.GetValueOrDefault((node, name)) ?? new Value(node, name, "", null))];
             if (values.Length > 0)
@@ -59,7 +59,7 @@ internal sealed class StateClues
     // Roles differ by design, and so may the state that a student shows. Without a probe, calls to the service still show progress.
     private static IEnumerable<StateValue> Compared(TraceEvent happened) =>
         (happened.State ?? []).Where(value => value.Role is StateRole.Plain or StateRole.Epoch or StateRole.Log or StateRole.Commit)
-            .Concat(happened.Kind == "call" ? [new StateValue(LastCall, happened.Text)] : []);
+            .Concat(happened.Event == EventKind.Call ? [new StateValue(LastCall, happened.Value ?? "")] : []);
 
     // A server that still changes its state may just be on its way.
     private Value[] Stragglers(Value[] part) =>
@@ -89,15 +89,16 @@ internal sealed class StateClues
         var newest = part.GroupBy(value => value.Text).MaxBy(equal => equal.Min(value => value.Set?.Id ?? 0))!;
         var newer = newest.ToDictionary(value => value.Node);
         var older = part.Except(newest).ToDictionary(value => value.Node);
-        var arrivals = _run.Events.Where(happened => happened.Kind is "receive" or "answer"
+        var arrivals = _run.Events.Where(happened => happened.Event is EventKind.Receive or EventKind.Answer
             && older.TryGetValue(happened.Node, out var kept) && happened.Id > (kept.Set?.Id ?? 0)
             && newer.TryGetValue(happened.Peer!, out var sender) && happened.Cause > sender.Set?.Id);
         // The first messages may only ask for the news. The largest one has them.
-        if (arrivals.MaxBy(arrival => _run.CauseOf(arrival)?.Size) is not { } first)
+        if (arrivals.MaxBy(arrival => _run.Index.CauseOf(arrival)?.Size) is not { } first)
             return null;
         var news = newer[first.Peer!];
         string text = $"at {When(first)}, {first.Node} hears from {news.Node}, whose {news.Name} is {news}, but its own stays {older[first.Node]}";
-        bool isOrdered = newest.Any(value => value.Set is { } set && _run.CauseOf(set) is { Kind: "deviates" or "invoke" });
+        bool isOrdered = newest.Any(value =>
+            value.Set is { } set && _run.Index.CauseOf(set) is { Event: EventKind.Deviates or EventKind.Invoke });
         var weight = isOrdered ? ClueWeight.IgnoredChange : ClueWeight.KeptState;
         return new StallClue(text, first) { Weight = weight, Source = _run.LineOf(first) };
     }
@@ -138,12 +139,11 @@ internal sealed class StateClues
 
     private StallClue? LastProgress()
     {
-        var last = _run.Events.LastOrDefault(happened => happened.Kind is "story" or "return" or "call" or "rename");
-        if (last is not null && last.At >= _run.Begin && _run.End - last.At >= _run.Long)
-            return new StallClue($"the last result is at {When(last)}, and none follows", last) { Weight = ClueWeight.LastProgress };
-        return _run.Expected is { } begin
-            ? new StallClue($"the scenario begins to wait at {When(begin)}", begin) { Weight = ClueWeight.LastProgress }
-            : null;
+        var last = _run.Events.LastOrDefault(happened => happened.Is(EventRoles.Progress));
+        if (last is null || last.At < _run.Begin || _run.End - last.At < _run.Long)
+            return null;
+        string what = last.Event == EventKind.Story ? last.Text : $"{last.Node} {last.Kind} {RecordText.Brief(last.Value ?? last.Text)}";
+        return new StallClue($"the last progress is at {When(last)}: {what}", last) { Weight = ClueWeight.LastProgress };
     }
 
     /// <summary>A part of a server's state at the end of the run.</summary>
@@ -153,6 +153,6 @@ internal sealed class StateClues
     /// <param name="Set">The event that set it; null if the server never had a value.</param>
     private sealed record Value(string Node, string Name, string Text, TraceEvent? Set)
     {
-        public override string ToString() => Text.Length == 0 ? "empty" : MessageText.Brief(Text);
+        public override string ToString() => Text.Length == 0 ? "empty" : RecordText.Brief(Text);
     }
 }

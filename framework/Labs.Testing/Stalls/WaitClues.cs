@@ -8,7 +8,6 @@ internal sealed class WaitClues(StalledRun run)
 {
     private const int PendingMax = 20;
     private const int SendsMin = 3;
-    private const string AnyTask = "for a task";
 
     // Correct code may catch other exceptions on purpose, but these mean a bug.
     private static readonly string[] Bugs =
@@ -28,13 +27,11 @@ internal sealed class WaitClues(StalledRun run)
     // Each 'await' on its way throws the exception again. Only the first time shows the line that threw it.
     private StallClue? Thrown()
     {
-        TraceEvent[] thrown = [.. run.Events.Where(one => one.Kind == "throw" && run.IsCurrent(one) && Bugs.Contains(TypeOf(one)))];
+        TraceEvent[] thrown = [.. run.Events.Where(one => one.Event == EventKind.Throw && run.IsCurrent(one) && Bugs.Contains(one.Type))];
         if (thrown is not [.., var last])
             return null;
         var first = thrown.First(one => (one.Node, one.At) == (last.Node, last.At));
-        return Clue(ClueWeight.Exception, first, $"{first.Node} threw {TypeOf(first)} at {When(first)}, which was caught or never awaited");
-
-        static string TypeOf(TraceEvent thrown) => thrown.Text.Split(' ')[0];
+        return Clue(ClueWeight.Exception, first, $"{first.Node} threw {first.Type} at {When(first)}, which was caught or never awaited");
     }
 
     private StallClue? Blocked(TraceEvent call)
@@ -46,17 +43,17 @@ internal sealed class WaitClues(StalledRun run)
             return Clue(weight, wait, $"{start}: {From(wait)}it waits {wait.Text}{OpenCall(wait)}");
         }
 
-        TraceEvent[] steps = [.. run.EffectsOf(call).Where(effect => effect.Node == call.Node)];
-        if (steps is not [.., { Kind: "waits" } poll])
-            return steps.Any(step => step.Kind == "waits") ? null : Forgotten(call, start);
-        if (steps.Any(step => step.Kind == "send" && run.End - step.At < run.Long))
+        TraceEvent[] steps = [.. run.Index.EffectsOf(call).Where(effect => effect.Node == call.Node)];
+        if (steps is not [.., { Event: EventKind.Waits } poll])
+            return steps.Any(step => step.Event == EventKind.Waits) ? null : Forgotten(call, start);
+        if (steps.Any(step => step.Event == EventKind.Send && run.End - step.At < run.Long))
         {
             return IsDelay(poll)
                 ? Clue(ClueWeight.RetryLoop, poll, $"{start}: it keeps trying, and between two tries it waits {poll.Text}")
                 : null;
         }
 
-        var last = steps.LastOrDefault(step => step.Kind is "send" or "answer" or "timeout");
+        var last = steps.LastOrDefault(step => step.Event is EventKind.Send or EventKind.Answer or EventKind.Timeout);
         string text = $"{start}: {From(last ?? call)}it sends nothing, and keeps waiting {poll.Text}";
         return new StallClue(text, last ?? call) { Weight = ClueWeight.BlockedCall, Source = poll.Source };
 
@@ -70,14 +67,14 @@ internal sealed class WaitClues(StalledRun run)
         if (run.HasGaps || run.Calls.Any(later => later.Caller == call.Node && !later.IsWithinGroup && later.Send.Id > call.Id))
             return null;
         string text = $"{start}: no code completes the task that it has returned";
-        return run.Events.FirstOrDefault(next => (next.Kind, next.Node) == ("call", call.Node) && next.Id > call.Id) is { } served
-            ? Clue(ClueWeight.ForgottenCall, served, $"{text}, although {MessageText.Brief(served.Text)} follows at {When(served)}")
+        return run.Events.FirstOrDefault(next => (next.Event, next.Node) == (EventKind.Call, call.Node) && next.Id > call.Id) is { } served
+            ? Clue(ClueWeight.ForgottenCall, served, $"{text}, although {RecordText.Brief(served.Value ?? "")} follows at {When(served)}")
             : Clue(ClueWeight.ForgottenCall, call, text);
     }
 
     private StallClue? Unanswered(bool isPeer)
     {
-        Exchange[] calls =
+        TracedCall[] calls =
         [
             .. run.Calls.Where(call => call is { Receive: { } receive, Reply: null } && run.IsCurrent(receive)
                 && run.End - receive.At >= run.Long
@@ -94,7 +91,7 @@ internal sealed class WaitClues(StalledRun run)
     }
 
     // A wait for several calls at once says only "a task". The calls begin in the same step, on the same line or shortly before it.
-    private string OpenCall(TraceEvent wait) => wait.Text == AnyTask && run.Calls.FirstOrDefault(call =>
+    private string OpenCall(TraceEvent wait) => wait.Variant == EventVariant.None && run.Calls.FirstOrDefault(call =>
         (call.Caller, call.Send.At, call.Send.Source?.File) == (wait.Node, wait.At, wait.Source?.File) && call.Send.Id < wait.Id
         && (call.End is null || call.Duration >= run.Long)) is { } open
         ? $", and {open.Target} doesn't answer its {open.Send.Type} in time"
@@ -107,17 +104,17 @@ internal sealed class WaitClues(StalledRun run)
         if (sends.Length < SendsMin || !run.IsCurrent(sends[^1]) || run.End - sends[^1].At < run.Long)
             return null;
         var waits = run.Events.Where(wait =>
-            wait.Kind == "waits" && wait.Node == node && wait.Id > sends[^1].Id && wait.Text != AnyTask);
+            wait.Event == EventKind.Waits && wait.Node == node && wait.Id > sends[^1].Id && wait.Variant != EventVariant.None);
         return waits.FirstOrDefault() is { } first
             ? Clue(ClueWeight.SilentNode, first, $"{node} has sent no request since {When(sends[^1])}, and waits {first.Text}")
             : null;
     }
 
     // A call may also wake loops that then wait for more work, so its own wait is the first one.
-    private TraceEvent? WaitAfter(TraceEvent begin) => run.EffectsOf(begin)
-        .FirstOrDefault(effect => effect.Kind == "waits" && effect.Node == begin.Node && run.End - effect.At >= run.Long);
+    private TraceEvent? WaitAfter(TraceEvent begin) => run.Index.EffectsOf(begin)
+        .FirstOrDefault(effect => effect.Event == EventKind.Waits && effect.Node == begin.Node && run.End - effect.At >= run.Long);
 
-    private static bool IsDelay(TraceEvent wait) => wait.Text.StartsWith("for a delay", StringComparison.Ordinal);
+    private static bool IsDelay(TraceEvent wait) => wait.Variant == EventVariant.ForDelay;
 
     private static StallClue Clue(ClueWeight weight, TraceEvent happened, string text) => new(text, happened) { Weight = weight };
 }

@@ -15,7 +15,10 @@ namespace Labs.Testing;
 public sealed record RunPage(string Title, TrialResult Result)
 {
     private static readonly string[] Scripts =
-        ["run.js", "lanes.js", "fields.js", "code.js", "hint.js", "details.js", "list.js", "compare.js", "page.js"];
+    [
+        "elements.js", "run.js", "lanes.js", "fields.js", "code.js", "hint.js", "head.js", "details.js", "states.js", "list.js",
+        "compare.js", "input.js", "page.js",
+    ];
 
     /// <summary>Commands that repeat this trial. Without them, the page doesn't reveal the seed.</summary>
     public IReadOnlyList<string> Replays { get; init; } = [];

@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Labs.Simulation;
 
@@ -30,28 +30,23 @@ internal sealed partial class SourceExcerpts(RunPage page)
         ? SourceFile().Replace(text, file => Locate(page.PathFor(file.Value)).Shown.Replace('\\', '/'))
         : text;
 
-    /// <summary>Writes all lines that have got a number.</summary>
-    public void Write(Utf8JsonWriter json, string name)
-    {
-        json.WriteStartArray(name);
-        foreach (var line in _numbers.Keys)
-        {
-            var (shown, path) = Locate(page.PathFor(line.File));
-            string[] text = path is null ? [] : Read(path);
-            int first = Math.Max(1, line.Line - Before);
-            json.WriteStartObject();
-            json.WriteString("file", shown.Replace('\\', '/'));
-            json.WriteNumber("line", line.Line);
-            json.WriteString("path", text.Length == 0 ? "" : path!.Replace('\\', '/'));
-            json.WriteNumber("first", first);
-            json.WriteStartArray("text");
-            foreach (string one in text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1))
-                json.WriteStringValue(one.Length <= WidthMax ? one : one[..WidthMax]);
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
+    /// <summary>Returns all lines that have got a number.</summary>
+    public JsonArray All() => new([.. _numbers.Keys.Select(Excerpt)]);
 
-        json.WriteEndArray();
+    private JsonObject Excerpt(SourceLine line)
+    {
+        var (shown, path) = Locate(page.PathFor(line.File));
+        string[] text = path is null ? [] : Read(path);
+        int first = Math.Max(1, line.Line - Before);
+        var around = text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1);
+        return new JsonObject
+        {
+            ["file"] = shown.Replace('\\', '/'),
+            ["line"] = line.Line,
+            ["path"] = text.Length == 0 ? "" : path!.Replace('\\', '/'),
+            ["first"] = first,
+            ["text"] = new JsonArray([.. around.Select(one => one.Length <= WidthMax ? one : one[..WidthMax])]),
+        };
     }
 
     private (string Shown, string? Path) Locate(string file)

@@ -8,41 +8,23 @@
  * @property {string} path The path to open; empty if the file is on another machine.
  * @property {number} first The number of the first line of the text.
  * @property {string[]} text The lines around it; none if the file is on another machine.
- *
- * @typedef {object} RunWithCode
- * @property {CodeLine[]} code
- * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.
- * @property {number[]} caller The same for the line that called that line's method.
- * @property {Int32Array} origin For the arrival of a message, the event that sent it.
- * @property {Int32Array} callOf
- * @property {number} count
- * @property {number[]} node
- * @property {Float64Array} seconds
- * @property {{ event: number, source: number }[]} clues
- * @property {(event: number) => string} kindOf
- * @property {(event: number, end: number) => number[]} effectsOf
  */
-
-/** @type {Record<string, string>} */
-const CodeTitles = {
-  send: 'Sent by', reply: 'Reply made by', save: 'Saved by', log: 'Written by', throw: 'Thrown by', waits: 'Waits in',
-};
 
 /**
  * Returns a title for each line of an event, and quotes the most important one. A change of state has no line, so it gets the line of what
  * its node did next.
- * @param {RunWithCode} run
+ * @param {ShownRun} run
  * @param {number} event
  */
 function codeElements(run, event) {
   const next = run.effectsOf(event, Math.min(run.count - 1, event + 20))
-    .find(i => run.node[i] === run.node[event] && run.seconds[i] === run.seconds[event] && run.source[i] && run.kindOf(i) !== 'log');
-  const isOwn = run.source[event] > 0 || ['answer', 'timeout'].includes(run.kindOf(event)) || next === undefined;
+    .find(i => run.node[i] === run.node[event] && run.seconds[i] === run.seconds[event] && run.source[i] && run.lookOf(i).mark !== 'dash');
+  const isOwn = run.source[event] > 0 || run.isResponse(event) || next === undefined;
   const lines = linesOfEvent(run, isOwn ? event : next).map(one => isOwn ? one : { ...one, title: `Then ${one.title.toLowerCase()}` });
   // The line of a clue may belong to another event, such as the wait in a loop.
   const blamed = run.code[(run.clues.find(clue => clue.event === event)?.source ?? 0) - 1];
   if (blamed && !lines.some(({ line, caller }) => line === blamed || caller === blamed))
-    lines.unshift({ title: 'Look at', line: blamed, caller: undefined });
+    lines.unshift({ title: 'Clue seen at', line: blamed, caller: undefined });
   const quoted = blamed ?? lines[0]?.line;
   return lines.flatMap(({ title, line, caller }) => {
     const head = document.createElement('h2');
@@ -53,14 +35,14 @@ function codeElements(run, event) {
 
 /**
  * Returns the lines of an event. An arrival has the line that sent the message, and the end of a call also the line that began it.
- * @param {RunWithCode} run
+ * @param {ShownRun} run
  * @param {number} event
  * @returns {{ title: string, line: CodeLine, caller: CodeLine | undefined }[]}
  */
 function linesOfEvent(run, event) {
-  const endsCall = ['answer', 'late', 'timeout', 'lost'].includes(run.kindOf(event));
+  const endsCall = run.isResponse(event) && run.node[event] === run.node[run.callOf[event]];
   return [event, run.origin[event], endsCall ? run.callOf[event] : -1].filter(at => run.source[at] > 0).map(at => ({
-    title: CodeTitles[run.kindOf(at)] ?? 'Done by', line: run.code[run.source[at] - 1], caller: run.code[run.caller[at] - 1],
+    title: run.lookOf(at).code, line: run.code[run.source[at] - 1], caller: run.code[run.caller[at] - 1],
   }));
 }
 

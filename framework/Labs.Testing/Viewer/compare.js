@@ -1,12 +1,14 @@
 // The comparison of two runs, side by side from their first difference.
 
 const Compared = { reach: 60, before: 4, rows: 400, same: 8 };
+// Steps have other numbers in a shorter plan, and the row of a message already shows that it was lost.
+const Uncompared = ['deviates', 'lost'];
 
 // Returns the events to compare, each with a text that contains everything except its time.
 function linesOf(run) {
   const events = [];
   for (let i = 0; i < run.count; i++)
-    if (!run.isHidden[i] && !run.isFolded[i] && run.kindOf(i) !== 'deviates') events.push(i);
+    if (!run.repeated[i] && !Uncompared.includes(run.kindOf(i))) events.push(i);
   const line = i => [run.nodeOf(i), run.kindOf(i), run.peerOf(i), run.textOf(i), ...(run.changes.get(i) || []).map(changeText)].join(' ');
   return { run, events, text: events.map(line) };
 }

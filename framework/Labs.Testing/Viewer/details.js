@@ -1,81 +1,112 @@
-// The right side of the page: which parts explain the selected event, and in which order. The clues of a stall come first.
-/* exported showDetails */
+// The right side of the page: the parts that explain the selected event. The clues of a stall come first.
+/* exported detailElements, tablePart */
+/* global codeElements, describe, element, logsPart, placeElement, statePart, statesPart, timeText */
 
-/**
- * @typedef {object} RunWithClues
- * @property {{ text: string, event: number }[]} clues The strongest one first; none unless the run stalled.
- * @property {number} violation The event of the failure.
- * @property {number} breaking The event of a server or client that caused the failure.
- * @property {boolean} isBrokenByEvent
- * @property {boolean} isLate
- * @property {string} topic What the failure is about.
- * @property {string} details
- * @property {string} console
- * @property {(event: number) => string} kindOf
- *
- * @typedef {'showEvent' | 'showOperations' | 'showLogs' | 'showSilentLinks' | 'showTraffic' | 'showStates' | 'showCauses'
- *   | 'showState' | 'showEffects' | 'showReplays'} Part
- *
- * @typedef {object} Side
- * @property {RunWithClues} run
- * @property {number} selected
- * @property {HTMLElement} side
- * @property {(event: number, isCentered: boolean) => void} select
- * @property {(title: string, ...content: Node[]) => void} show
- * @property {(title: string, text: string) => void} showText
- * @property {(event: number) => void} showCode
- */
+const StepsMax = 16;
+const EffectsMax = 8;
 
-/** @param {Side & Record<Part, () => void>} page */
-function showDetails(page) {
+/** @param {ShownPage} page */
+function detailElements(page) {
   const { run, selected } = page;
   const isStart = selected === run.violation;
   const isClue = run.clues.some(clue => clue.event === selected);
   // A timeout is caused only by the clock, so its clues replace its causes.
   const isTimeout = isStart && run.clues.length > 0;
-  page.side.replaceChildren();
-  page.side.scrollTop = 0;
-  if (isClue || isTimeout) showClues(page);
-  page.showEvent();
   // A stack trace names the line of code to look at first.
-  const isTrace = isStart && /^\s*at /m.test(run.details);
-  page.showCode(isTrace ? thrownBefore(run, selected) : isStart && run.isBrokenByEvent ? run.breaking : selected);
-  if (isTrace) page.showText('Details of the failure', run.details);
-  if (isStart) page.showOperations();
-  page.showLogs();
-  if (isStart && run.isLate) page.showSilentLinks();
-  if (isStart && (run.topic === 'Calls' || run.topic === 'Bytes')) page.showTraffic();
-  if (isStart || isClue) page.showStates();
-  if (isClue) page.showOperations();
-  if (!isTimeout) page.showCauses();
-  if (!isStart) page.showState();
-  page.showEffects();
-  if (!isTrace) page.showText('Details of the failure', run.details);
-  if (isStart) page.showText('The submission printed', run.console);
-  page.showReplays();
+  const isTrace = isStart && run.thrown >= 0;
+  const details = textPart('Details of the failure', run.details);
+  const code = codeElements(run, isTrace ? run.thrown : isStart && run.isBrokenByEvent ? run.breaking : selected);
+  /** @type {(isShown: boolean, part: (page: ShownPage) => HTMLElement[]) => HTMLElement[]} */
+  const when = (isShown, part) => isShown ? part(page) : [];
+  return [
+    when(isClue || isTimeout, cluesPart), eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
+    when(isStart, operationsPart), isTrace ? [] : code, logsPart(page),
+    when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)), when(isStart, trafficPart),
+    when(isStart || isClue, statesPart), when(isClue && !isStart, operationsPart), when(!isTimeout, causesPart), when(!isStart, statePart),
+    effectsPart(page), isTrace ? [] : details, isStart ? textPart('The submission printed', run.console) : [],
+    textPart('To repeat this run', run.replays.length ? [...run.replays, `trace ${run.hash}`].join('\n') : ''),
+  ].flat();
 }
+
+/** @type {(title: string, text: string) => HTMLElement[]} */
+const textPart = (title, text) => text ? [element('h2', {}, title), element('p', { class: 'text mono' }, text)] : [];
+
+/** @type {(title: string, heads: string[], rows: HTMLElement[], kind?: string) => HTMLElement[]} */
+const tablePart = (title, heads, rows, kind) => rows.length ? [element('h2', {}, title), element('table', { class: kind },
+  element('thead', {}, element('tr', {}, ...heads.map(text => element(text ? 'th' : 'td', {}, text)))), element('tbody', {}, ...rows))] : [];
+
+/** @type {(title: string, items: HTMLElement[]) => HTMLElement[]} */
+const chainPart = (title, items) => items.length ? [element('h2', {}, title), element('ol', { class: 'chain' }, ...items)] : [];
+
+/** @type {(page: ShownPage, title: string, events: number[]) => HTMLElement[]} */
+const linksPart = (page, title, events) => chainPart(title, events.map(event => eventLink(page, event)));
 
 /**
- * Returns the event in which a failure's exception was first thrown; the failure itself if there is none. Each await throws it again.
- * @param {RunWithClues} run
- * @param {number} failure
+ * @param {ShownPage} page
+ * @param {number} event
  */
-function thrownBefore(run, failure) {
-  let first = failure;
-  while (first > 0 && run.kindOf(first - 1) === 'throw') first--;
-  return first;
+function eventLink(page, event, isAside = false) {
+  const { run } = page;
+  const code = isAside ? undefined : run.code[run.source[event] - 1];
+  return element('li', { class: isAside && 'aside' }, element('button', { click: () => page.select(event) },
+    element('small', {}, `${run.idOf(event)} `), element('b', {}, run.nodeOf(event)), ' ', ...describe(run, event)), code && placeElement(code));
 }
 
-/** @param {Side} page */
-function showClues(page) {
-  const list = document.createElement('ol');
-  list.className = 'clues';
-  for (const clue of page.run.clues) {
-    const item = list.appendChild(document.createElement('li'));
-    item.setAttribute('aria-current', String(clue.event === page.selected));
-    const button = item.appendChild(document.createElement('button'));
-    button.textContent = clue.text;
-    button.addEventListener('click', () => page.select(clue.event, true));
-  }
-  page.show('Why it is stuck: the strongest clue first', list);
+/** @param {ShownPage} page */
+function cluesPart(page) {
+  const clues = page.run.clues.map(({ text, event }) =>
+    element('li', { 'aria-current': String(event === page.selected) }, element('button', { click: () => page.select(event, true) }, text)));
+  return [element('h2', {}, 'Why it is stuck: the strongest clue first'), element('ol', { class: 'clues' }, ...clues)];
+}
+
+/** @param {ShownPage} page */
+function eventPart({ run, selected }) {
+  const parts = [element('h2', {}, `Event ${run.idOf(selected)} · ${timeText(run.seconds[selected])} s · ${run.nodeOf(selected)}`)];
+  // The header already has the text of a failure, unless it is too long.
+  const title = document.querySelector('h1');
+  if (selected !== run.violation || run.stretches.has(run.node[selected]) || !title || title.scrollHeight > title.clientHeight + 2)
+    parts.push(element('p', { class: 'text' }, ...describe(run, selected)));
+  if (run.isResponse(selected))
+    parts.push(element('p', { class: 'text' }, element('span', { class: 'kind' }, 'request '), run.textOf(run.callOf[selected])));
+  return parts;
+}
+
+/** @param {ShownPage} page */
+function failurePart(page) {
+  const { after, without } = page.run;
+  const compare = element('button', { class: 'link', click: () => page.compareWithPassing() }, 'compare the two runs');
+  return [
+    ...after ? [element('p', {}, 'After that: ', element('b', {}, after))] : [],
+    ...without ? [element('p', {}, 'It passes without this: ', element('b', {}, without), ' · ', compare)] : [],
+  ];
+}
+
+/** @param {ShownPage} page */
+function operationsPart(page) {
+  return page.run.accused.flatMap(({ title, steps }) => {
+    const left = steps.length - StepsMax;
+    const shown = steps.filter((_, at) => at < StepsMax / 2 || at >= StepsMax / 2 + left).map(event => eventLink(page, event));
+    if (left > 0) shown.splice(StepsMax / 2, 0, element('li', { class: 'aside' }, `${left} more steps`));
+    return chainPart(title, shown);
+  });
+}
+
+/** @param {ShownPage} page */
+function causesPart(page) {
+  return chainPart('Why: the causes, latest first', page.chain().slice(1, StepsMax)
+    .flatMap(({ event, points }) => [eventLink(page, event), ...points.map(point => eventLink(page, point, true))]));
+}
+
+/** @param {ShownPage} page */
+function effectsPart(page) {
+  const { run, selected } = page;
+  const next = [];
+  for (let i = selected + 1; i < run.count && next.length < EffectsMax; i++) if (run.causeOf[i] === selected && !run.hidden[i]) next.push(i);
+  return linksPart(page, 'Effects', next);
+}
+
+/** @param {ShownPage} page */
+function trafficPart({ run }) {
+  return tablePart('Messages of the whole run', ['sent by', 'number', 'bytes'], run.traffic.map(([sender, ...numbers]) =>
+    element('tr', {}, element('td', {}, sender), ...numbers.map(number => element('td', {}, number.toLocaleString('en'))))));
 }

@@ -1,5 +1,5 @@
-// Rows that are too long for the window: the fields that have changed come first, so that the cut hides only what is the same.
-/* exported changedFirst */
+// Rows that are too long for the window: the fields that matter come first, so that the cut hides only what is the same.
+/* exported importantFirst */
 
 // A value that is no longer than this is shown whole.
 const ShortValueMax = 32;
@@ -45,16 +45,20 @@ function changedItems(before, now) {
 }
 
 /**
- * Rearranges the text of a message or a saved state.
+ * Rearranges the text of a message or a saved state. A reply begins with its Booleans and enums, and loses the name of its type.
  * @param {string} before The text of the last event of the same sort.
  * @param {string} now
- * @returns {{ head: string, changed: string, rest: string } | null} Null if no field or every field has changed.
+ * @param {boolean} isReply
+ * @returns {{ head: string, important: string, rest: string } | null} Null if no field stands out.
  */
-function changedFirst(before, now) {
+function importantFirst(before, now, isReply) {
   const [old, parts] = [splitFields(before), splitFields(now)];
-  if (!parts || old?.head !== parts.head) return null;
-  const changed = changedItems(old.items, parts.items).join(', ');
-  const same = parts.items.filter(item => old.items.includes(item));
-  if (!changed || (!same.length && changed === parts.items.join(', '))) return null;
-  return { head: parts.head, changed, rest: same.map(item => `, ${item}`).join('') + parts.tail };
+  if (!parts) return null;
+  const flags = isReply ? parts.items.filter(item => /^\w+=(?!null$)[A-Za-z]\w*$/.test(item)) : [];
+  const others = parts.items.filter(item => !flags.includes(item));
+  const known = old?.head === parts.head ? old.items : others;
+  const important = [...flags, ...changedItems(known, others)].join(', ');
+  if (!important || (!isReply && important === parts.items.join(', '))) return null;
+  const rest = others.filter(item => known.includes(item)).map(item => `, ${item}`).join('') + parts.tail;
+  return { head: isReply ? `…${parts.head.slice(-1)}` : parts.head, important, rest };
 }

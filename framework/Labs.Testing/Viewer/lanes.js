@@ -1,5 +1,8 @@
 // The drawings: the overview of the whole run, and the columns beside the list of events.
 
+// The distance of the columns from the left edge, after an event's number, time and gap.
+const LanesLeft = 172;
+
 function theme() {
   const style = getComputedStyle(document.documentElement);
   const color = name => style.getPropertyValue(name).trim();
@@ -36,10 +39,15 @@ class Overview {
     this.run = run;
     this.from = 0;
     this.to = run.end || 1;
-    this.height = 12;
   }
 
   get left() { return 76; }
+
+  // The header and the overview together take at most a fifth of the window.
+  get height() {
+    const room = window.innerHeight / 5 - this.canvas.parentElement.offsetTop - 24;
+    return Math.max(2, Math.min(12, Math.floor(room / Math.max(1, this.run.nodes.length))));
+  }
 
   x(seconds) { return this.left + (seconds - this.from) / (this.to - this.from) * (this.width - this.left - 8); }
 
@@ -63,10 +71,10 @@ class Overview {
     this.width = this.canvas.parentElement.clientWidth;
     const colors = theme();
     const rows = run.nodes.length;
-    const pen = fit(this.canvas, this.width, rows * height + 22);
-    pen.font = '10px system-ui, sans-serif';
+    const pen = fit(this.canvas, this.width, rows * height + 19);
+    pen.font = `${height < 10 ? 9 : 10}px system-ui, sans-serif`;
     pen.textBaseline = 'middle';
-    run.nodes.forEach((node, row) => this.drawNode(pen, colors, node, row * height));
+    run.nodes.forEach((node, row) => this.drawNode(pen, colors, node, row, height));
     this.drawAxis(pen, colors, rows * height);
     pen.fillStyle = colors.ink;
     for (const hit of view.hits) pen.fillRect(this.x(run.seconds[hit]), rows * height, 1, 5);
@@ -86,11 +94,12 @@ class Overview {
     }
   }
 
-  drawNode(pen, colors, node, top) {
-    const { run, height } = this;
+  drawNode(pen, colors, node, row, height) {
+    const { run } = this;
+    const top = row * height;
     pen.textAlign = 'right';
     pen.fillStyle = colors.soft;
-    pen.fillText(run.shortNameOf(node).slice(-13), this.left - 8, top + height / 2);
+    if (row % Math.ceil(8 / height) === 0) pen.fillText(run.shortNameOf(node).slice(-13), this.left - 8, top + height / 2);
     const stretches = run.stretches.get(node);
     pen.save();
     pen.beginPath();
@@ -107,7 +116,7 @@ class Overview {
       const share = [0.45, 0.35, 0.6, 0.9][stretch.role];
       pen.fillStyle = epochColor(colors, stretch.epoch);
       pen.globalAlpha = stretch.paused ? 0.35 : 1;
-      pen.fillRect(from, top + (height - 2) * (1 - share) + 1, Math.max(1, to - from), (height - 2) * share);
+      pen.fillRect(from, top + (height - 1) * (1 - share) + 1, Math.max(1, to - from), (height - 1) * share);
       pen.globalAlpha = 1;
       if (!stretch.cut) return;
       pen.fillStyle = colors.paper;
@@ -123,7 +132,7 @@ class Overview {
     pen.textAlign = 'center';
     for (let at = Math.ceil(this.from / step) * step; at <= this.to; at += step) {
       pen.fillRect(this.x(at), top, 1, 3);
-      pen.fillText(`${+at.toFixed(6)} s`, Math.min(this.x(at), this.width - 20), top + 14);
+      pen.fillText(`${+at.toFixed(6)} s`, Math.min(this.x(at), this.width - 20), top + 12);
     }
   }
 }
@@ -133,7 +142,7 @@ class Lanes {
     this.canvas = canvas;
     this.run = run;
     // The text of the events needs most of the window.
-    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 4.8, 22 * run.nodes.length));
+    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6, 22 * run.nodes.length));
     this.lane = Math.max(7, Math.min(58, width / Math.max(1, run.nodes.length)));
     this.width = run.nodes.length * this.lane;
     this.column = new Map(run.nodes.map((node, i) => [node, (i + 0.5) * this.lane]));
@@ -183,13 +192,13 @@ class Lanes {
   drawOperations(list) {
     const { pen, colors, run } = this;
     pen.font = 'bold 9px system-ui, sans-serif';
-    for (const operation of run.operations.values()) {
+    for (const operation of run.operations) {
       const from = list.rowOf[operation.from];
       const to = operation.to < 0 ? list.rows.length : list.rowOf[operation.to];
       if (from < 0 || to < list.firstRow || from > list.lastRow) continue;
-      const x = this.column.get(operation.node);
-      pen.fillStyle = operation.isConflict ? colors.bad : colors.soft;
-      pen.globalAlpha = operation.isConflict ? 1 : 0.4;
+      const x = this.column.get(run.node[operation.from]);
+      pen.fillStyle = operation.isWrong ? colors.bad : colors.soft;
+      pen.globalAlpha = operation.isWrong ? 1 : 0.4;
       pen.fillRect(x - 3, this.y(from), 6, Math.max(3, this.y(to) - this.y(from)));
       pen.globalAlpha = 1;
       if (!operation.place) continue;
@@ -208,7 +217,7 @@ class Lanes {
       if (from < 0 || end < 0 || from === end || end < list.firstRow || from > list.lastRow) continue;
       const isPath = list.isPath(i) && list.isPath(to);
       if (list.rows[from] < 0 && list.rows[end] < 0 && !isPath) continue;
-      this.drawArrow(this.column.get(run.node[i]), this.y(from), this.column.get(run.node[to]), this.y(end), isPath, run.kindOf(i) === 'reply');
+      this.drawArrow(this.column.get(run.node[i]), this.y(from), this.column.get(run.node[to]), this.y(end), isPath, run.isResponse(i));
     }
   }
 
@@ -238,12 +247,12 @@ class Lanes {
     const { pen, colors, run } = this;
     const x = this.column.get(run.node[event]);
     if (x === undefined) return;
-    const kind = run.kindOf(event);
+    const { mark } = run.lookOf(event);
     pen.strokeStyle = pen.fillStyle = list.isPath(event) ? colors.mark : colors.ink;
     pen.lineWidth = 1.5;
-    const isBad = kind === 'crash' || kind === 'throw' || kind === 'conflict';
+    const isBad = mark === 'cross';
     if (isBad) pen.strokeStyle = colors.bad;
-    if (isBad || run.fate.has(event)) {
+    if (isBad || run.fate[event]) {
       const size = isBad ? 5 : 3.5;
       const toward = isBad ? 0 : Math.sign((this.column.get(run.peer[event]) || x) - x) * Math.min(14, this.lane / 2);
       if (toward) this.stroke([x, y], [x + toward, y]);
@@ -253,11 +262,11 @@ class Lanes {
       return;
     }
     pen.beginPath();
-    if (kind === 'save') pen.rect(x - 3, y - 3, 6, 6);
-    else if (kind === 'start') pen.arc(x, y, 4.5, 0, 7);
-    else if (kind === 'log') pen.rect(x - 4, y - 1, 8, 2);
-    else pen.arc(x, y, kind === 'state' ? 3.5 : 2.5, 0, 7);
-    if (kind === 'start' || kind === 'save') {
+    if (mark === 'square') pen.rect(x - 3, y - 3, 6, 6);
+    else if (mark === 'ring') pen.arc(x, y, 4.5, 0, 7);
+    else if (mark === 'dash') pen.rect(x - 4, y - 1, 8, 2);
+    else pen.arc(x, y, mark === 'disc' ? 3.5 : 2.5, 0, 7);
+    if (mark === 'ring' || mark === 'square') {
       pen.fillStyle = colors.paper;
       pen.fill();
       pen.stroke();

@@ -1,16 +1,5 @@
 // The list of events. Only the rows on the screen are elements of the page.
 
-function element(name, attributes = {}, ...children) {
-  const made = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) {
-    if (key === 'click') made.addEventListener('click', value);
-    else if (value !== undefined && value !== false) made.setAttribute(key, value === true ? '' : value);
-  }
-  // All text becomes text nodes, because a submission can write anything into a run.
-  made.append(...children.filter(child => child !== null && child !== undefined));
-  return made;
-}
-
 class List {
   constructor(run, box) {
     this.run = run;
@@ -18,7 +7,6 @@ class List {
     this.rowHeight = 22;
     this.opened = new Set();
     this.hidden = { node: new Set(), kind: new Set(), type: new Set() };
-    this.key = '';
     this.only = null;
     this.path = new Uint8Array(run.count);
     this.pathEvents = [];
@@ -42,8 +30,7 @@ class List {
     const { run, hidden } = this;
     if (this.only) return this.only[i] > 0;
     if (i === run.violation) return true;
-    if (run.isHidden[i] && i !== this.pathEvents[0]) return false;
-    if (this.key && run.typeOf(i) !== this.key) return false;
+    if (run.hidden[i] && i !== this.pathEvents[0]) return false;
     return !hidden.node.has(run.node[i]) && !hidden.kind.has(run.kind[i]) && !(run.peer[i] && hidden.type.has(run.type[i]));
   }
 
@@ -56,7 +43,7 @@ class List {
     let fold = null;
     for (let i = 0; i < run.count; i++) {
       if (!this.isVisible(i)) continue;
-      const isFolded = run.isFolded[i] && !this.path[i] && !this.opened.has(i) && !this.only;
+      const isFolded = run.repeated[i] && !this.path[i] && !this.opened.has(i) && !this.only;
       if (isFolded && fold) {
         fold.events.push(i);
         fold.last = i;
@@ -106,8 +93,9 @@ class List {
     const at = this.eventAt(row);
     const gap = row === 0 ? 0 : run.seconds[event < 0 ? this.folds[-event - 1].first : event] - run.seconds[this.eventAt(row - 1)];
     const what = element('span', { class: 'what' });
-    what.style.left = `${154 + lanesWidth}px`;
+    what.style.left = `${LanesLeft + 6 + lanesWidth}px`;
     shown.append(
+      element('span', { class: 'number' }, event < 0 ? '' : String(run.idOf(event))),
       element('span', { class: 'time' }, timeText(run.seconds[at])),
       element('span', { class: gap >= 0.01 ? 'gap long' : 'gap' }, gap > 0 ? `+${spanText(gap)}` : ''),
       what);
@@ -126,15 +114,15 @@ class List {
     return shown;
   }
 
-  // Moves the fields that have changed to the front of each row that is cut off.
+  // Moves the fields that matter to the front of each row that is cut off.
   showChanges(rows) {
     const { run } = this;
     const cut = rows.filter(row => row.lastChild.scrollWidth > row.lastChild.clientWidth);
     for (const row of cut) {
       const event = this.rows[row.dataset.row];
-      if (event < 0 || !(run.peer[event] || run.kindOf(event) === 'save')) continue;
-      const parts = changedFirst(run.textOf(run.lastLike(event)) ?? '', run.textOf(event));
-      if (parts) row.querySelector('.text').replaceChildren(parts.head, element('b', {}, parts.changed), parts.rest);
+      if (event < 0 || !(run.peer[event] || run.lookOf(event).mark === 'square')) continue;
+      const parts = importantFirst(run.textOf(run.lastLike(event)) ?? '', run.textOf(event), run.isResponse(event));
+      if (parts) row.querySelector('.text').replaceChildren(parts.head, element('b', {}, parts.important), parts.rest);
     }
   }
 
@@ -146,25 +134,4 @@ class List {
     const what = links.size > 2 ? `${[...new Set(events.map(i => run.typeOf(i)))].join(', ')} between several servers` : [...links].join(', ');
     return `+ ${fold.events.length} similar: ${what}`;
   }
-}
-
-// Describes an event: its kind, the other node, the changes of state, and the text.
-function describe(run, i) {
-  const kind = run.kindOf(i);
-  const parts = [element('span', { class: 'kind' }, { deviates: 'does', failure: '', explanation: '', story: '', note: '' }[kind] ?? `${kind} `)];
-  const peer = run.peerOf(i);
-  const isOut = kind === 'send' || kind === 'reply';
-  if (peer && kind !== 'lost') parts.push(element('span', { class: 'peer' }, `${isOut ? '→' : '←'} ${peer}`), ' ');
-  // Changes come before the text, because they are short, and a long text is cut.
-  for (const value of run.changes.get(i) || []) parts.push(element('span', { class: 'change' }, changeText(value)), ' ');
-  if (run.fate.has(i)) parts.push(element('span', { class: 'fate' }, `✕ ${run.fate.get(i)} `));
-  parts.push(element('span', { class: 'text' }, kind === 'lost' ? `${run.typeOf(i)} to ${peer}: ${run.textOf(i)}` : run.textOf(i)));
-  return parts;
-}
-
-function changeText(value) {
-  const text = value.role === Role.log && value.text.length > 24 ? `…${value.text.slice(-22)}` : value.text;
-  if (value.role >= Role.follows && value.role <= Role.leads) return `${'○◐●'[value.role - 1]} ${text}`;
-  if (value.role === Role.cut) return text ? `cut off from ${text}` : 'connected to all';
-  return text ? `${value.name} ${text}` : `no ${value.name}`;
 }

@@ -49,7 +49,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
         // The suite may have seen an earlier difference, such as a call of the application, which no row shows.
         IEnumerable<string> StoryBefore(Run run, TraceEvent? end) => run.Trace
             .TakeWhile(one => one.At <= divergence.At && one.Id != end?.Id)
-            .Where(one => one.Kind == "story" && one.Text != Steps.Repair).Select(one => one.Text);
+            .Where(one => one.Event == EventKind.Story && !Steps.IsRepair(one)).Select(one => one.Text);
     }
 
     // They are drawn like the bug, from the files that the node runs. If the table lacks a part of the node's history, two changes of one
@@ -100,6 +100,6 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             && source.Line >= lines.First && source.Line <= lines.Last);
 
     private bool IsOwn(TraceEvent happened) =>
-        (happened.Kind == "save" ? happened.Text.Split(' ')[0] : happened.Peer is null ? null : happened.Type)
+        (happened.Event == EventKind.Save || happened.Peer is not null ? happened.Type : null)
         is not { } type || runner.Code.Own.Declares(type) || !runner.Code.All.Declares(type);
 }

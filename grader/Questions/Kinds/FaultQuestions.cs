@@ -60,14 +60,12 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private static bool Happens(Run run, string fault)
     {
         var step = PlanStep.Of(fault)!;
-        var next = run.Trace
-            .SkipWhile(one => one.Kind != "deviates" || !one.Text.StartsWith($"step {step.Number}:", StringComparison.Ordinal))
-            .Skip(1).FirstOrDefault(happened => happened.Kind != "state");
-        return Steps.ActionOf(step).Split(' ')[0] switch
+        var next = run.Trace.SkipWhile(one => Steps.At(one) != step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
+        return step.Action.Split(' ')[0] switch
         {
-            "crash" => next?.Kind == "crash",
-            "pause" => next?.Kind == "pause",
-            "cut" or "separate" => run.Trace.Any(happened => happened.Cause == next?.Id && happened.State is [{ Role: StateRole.Cut }]),
+            "crash" => next?.Event == EventKind.Crash,
+            "pause" => next?.Event == EventKind.Pause,
+            "cut" or "separate" => run.Trace.Any(happened => happened.Cause == next?.Id && happened.CutOff is not null),
             _ => true,
         };
     }
@@ -84,8 +82,8 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         Wording.NodesIn(fault.Text).Take(1).Intersect(texts.SelectMany(Wording.NodesIn)).Any();
 
     // The nodes that send something while the plan runs.
-    private static IEnumerable<string> Callers(Run run) => run.Trace.TakeWhile(happened => happened.Text != Steps.Repair)
-        .Where(happened => happened.Kind is "send" or "reply").Select(happened => happened.Node).Distinct();
+    private static IEnumerable<string> Callers(Run run) => run.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
+        .Where(happened => happened.Event is EventKind.Send or EventKind.Reply).Select(happened => happened.Node).Distinct();
 
     private Run Without(Bug bug, Run run, string fault) => runner.Repeat(bug.Job, run.With(run.Keys.Except([fault])));
 
@@ -101,7 +99,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private IEnumerable<string> Borrowed(Run failing, PlanStep answer) => runs.Where(run => run.Scenario == failing.Scenario)
         .SelectMany(run => run.Keys.Where(Steps.IsFault)).Select(key => PlanStep.Of(key)!).DistinctBy(step => step.Text)
         .Where(step => !step.IsAtPoint || step.Text.Contains(" the 1st ", StringComparison.Ordinal))
-        .Where(step => Wording.NodesIn(Steps.ActionOf(step)).CountBy(node => node).All(node => node.Value == 1))
+        .Where(step => Wording.NodesIn(step.Action).CountBy(node => node).All(node => node.Value == 1))
         .OrderBy(step => random.Next(100) + (Hits(step, [answer.Text]) ? 0 : 40) + (Hits(step, Callers(failing)) ? 0 : 100))
         .GroupBy(step => step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
         .SelectMany(form => form.Take(BorrowedMax / 2), (_, step) => step.Text);
@@ -120,18 +118,10 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private Question Ask(Bug bug, Run run, List<string> faults)
     {
         var wording = new Wording(run);
-        var events = run.Trace.ToDictionary(happened => happened.Id);
-        var sentences = Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => events.ContainsKey(sentence.Event)).ToList();
-        if (sentences.FindIndex(sentence => sentence.Text == Steps.Repair) is >= 0 and var repair) sentences = sentences[..(repair + 1)];
-        int RowOf(string step) => sentences.FindIndex(sentence => sentence.Text.StartsWith($"step {step}: ", StringComparison.Ordinal)) + 1;
-        string WithRows(string text) =>
-            Reference().Replace(Needless().Replace(text, ""), step => $"of row {RowOf(step.Groups["step"].Value)}");
-        Row[] rows =
-        [
-            .. sentences.Select(sentence => new Row(
-                PlainText.Line(wording.Named(WithRows(sentence.Text))),
-                [events[sentence.Event]])),
-        ];
+        var told = Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
+            .Select(sentence => (sentence.Text, Event: run.Index.Find(sentence.Event)!)).ToList();
+        int repair = told.FindIndex(one => Steps.IsRepair(one.Event));
+        Row[] rows = [.. told.Take(repair < 0 ? told.Count : repair + 1).Select(one => new Row(TextOf(one.Event, one.Text), [one.Event]))];
         int[] options = [.. faults.Select(fault => RowOf($"{PlanStep.Of(fault)!.Number}"))];
         int right = options[0];
         random.Shuffle(options);
@@ -144,7 +134,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
                 + (PlanStep.In(run.Keys).Any(step => step.IsAtPoint)
                     ? "A step that begins with 'at' or 'after' happens within the step above it. "
                     : "")
-                + (rows[^1].Text == Steps.Repair ? "The last row ends every fault, however long; the test's checks follow. " : "")
+                + (repair >= 0 ? "The last row ends every fault, however long; the test's checks follow. " : "")
                 + (bug.Change is null ? "Your code fails this test." : $"Your code passes this test, but not with this change: {bug.Change}"),
             Rows = rows,
             Prompt = $"At {Wording.Time(failure.At)} ms the run fails: {wording.Named(Wording.Reason(failure))}. "
@@ -158,15 +148,19 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             Run = run,
             Change = bug.Change,
         };
+
+        int RowOf(string step) => told.FindIndex(one => $"{Steps.At(one.Event)?.Number}" == step) + 1;
+
+        // An empty disk would read like one more fault.
+        string TextOf(TraceEvent happened, string sentence) => PlainText.Line(wording.Named(
+            Steps.At(happened) is { } step ? Reference().Replace(step.Text, other => $"of row {RowOf(other.Groups["step"].Value)}")
+            : happened.Variant == EventVariant.WithEmptyDisk ? $"{happened.Node} restarts"
+            : sentence));
     }
 
     // The steps don't say what the 6th message is.
     [GeneratedRegex(@"\bthe (?![123][a-z])\d+[a-z]{2} ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex LatePoint();
-
-    // An empty disk would read like one more fault.
-    [GeneratedRegex(@"\Astep \d+: | with an empty disk\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Needless();
 
     [GeneratedRegex(@"of step (?<step>\d+)\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Reference();

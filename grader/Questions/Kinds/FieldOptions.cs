@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
@@ -10,26 +11,6 @@ internal static partial class FieldOptions
 {
     private const int ValueMax = 170;
     private const int OptionsMax = 4;
-
-    /// <summary>Splits a record such as <c>Vote(Term=3, Log=[1, 2])</c> into its fields; empty if the text is not one.</summary>
-    public static List<(string Name, string Value)> Fields(string record)
-    {
-        List<(string Name, string Value)> fields = [];
-        var (depth, start) = (0, 0);
-        foreach (var part in Structure().EnumerateMatches(record))
-        {
-            char mark = record[part.Index];
-            if (mark is '(' or '[' or '{' && depth++ == 0) start = part.Index + 1;
-            if (mark is ')' or ']' or '}') depth--;
-            if ((mark, depth) is not ((',', 1) or (')', 0))) continue;
-            if (record[start..part.Index].Trim().Split('=', 2) is not [var name, var value]) return [];
-            fields.Add((name, value));
-            if (depth == 0) return fields;
-            start = part.Index + 1;
-        }
-
-        return [];
-    }
 
     /// <summary>Returns a record without its numbers and strings, so that similar ones are equal.</summary>
     public static string ShapeOf(string record) => Particular().Replace(record, value => value.Value is "0" or "\"\"" ? "0" : "#");
@@ -45,7 +26,7 @@ internal static partial class FieldOptions
         string right, IEnumerable<string> near, IEnumerable<string> far, string shown, Random random)
     {
         var (here, elsewhere) = (ValuesOf(near), ValuesOf(far));
-        var fields = Fields(right)
+        var fields = RecordText.Fields(right)
             .Where(field => CanBeKnown(field.Value, shown) && here[field.Name].Concat(elsewhere[field.Name]).Any(IsOther(field.Value)))
             .Select(field => (field.Name, field.Value, Wrong: here[field.Name].Concat(Altered(field.Value, random))
                 .Concat(elsewhere[field.Name]).Where(IsOther(field.Value)).Where(value => CanBeKnown(value, shown)).Distinct()
@@ -66,7 +47,7 @@ internal static partial class FieldOptions
     }
 
     private static ILookup<string, string> ValuesOf(IEnumerable<string> records) =>
-        records.Distinct().SelectMany(Fields).ToLookup(field => field.Name, field => field.Value);
+        records.Distinct().SelectMany(RecordText.Fields).ToLookup(field => field.Name, field => field.Value);
 
     // The same items in another order may mean the same.
     private static Func<string, bool> IsOther(string right) => value => !value.Order().SequenceEqual(right.Order());
@@ -93,11 +74,6 @@ internal static partial class FieldOptions
         && !value.Contains("...", StringComparison.Ordinal)
         && Particular().Matches(value).All(part => (part.Length <= 3 && (part.Value[0] != '"' || part.Length == 2))
             || shown.Contains(part.Value, StringComparison.Ordinal));
-
-    [GeneratedRegex("""
-        "(?:[^"\\]|\\.)*"|[(\[{}\]),]
-        """, RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Structure();
 
     [GeneratedRegex("""
         "(?:[^"\\]|\\.)*"|\b[0-9][\w.:-]*

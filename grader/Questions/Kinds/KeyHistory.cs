@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Labs.Checking;
 using Labs.Simulation;
 
@@ -11,9 +9,11 @@ namespace Labs.Grader.Questions;
 /// <param name="Others">The other operations; those that have not returned by then have no result.</param>
 /// <param name="Get">The get, with its result.</param>
 /// <param name="HasVersions">Whether puts name a version.</param>
-internal sealed partial record KeyHistory(
+internal sealed record KeyHistory(
     IReadOnlyList<TraceEvent> Events, IReadOnlyList<Operation> Others, Operation Get, bool HasVersions)
 {
+    private const int ValueMax = 40;
+
     /// <summary>Whether a write overlaps with the get or with another write, or its outcome is unknown.</summary>
     public bool HasRace => Others.Any(write => !write.IsRead && (write.IsUncertain || write.Return > Get.Call
         || Others.Any(other => !other.IsRead && other.Call > write.Call && other.Call < write.Return)));
@@ -24,8 +24,8 @@ internal sealed partial record KeyHistory(
     public static IEnumerable<KeyHistory> In(Run run)
     {
         // An operation of another form, such as a transaction, may change any key.
-        var events = run.Trace.Where(happened => happened.Kind is "invoke" or "return")
-            .TakeWhile(happened => happened.Kind == "return" || AnyCall().IsMatch(happened.Text));
+        var events = run.Trace.Where(happened => happened.Event is EventKind.Invoke or EventKind.Return)
+            .TakeWhile(happened => happened.Event == EventKind.Return || happened.Operation?.Kind is not null);
         foreach (var key in events.GroupBy(happened => happened.Type))
         {
             var operations = new Dictionary<int, Operation>();
@@ -33,12 +33,11 @@ internal sealed partial record KeyHistory(
             bool hasVersions = false;
             foreach (var happened in key.Take(NodeHistory.EventsMax))
             {
-                var now = happened.Kind == "invoke" ? Begin(happened) : End(operations.GetValueOrDefault(happened.Call), happened);
-                if (now is null) break;
+                var now = Read(happened);
+                if (now is null || (now.Return is not null && !operations.ContainsKey(happened.Call))) break;
                 operations[happened.Call] = now;
                 seen.Add(happened);
-                hasVersions |= happened.Text.Contains(" with version ", StringComparison.Ordinal)
-                    || now is { Result: OperationResult.NoKey } or { Version: > 0 };
+                hasVersions |= happened.Operation!.Version is not null;
                 if (now is { Kind: OperationKind.Get, Return: not null })
                     yield return new KeyHistory([.. seen], [.. operations.Values.Where(other => other != now)], now, hasVersions);
             }
@@ -77,7 +76,7 @@ internal sealed partial record KeyHistory(
         var operation = Others.Append(Get).First(one => one.Call == happened.Call);
         string client = happened.Node.Replace('/', ' ');
         string name = operation.Kind.ToString().ToLowerInvariant();
-        if (happened.Kind == "invoke")
+        if (happened.Event == EventKind.Invoke)
         {
             string version = HasVersions ? $" with version {operation.Version}" : "";
             return $"{client} calls {name}{(operation.IsRead ? "" : $" \"{operation.Value}\"{version}")}";
@@ -85,7 +84,7 @@ internal sealed partial record KeyHistory(
 
         string result = operation == Get ? " ?"
             : operation.IsRead ? $" {Describe(new KeyState(operation.Value, operation.Version))}"
-            : HasVersions ? $" {happened.Text.Split(", and is told ")[^1]}" : "";
+            : HasVersions ? $" {happened.Operation!.Told}" : "";
         return $"{client}: the {name} of row {RowOf(operation)} returns{result}";
     }
 
@@ -107,54 +106,21 @@ internal sealed partial record KeyHistory(
         where rest is not null
         select (Operation[])[next, .. rest]).FirstOrDefault();
 
-    // Each operation gets a separate client, because only the times order them.
-    private static Operation? Begin(TraceEvent call) => Call().Match(call.Text) is { Success: true, Groups: var parts }
-        ? new Operation(call.Id, Enum.Parse<OperationKind>(parts["kind"].Value, ignoreCase: true), "", call.Id, Return: null)
-        {
-            Value = parts["value"].Success ? parts["value"].Value : null,
-            Version = Number(parts["version"]),
-        }
-        : null;
-
-    private static Operation? End(Operation? operation, TraceEvent end)
+    // Each operation gets a separate client, because only the times order them. Only short values of visible letters can be told apart on
+    // paper.
+    private static Operation? Read(TraceEvent happened)
     {
-        if (operation is null || end.Text.Split(", and is told ", 2) is not [_, var told]) return null;
-        operation = operation with { Return = end.Id };
-        if (operation.IsRead)
+        if (happened.Operation is not { Kind: { } kind, Version: null or (>= 0 and < 1_000_000_000) } facts) return null;
+        var operation = new Operation(
+            happened.Call, Enum.Parse<OperationKind>(kind), "", happened.Call, facts.Result is null ? null : happened.Id)
         {
-            if (Found().Match(told) is not { Success: true, Groups: var parts }) return null;
-            var result = parts["version"].Value == "0" ? OperationResult.NoKey : OperationResult.Ok;
-            return operation with { Value = parts["value"].Value, Version = Number(parts["version"]), Result = result };
-        }
-
-        return told switch
-        {
-            "done" or "Ok" => operation,
-            "Maybe" => operation with { Result = OperationResult.Maybe },
-            "NoKey" => operation with { Result = OperationResult.NoKey },
-            "VersionMismatch" => operation with { Result = OperationResult.Version },
-            _ => null,
+            Value = facts.Value,
+            Version = facts.Version ?? 0,
+            Result = Enum.Parse<OperationResult>(facts.Result ?? nameof(OperationResult.Ok)),
         };
+        if (facts.Value is not { } value) return facts.Result is null ? operation : null;
+        return value.Length <= (operation.IsRead ? 2 : 1) * ValueMax && value.All(letter => letter is >= ' ' and <= '~' and not '"')
+            ? operation
+            : null;
     }
-
-    private static long Number(Group digits) => digits.Success ? long.Parse(digits.Value, CultureInfo.InvariantCulture) : 0;
-
-    [GeneratedRegex(
-        @"\Aclient \d+ (?:gets|puts|appends) ""(?:[^""]*"" (?:in|to) "")?[^""]*""(?: with version -?\d+)?\z",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex AnyCall();
-
-    // Only short values of visible letters can be told apart on paper.
-    [GeneratedRegex(
-        @"\Aclient \d+ (?:(?<kind>get)s|(?<kind>put|append)s ""(?<value>[ !#-~]{0,40})"" (?:in|to)) ""[^""]*""(?: with version (?<version>[0-9]{1,9}))?\z",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Call();
-
-    [GeneratedRegex(
-        @"\A(?:""(?<value>[ !#-~]{0,80})""|\w+ \{ Status = \w+, Value = (?<value>[ !#-~]{0,40}), Version = (?<version>[0-9]{1,9}) \})\z",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Found();
 }

@@ -1,5 +1,6 @@
 using Labs.Reporting;
 using Labs.Simulation;
+using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
@@ -45,16 +46,16 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return null;
     }
 
-    private static string TypeOf(TraceEvent happened) => happened.Text.Split(' ')[0];
+    private static string TypeOf(TraceEvent happened) => Wording.Content(happened).Split('(')[0];
 
     private static string PlaceOf(SourceLine? source) =>
         source is { } line ? $", in {PlainText.Line(Path.GetFileName(line.File))}:{line.Line}" : "";
 
     // The latest of the earlier records are the most tempting.
     private static IEnumerable<string> Others(IEnumerable<TraceEvent> events, TraceEvent answer) => events
-        .Where(happened => happened.Kind == answer.Kind && happened.Type == answer.Type && TypeOf(happened) == TypeOf(answer))
+        .Where(happened => happened.Event == answer.Event && happened.Type == answer.Type && TypeOf(happened) == TypeOf(answer))
         .OrderBy(happened => (happened.Id > answer.Id, Math.Abs(happened.Id - answer.Id)))
-        .DistinctBy(happened => happened.Kind == "reply" ? $"{happened.Content}" : happened.Text)
+        .DistinctBy(happened => happened.Event == EventKind.Reply ? $"{happened.Content}" : happened.Value)
         .Take(OthersMax)
         .Select(Wording.Content);
 
@@ -66,20 +67,20 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             int length = 0;
             foreach (var happened in node)
             {
-                length = happened.Kind == "start" ? 0 : length + 1;
+                length = happened.Event == EventKind.Start ? 0 : length + 1;
                 if (length is >= RowsMin - 1 and <= HistoryMax)
                 {
-                    if (kind == QuestionKind.Reply && happened.Kind == "reply"
-                        && input is { Kind: "receive" or "answer" } && input.At == happened.At)
+                    if (kind == QuestionKind.Reply && happened.Event == EventKind.Reply
+                        && input is { Event: EventKind.Receive or EventKind.Answer } && input.At == happened.At)
                         yield return new Candidate(run, input, happened, happened);
                     // A crash in the middle of a turn could be before or after a save, unless it follows something that is shown.
-                    if (kind == QuestionKind.Restart && happened.Kind == "crash" && saved is not null
-                        && (previous!.Kind is "send" or "reply" or "return" || previous.At < happened.At))
+                    if (kind == QuestionKind.Restart && happened.Event == EventKind.Crash && saved is not null
+                        && (previous!.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < happened.At))
                         yield return new Candidate(run, happened, saved, happened);
                 }
 
-                input = NodeHistory.IsInput(happened) ? happened : input;
-                saved = happened.Kind == "save" ? happened : happened.Kind == "start" ? null : saved;
+                input = happened.Is(EventRoles.Input) ? happened : input;
+                saved = happened.Event == EventKind.Save ? happened : happened.Event == EventKind.Start ? null : saved;
                 previous = happened;
             }
         }
@@ -88,25 +89,28 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private Question? Ask(Candidate candidate)
     {
         var (run, last, answer, end) = candidate;
-        bool isReply = answer.Kind == "reply";
+        bool isReply = answer.Event == EventKind.Reply;
         var history = new NodeHistory(run, Code, last, showsSaves: false);
         if (!history.IsComplete || !NodeHistory.IsShown(answer, Code)) return null;
         if (history.Events.Count is < RowsMin or > NodeHistory.EventsMax) return null;
-        if (isReply ? answer.Source is null : !history.Events.Any(shown => shown.At == answer.At && shown.Kind != "crash")) return null;
+        if (isReply ? answer.Source is null : !history.Events.Any(shown => shown.At == answer.At && shown.Event != EventKind.Crash))
+            return null;
         var rows = history.Rows(history.Events);
         string record = Wording.Content(answer);
         // The table must not have the answer already.
-        if (rows.Any(row => row.Events[0].Kind is "reply" or "start" && row.Text.Contains(record, StringComparison.Ordinal))) return null;
+        if (rows.Any(row =>
+            row.Events[0].Event is EventKind.Reply or EventKind.Start && row.Text.Contains(record, StringComparison.Ordinal)))
+            return null;
         var near = Others(run.Trace.Where(happened => happened.Node == answer.Node), answer);
         var far = runs.Prepend(run).SelectMany(other => Others(other.Trace, answer));
         string table = string.Join('\n', rows.Select(row => row.Text));
         if (FieldOptions.Make(record, near, far, table, random) is not var (options, right)) return null;
 
         string name = new Wording(run).NameOf(history.Node);
-        int request = rows.ToList().FindLastIndex(row => row.Events[0].Kind == "receive" && row.Events[0].Call == answer.Call) + 1;
+        int request = rows.ToList().FindLastIndex(row => row.Events[0].Event == EventKind.Receive && row.Events[0].Call == answer.Call) + 1;
         int cause = rows.ToList().FindLastIndex(row => row.Events[0].Id < answer.Id && row.Events[0].At == answer.At) + 1;
         if (isReply && request == 0) return null;
-        bool isAbrupt = rows is [.., { Events: [.., var before] }, _] && before.At == end.At && NodeHistory.IsOutput(before);
+        bool isAbrupt = rows is [.., { Events: [.., var before] }, _] && before.At == end.At && before.Is(EventRoles.Output);
         return new Question
         {
             Kind = isReply ? QuestionKind.Reply : QuestionKind.Restart,
@@ -128,7 +132,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
     private List<CodeLines> LinesOf(TraceEvent answer)
     {
-        var parts = answer.Kind == "reply"
+        var parts = answer.Event == EventKind.Reply
             ? Around(answer.Source).Concat(Code.All.HandlerOf(answer.Type!))
             : Around(answer.Caller).Concat(Around(answer.Source)).Concat(Code.All.LoadsOf(TypeOf(answer)));
         return parts.Aggregate(new List<CodeLines>(), (all, part) => all.Exists(part.Overlaps) ? all : [.. all, part]);
@@ -153,7 +157,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         List<string> AnswersIn(Run other) =>
         [
             .. from found in Candidates(other, kind)
-               where found.Last.Node == history.Node && found.Last.Text == candidate.Last.Text
+               where (found.Last.Node, found.Last.Event, found.Last.Value) == (history.Node, candidate.Last.Event, candidate.Last.Value)
                let again = new NodeHistory(found.Run, Code, found.Last, showsSaves: false)
                where again.Rows(again.Events).Select(row => row.Text).SequenceEqual(table)
                select Wording.Content(found.Answer),

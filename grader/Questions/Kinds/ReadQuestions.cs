@@ -1,4 +1,5 @@
 using Labs.Checking;
+using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
@@ -49,7 +50,7 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         random.Shuffle(options);
 
         var end = history.Events[^1];
-        var answer = run.Trace.LastOrDefault(happened => happened.Id < end.Id && happened.Node == end.Node && happened.Kind == "answer");
+        var answer = run.Trace.LastOrDefault(one => one.Id < end.Id && one.Node == end.Node && one.Event == EventKind.Answer);
         var question = new Question
         {
             Kind = QuestionKind.Read,

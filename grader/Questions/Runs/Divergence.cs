@@ -1,4 +1,5 @@
 using Labs.Simulation;
+using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
@@ -25,7 +26,7 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         {
             // Only one of them is the difference. The other is what comes next anyway.
             string? running = seen.ElementAtOrDefault(same - 1)?.Node;
-            if (one.At == other.At ? other.Node == running && NodeHistory.IsOutput(other) : other.At < one.At) one = null;
+            if (one.At == other.At ? other.Node == running && other.Is(EventRoles.Output) : other.At < one.At) one = null;
             else other = null;
         }
 
@@ -53,9 +54,10 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         _ => $"{wording.Action(Seen)}. The unchanged code {wording.Action(Expected)}.",
     };
 
-    private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && NodeHistory.IsOutput(happened) ? happened : null;
+    private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.Is(EventRoles.Output) ? happened : null;
 
-    private static (TimeSpan, string, string, string) Essence(TraceEvent one) => (one.At, one.Node, one.Kind, one.Text);
+    private static (TimeSpan, string, EventKind, EventVariant, string?, string) Essence(TraceEvent one) =>
+        (one.At, one.Node, one.Event, one.Variant, one.Peer, one.Value ?? one.Text);
 
     private static List<TraceEvent> Visible(Run run) => [.. run.Trace.Where(NodeHistory.IsVisible)];
 }

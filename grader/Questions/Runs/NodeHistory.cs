@@ -25,21 +25,20 @@ internal sealed class NodeHistory
         (_wording, Node) = (new Wording(run), last.Node);
         var before = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
         var own = before.FindAll(happened => happened.Node == Node);
-        int start = Math.Max(0, own.FindLastIndex(happened => happened.Kind == "start"));
-        var saves = own[..start].FindAll(happened => happened.Kind == "save");
-        _disk = own[start].Text.EndsWith("saved state", StringComparison.Ordinal) ? saves.LastOrDefault() : null;
-        var shown = own[start..].FindAll(happened => IsVisible(happened) && (showsSaves || happened.Kind != "save"));
+        var start = run.Index.ConditionAfter(last)?.Start ?? own[0];
+        _disk = start.Variant == EventVariant.WithSavedState ? own.FindLast(one => one.Event == EventKind.Save && one.Id < start.Id) : null;
+        var shown = own.FindAll(one => one.Id >= start.Id && IsVisible(one) && (showsSaves || one.Event != EventKind.Save));
         // A suite may note a provisional result first.
-        shown.RemoveAll(one => one.Kind == "return"
-            && shown.Exists(later => later.Kind == "return" && later.Call == one.Call && later.Id > one.Id));
-        _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Kind == "save");
-        var inputs = Inputs(run, before, own, own[start]);
+        shown.RemoveAll(one => one.Event == EventKind.Return
+            && shown.Exists(later => later.Event == EventKind.Return && later.Call == one.Call && later.Id > one.Id));
+        _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
+        var inputs = Inputs(before, own, start);
         _events = [.. WithoutRepeats([.. shown.Where(one => IsShown(one, code)).Concat(inputs).OrderBy(one => one.Id)])];
-        IsComplete = own[start].Kind == "start"
-            && shown.TrueForAll(happened => IsShown(happened, code) && !IsCut(happened))
-            && (_disk is null || (IsShown(_disk, code) && !IsCut(_disk)))
-            && !own.Skip(_disk is null ? start : 0).Any(happened => happened.Kind == "save" && HasSnapshot(happened))
-            && !before.Exists(happened => happened is { Kind: "story", Text: Steps.Repair });
+        // No event shows what a snapshot contains, or when the service asked for it.
+        IsComplete = start.Event == EventKind.Start
+            && shown.Append(_disk).All(one => one is null || (IsShown(one, code) && !RecordText.IsShortened(one.Value ?? "")))
+            && !own.Exists(one => one.Variant == EventVariant.WithSnapshot && (_disk is not null || one.Id > start.Id))
+            && !before.Exists(Steps.IsRepair);
     }
 
     public string Node { get; }
@@ -62,20 +61,12 @@ internal sealed class NodeHistory
         + Gaps;
 
     /// <summary>Whether an event is something that others can see of a node, or that happens to it.</summary>
-    public static bool IsVisible(TraceEvent happened) => happened.Node.Contains('/')
-        && (IsInput(happened) || IsOutput(happened) || happened.Kind is "crash" or "pause");
-
-    /// <summary>Whether an event makes a node's code run.</summary>
-    public static bool IsInput(TraceEvent happened) =>
-        happened.Kind is "start" or "receive" or "answer" or "timeout" or "invoke" or "resume" or "read";
-
-    /// <summary>Whether a node's code has made an event.</summary>
-    public static bool IsOutput(TraceEvent happened) =>
-        happened.Kind is "send" or "reply" or "save" or "call" or "return" or "write" or "rename";
+    public static bool IsVisible(TraceEvent happened) =>
+        happened.IsAtNode() && (happened.Is(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
     /// <summary>Whether an event may be shown. Those of a reference solution, or of the suite's own servers, must not be.</summary>
-    public static bool IsShown(TraceEvent happened, StudentCode code) => happened.Kind == "save"
-        ? code.All.Declares(happened.Text.Split(' ', '<')[0])
+    public static bool IsShown(TraceEvent happened, StudentCode code) => happened.Event == EventKind.Save
+        ? code.All.Declares(happened.Type ?? "")
         : happened.Peer is null || code.WithReference.Count == 0 || code.All.Declares(happened.Type ?? "");
 
     /// <summary>Makes the rows for some of the events.</summary>
@@ -84,7 +75,7 @@ internal sealed class NodeHistory
         List<Row> rows = [];
         foreach (var happened in events)
         {
-            if (happened.Kind == "send" && rows is [.., { Events: [{ Kind: "send" } first, ..] } row]
+            if (happened.Event == EventKind.Send && rows is [.., { Events: [{ Event: EventKind.Send } first, ..] } row]
                 && (first.At, first.Type, first.Content) == (happened.At, happened.Type, happened.Content))
             {
                 rows[^1] = new Row($"{row.Text}, {_wording.NameOf(happened.Peer!)}", [.. row.Events, happened]);
@@ -98,46 +89,36 @@ internal sealed class NodeHistory
         return rows;
     }
 
-    // No event shows what a snapshot contains, or when the service asked for it.
-    private static bool HasSnapshot(TraceEvent save) => save.Text.EndsWith(" bytes", StringComparison.Ordinal);
-
-    // A description has a limited length, and leaves out the middle or the end of a long list.
-    private static bool IsCut(TraceEvent happened) =>
-        ((string[])[" more,", " more]", " more }"]).Any(gap => happened.Text.Contains(gap, StringComparison.Ordinal))
-        || Wording.Content(happened).EndsWith("...", StringComparison.Ordinal);
-
     // Several calls of one type can be under way between two nodes.
     private static string ReferenceOf(TraceEvent happened, List<Row> rows)
     {
-        if (happened.Kind is not ("answer" or "timeout" or "reply")) return "";
-        int begun = rows.FindLastIndex(row => row.Events.Any(other => other.Call == happened.Call && other.Kind is "send" or "receive"));
+        if (happened.Event is not (EventKind.Answer or EventKind.Timeout or EventKind.Reply)) return "";
+        int begun = rows.FindLastIndex(row =>
+            row.Events.Any(other => other.Call == happened.Call && other.Event is EventKind.Send or EventKind.Receive));
         return begun < 0 || begun == rows.Count - 1 ? "" : $" (row {begun + 1})";
     }
 
-    private string Describe(TraceEvent happened) => happened switch
-    {
-        { Kind: "start" } when _disk is not null => PlainText.Line($"restarts, and its disk has {Wording.Content(_disk)}", most: 1000),
-        { Kind: "deviates" } => $"the test: {PlainText.Line(_wording.Named(happened.Text.Split(": ", 2)[^1]))}",
-        { Kind: "story" } => $"the test: {PlainText.Line(happened.Text)}",
-        _ => _wording.Action(happened),
-    };
+    private string Describe(TraceEvent happened) => happened.Event == EventKind.Start && _disk is not null
+        ? PlainText.Line($"restarts, and its disk has {Wording.Content(_disk)}", most: 1000)
+        : _wording.Action(happened);
 
     // What the suite has set up, and the steps that call the node. A client's operation has its own event.
-    private List<TraceEvent> Inputs(Run run, List<TraceEvent> before, List<TraceEvent> own, TraceEvent start)
+    private List<TraceEvent> Inputs(List<TraceEvent> before, List<TraceEvent> own, TraceEvent start)
     {
-        var inputs = before.TakeWhile(happened => happened.At == TimeSpan.Zero && !(happened is { Kind: "deviates", Type: PlanStep.Kind }))
-            .Where(happened => happened.Kind == "story").ToList();
+        var inputs = before.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
+            .Where(happened => happened.Event == EventKind.Story).ToList();
         var caused = own.Where(happened => happened.Id > start.Id).ToLookup(happened => happened.Cause);
-        foreach (var (noted, key) in before.Where(happened => happened.Kind == "deviates").Zip(run.Keys))
+        foreach (var noted in before)
         {
-            if (PlanStep.Of(key) is not { } step || !Steps.IsInput(step) || caused[noted.Id].Any(one => one.Kind == "invoke")) continue;
-            bool isShown = Wording.IsAbout(Steps.ActionOf(step), Node) is not { } isAbout
-                || (noted.Id > start.Id && (isAbout || caused[noted.Id].Any(IsOutput)));
-            if (isShown) inputs.Add(noted with { Text = $": {Steps.ActionOf(step)}" });
-            else if (noted.Id > start.Id) HiddenSteps.Add(key);
+            if (Steps.At(noted) is not { } step || !Steps.IsInput(step)) continue;
+            if (caused[noted.Id].Any(one => one.Event == EventKind.Invoke)) continue;
+            bool isShown = Wording.IsAbout(step.Action, Node) is not { } isAbout
+                || (noted.Id > start.Id && (isAbout || caused[noted.Id].Any(one => one.Is(EventRoles.Output))));
+            if (isShown) inputs.Add(noted);
+            else if (noted.Id > start.Id) HiddenSteps.Add(step.Key);
         }
 
-        var earlier = inputs.Where(one => one.Id < start.Id).Reverse().DistinctBy(one => one.Text);
+        var earlier = inputs.Where(one => one.Id < start.Id).Reverse().DistinctBy(_wording.Action);
         return [.. earlier, .. inputs.Where(one => one.Id > start.Id)];
     }
 
@@ -145,7 +126,7 @@ internal sealed class NodeHistory
     private IEnumerable<TraceEvent> WithoutRepeats(List<TraceEvent> events)
     {
         var links = events.Where(happened => happened.Peer is not null).GroupBy(happened => happened.Call, (_, call) => call.ToList())
-            .GroupBy(call => (call[0].Kind, call[0].Peer, call[0].Type), (_, link) => link.ToList()).ToList();
+            .GroupBy(call => (call[0].Event, call[0].Peer, call[0].Type), (_, link) => link.ToList()).ToList();
         var repeated = links.SelectMany(link => link.Zip(link.Skip(1))).Where(pair => IsSame(pair.First, pair.Second))
             .SelectMany(pair => pair.Second).ToHashSet();
         var news = events.FindAll(happened => !repeated.Contains(happened));
@@ -157,6 +138,6 @@ internal sealed class NodeHistory
         return events.Where(happened => !skipped.Contains(happened));
 
         static bool IsSame(List<TraceEvent> one, List<TraceEvent> other) =>
-            one.Count == 2 && one.Select(happened => happened.Text).SequenceEqual(other.Select(happened => happened.Text));
+            one is [_, { Value: not null }] && one.Select(end => end.Value).SequenceEqual(other.Select(end => end.Value));
     }
 }

@@ -12,6 +12,8 @@ internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Resul
     /// <summary>The events; empty if they were not kept.</summary>
     public IReadOnlyList<TraceEvent> Trace => Result.Run.Trace;
 
+    public RunIndex Index => RunIndex.Of(Result.Run);
+
     /// <summary>The keys of the deviations.</summary>
     public IReadOnlyList<string> Keys => Attempt.Schedule.Keys!;
 
@@ -33,5 +35,6 @@ internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Resul
         this with { Attempt = Attempt with { Schedule = Attempt.Schedule with { Variation = Attempt.Schedule.Variation + variation } } };
 
     /// <summary>Returns the run without the deviations that come after an event.</summary>
-    public Run Until(TraceEvent last) => With(Keys.Take(Trace.Count(happened => happened.Kind == "deviates" && happened.Id <= last.Id)));
+    public Run Until(TraceEvent last) =>
+        With(Keys.Take(Trace.Count(happened => happened.Event == EventKind.Deviates && happened.Id <= last.Id)));
 }

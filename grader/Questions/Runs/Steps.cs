@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Questions;
@@ -6,14 +7,17 @@ namespace Labs.Grader.Questions;
 /// <summary>Tells the steps that all searches share from those that a lab has added.</summary>
 internal static partial class Steps
 {
-    /// <summary>The sentence in the story after the last step of a plan.</summary>
-    public const string Repair = "all faults end";
+    /// <summary>Whether an event says that all faults end, after the last step of a plan.</summary>
+    public static bool IsRepair(TraceEvent happened) => happened is { Event: EventKind.Story, Variant: EventVariant.EndsFault };
+
+    /// <summary>Returns the step that an event begins; null for other events.</summary>
+    public static PlanStep? At(TraceEvent happened) => happened is { Event: EventKind.Deviates, Value: { } key } ? PlanStep.Of(key) : null;
 
     /// <summary>Whether a key is that of a step that harms a node, a link or a message.</summary>
-    public static bool IsFault(string key) => PlanStep.Of(key) is { } step && Fault().IsMatch(ActionOf(step));
+    public static bool IsFault(string key) => PlanStep.Of(key) is { } step && Fault().IsMatch(step.Action);
 
     /// <summary>Whether a step can call a node or move its clock. The others show in the node's own events.</summary>
-    public static bool IsInput(PlanStep step) => !Fault().IsMatch(ActionOf(step)) && !Passive().IsMatch(ActionOf(step));
+    public static bool IsInput(PlanStep step) => !Fault().IsMatch(step.Action) && !Passive().IsMatch(step.Action);
 
     /// <summary>Whether two faults do the same to one node, so that only details of timing tell their effects apart.</summary>
     public static bool AreAlike(string one, string other)
@@ -26,11 +30,8 @@ internal static partial class Steps
     /// <summary>Whether a fault keeps messages from arriving.</summary>
     public static bool LosesMessages(string fault) => Harm(PlanStep.Of(fault)!) == "cut";
 
-    /// <summary>Returns a step's text without its point.</summary>
-    public static string ActionOf(PlanStep step) => step.IsAtPoint ? step.Text.Split(": ", 2)[^1] : step.Text;
-
     private static string Harm(PlanStep step) =>
-        ActionOf(step).Split(' ')[0] is var verb and not ("separate" or "lose" or "hold") ? verb : "cut";
+        step.Action.Split(' ')[0] is var verb and not ("separate" or "lose" or "hold") ? verb : "cut";
 
     [GeneratedRegex(@"\A(crash|pause|cut|separate|lose|hold|duplicate) ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Fault();

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Labs.Reporting;
 using Labs.Simulation;
+using Labs.Testing;
+using static Labs.Testing.TracedEvents;
 
 namespace Labs.Grader.Questions;
 
@@ -9,12 +11,12 @@ namespace Labs.Grader.Questions;
 /// <remarks>If there is only one group of servers, they are called <c>server 1</c>, as in the suite's messages.</remarks>
 internal sealed partial class Wording
 {
-    private readonly string[] _nodes;
+    private readonly IReadOnlyList<string> _nodes;
     private readonly bool _hasOneGroup;
 
     public Wording(Run run)
     {
-        _nodes = [.. run.Trace.Where(one => one.Kind == "start" && one.Node.Contains('/')).Select(one => one.Node).Distinct()];
+        _nodes = run.Index.Nodes;
         _hasOneGroup = _nodes.Select(GroupOf).Distinct().Count(group => group != "client") == 1;
     }
 
@@ -23,20 +25,7 @@ internal sealed partial class Wording
         (time.Ticks / (decimal)TimeSpan.TicksPerMillisecond).ToString("0.0", CultureInfo.InvariantCulture);
 
     /// <summary>Returns a message or a saved state in its short form, such as <c>Vote(Term=3)</c>.</summary>
-    public static string Content(TraceEvent happened)
-    {
-        string link = happened.Kind is "send" or "reply" ? " to " : " from ";
-        int end = happened.Peer is null ? -1 : happened.Text.LastIndexOf(link, StringComparison.Ordinal);
-        // Whether each open brace is a record's. Those of dictionaries and of JSON stay.
-        var open = new Stack<bool>();
-        return Punctuation().Replace(end < 0 ? happened.Text : happened.Text[..end], part =>
-        {
-            var type = part.Groups["type"];
-            if (type.Success || part.Value == "{") open.Push(type.Success);
-            if (type.Success) return $"{type.Value}(";
-            return part.Value == " = " ? "=" : part.Value is "}" or " }" && open.TryPop(out bool isRecord) && isRecord ? ")" : part.Value;
-        });
-    }
+    public static string Content(TraceEvent happened) => RecordText.Compact(happened.Value ?? "");
 
     /// <summary>Returns a failure's reason without the handout's section, and without what a probe has already said.</summary>
     public static string Reason(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), 330);
@@ -68,40 +57,38 @@ internal sealed partial class Wording
         : NameOf(node);
 
     /// <summary>Says what a node does in an event.</summary>
+#pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
     public string Action(TraceEvent happened) => PlainText.Line(
-        happened.Kind switch
+        happened.Event switch
         {
-            "start" => happened.Text.Length == 0 ? "starts" : $"restarts {happened.Text.Split(", ", 2)[^1]}",
-            "crash" => $"crashes {Named(happened.Text)}".TrimEnd(),
-            "pause" => "is paused, from its next await on",
-            "resume" => "resumes",
-            "send" => $"sends {Content(happened)} to {NameOf(happened.Peer!)}",
-            "receive" => $"receives {Content(happened)} from {NameOf(happened.Peer!)}",
-            "reply" => $"replies {Content(happened)} to {NameOf(happened.Peer!)}",
-            "answer" => $"gets the reply {Content(happened)} from {NameOf(happened.Peer!)}",
-            "timeout" => $"gets no reply to its {happened.Type} from {NameOf(happened.Peer!)}",
-            "save" => $"saves {Content(happened)}",
-            "call" => $"calls {Content(happened)}",
-            "read" or "write" or "rename" => $"{happened.Kind}s {happened.Text}",
-            "invoke" => $"is called: {happened.Text}",
-            "return" => $"returns {Result(happened.Text)}",
-            _ => Named(happened.Text),
+            EventKind.Start when happened.Variant == EventVariant.None => "starts",
+            EventKind.Start => $"restarts with {(happened.Variant == EventVariant.WithSavedState ? "its saved state" : "an empty disk")}",
+            EventKind.Crash => $"crashes {Named(happened.Text)}".TrimEnd(),
+            EventKind.Pause => "is paused, from its next await on",
+            EventKind.Resume => "resumes",
+            EventKind.Send => $"sends {Content(happened)} to {NameOf(happened.Peer!)}",
+            EventKind.Receive => $"receives {Content(happened)} from {NameOf(happened.Peer!)}",
+            EventKind.Reply => $"replies {Content(happened)} to {NameOf(happened.Peer!)}",
+            EventKind.Answer => $"gets the reply {Content(happened)} from {NameOf(happened.Peer!)}",
+            EventKind.Timeout => $"gets no reply to its {happened.Type} from {NameOf(happened.Peer!)}",
+            EventKind.Save => $"saves {Content(happened)}{(happened.Variant == EventVariant.WithSnapshot ? " and a snapshot" : "")}",
+            EventKind.Call => $"calls {Content(happened)}",
+            EventKind.Read or EventKind.Write or EventKind.Rename => $"{happened.Kind}s {happened.Text}",
+            EventKind.Invoke => $"is called: {happened.Text}",
+            EventKind.Return when happened.Operation is { Told: var told } => $"returns {(told.Length > 0 ? told : "from the call")}",
+            EventKind.Return => $"returns: {happened.Text}",
+            EventKind.Deviates when PlanStep.Of(happened.Value ?? "") is { } step => $"the test: {Named(step.Action)}",
+            EventKind.Story or EventKind.Deviates => $"the test: {happened.Text}",
+            // No table has these events.
+            EventKind.Late or EventKind.Lost or EventKind.Log or EventKind.Throw or EventKind.State or EventKind.Cut or EventKind.Join
+                or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Order
+                or EventKind.Conflict or EventKind.Called or EventKind.Returned or EventKind.Note or EventKind.Expects or EventKind.Waits
+                or EventKind.Pending or EventKind.Explanation or EventKind.Failure or EventKind.Other => Named(happened.Text),
         },
         most: 1000);
+#pragma warning restore CS8524
 
     private static string IdOf(string node) => node.Split('/')[^1];
-
-    private static string GroupOf(string node) => node.Split('/')[0];
-
-    // The events of operations end in different ways.
-    private static string Result(string text) => text.EndsWith("the call returns", StringComparison.Ordinal)
-        ? "from the call"
-        : text.Split(", and is told ", 2)[^1];
-
-    [GeneratedRegex("""
-        "(?:[^"\\]|\\.)*"| = |\b(?<type>[A-Z][\w<>]*) \{ | ?\}|\{
-        """, RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Punctuation();
 
     // Some suites write 'server' before the address.
     [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

@@ -31,9 +31,9 @@ internal sealed class HistoryPicture(HistoryCheck check)
         foreach (var (time, isReturn, operation) in calls.Concat(returns).OrderBy(moment => moment.Time))
         {
             if (isReturn)
-                _ended[operation] = Add(time, operation, "return", operation.Tell());
+                _ended[operation] = Add(time, operation, EventKind.Return, operation.Tell());
             else
-                _begun[operation] = Add(time, operation, "invoke", (operation with { Return = null }).Tell());
+                _begun[operation] = Add(time, operation, EventKind.Invoke, (operation with { Return = null }).Tell());
         }
 
         // The title is about the first contradiction, and the page opens at the last evidence.
@@ -49,7 +49,8 @@ internal sealed class HistoryPicture(HistoryCheck check)
         {
             string evidence = string.Join('\n', contradictions[0].Tell(time: Time));
             failure = new Failure(FailureKind.Safety, contradictions[0].InOneSentence(Time), end, evidence);
-            _events.Add(new TraceEvent(end, "world", "failure", failure.Reason) { Id = _events.Count + 1, Cause = _events.Count });
+            var failed = TraceEvent.Of(end, "world", EventKind.Failure, failure.Reason);
+            _events.Add(failed with { Id = _events.Count + 1, Cause = _events.Count });
         }
 
         string? undecided = check.Result.Verdict == CheckVerdict.Unknown ? "The check is undecided." : null;
@@ -63,18 +64,19 @@ internal sealed class HistoryPicture(HistoryCheck check)
         int count = found.Prefix.Count;
         long time = found.Blocked.Return ?? found.Blocked.Call;
         for (int i = Math.Max(0, count - PlacesMax); i < count; i++)
-            Add(time, found.Prefix[i], "order", $"{i + 1} of {count} in the longest legal order: {found.Prefix[i].Tell()}");
-        Add(time, found.Blocked, "conflict", $"doesn't fit into any legal order: {found.Blocked.Tell()}");
+            Add(time, found.Prefix[i], EventKind.Order, $"{i + 1} of {count} in the longest legal order: {found.Prefix[i].Tell()}", i + 1);
+        Add(time, found.Blocked, EventKind.Conflict, $"doesn't fit into any legal order: {found.Blocked.Tell()}");
     }
 
-    private int Add(long time, Operation operation, string kind, string text)
+    private int Add(long time, Operation operation, EventKind kind, string text, int place = 0)
     {
-        _events.Add(new TraceEvent(At(time), $"client/{operation.Client}", kind, text)
+        _events.Add(TraceEvent.Of(At(time), $"client/{operation.Client}", kind, text) with
         {
             Id = _events.Count + 1,
             Call = _begun.GetValueOrDefault(operation),
             Cause = _ended.GetValueOrDefault(operation, _begun.GetValueOrDefault(operation)),
             Type = operation.Key,
+            Operation = place == 0 ? null : new OperationDetail { Place = place },
         });
         return _events.Count;
     }

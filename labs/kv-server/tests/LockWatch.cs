@@ -88,7 +88,8 @@ internal sealed class LockWatch(World world)
         if (!world.Tester.IsLogging)
             return;
         var began = call.Events.Began;
-        call.Events = (began, world.NoteOperation(call.Client.Node, "return", $"{call}, and the call returns", call.Name, began));
+        var returned = TraceEvent.Of(world.Now, call.Client.Node.Address, EventKind.Return, $"{call}, and the call returns");
+        call.Events = (began, world.NoteOperation(returned with { Type = call.Name, Call = began, Operation = new() }));
     }
 
     private void Mark(LockCall call, string why)

@@ -88,6 +88,16 @@ public sealed class FailureOverviewTests
     }
 
     [Test]
+    public void A_failure_with_a_hint_comes_before_a_bare_hang_but_unwritten_code_does_not()
+    {
+        var hang = new FailureReport("A", "One", "hang", "the trial did not end") { Share = 1 };
+        var budget = new FailureReport("B", "Two", "budget", "46 calls, but at most 45 are allowed") { Share = 0.1, At = TimeSpan.Zero };
+
+        Assert.That(new FailureOverview([hang, budget]).First, Is.SameAs(budget));
+        Assert.That(new FailureOverview([hang, Hole with { Part = "B" }]).First, Is.SameAs(hang));
+    }
+
+    [Test]
     public void The_overview_of_an_unwritten_lab_starts_with_the_first_scenario()
     {
         var first = Hole with { Reason = "Toy.Wave: part A is not written yet" };

@@ -36,10 +36,10 @@ public sealed class StoryTests
                 Deviates("isolate n/1 #1", "n/1 is cut off from all others", 3),
                 Deviates("crash-at n/2 #1", "n/2 will crash before its 1st save, counted from now", 3),
                 Event("n/0", "send", "Hello to n/1", 3),
-                Event("n/2", "crash", "before a save", 4),
+                Event("n/2", "crash", "before a save", 4, EventVariant.InTurn),
                 Event("world", "heal", "every link", 5),
                 Event("n/1", "join", "from and to all others", 5),
-                Event("n/2", "start", "incarnation 2, with its saved state", 6),
+                Event("n/2", "start", "incarnation 2, with its saved state", 6, EventVariant.WithSavedState),
             ],
             "two leaders");
         using (Assert.EnterMultipleScope())
@@ -83,7 +83,7 @@ public sealed class StoryTests
                 Deviates("isolate n/1 #1", "n/1 is cut off from all others", 1),
                 (new TraceEvent(2.Seconds(), "n/2", "join", "from and to all others") { Id = 3 }, null),
                 (new TraceEvent(2.Seconds(), "n/0", "join", "from and to all others") { Id = 4 }, null),
-                (new TraceEvent(2.Seconds(), "n/0", "state", "") { Id = 5, Cause = 4, State = connected }, null),
+                (new TraceEvent(2.Seconds(), "n/0", "state", "") { Id = 5, Cause = 4, State = connected, CutOff = [] }, null),
                 Event("world", "heal", "every link", 3),
             ],
             "the end");
@@ -99,9 +99,9 @@ public sealed class StoryTests
     {
         var run = Run(
             [
-                Event("a/0", "crash", "before a save", 1),
-                Event("b/0", "crash", "before a save", 2),
-                Event("client/1", "crash", "before a save", 3),
+                Event("a/0", "crash", "before a save", 1, EventVariant.InTurn),
+                Event("b/0", "crash", "before a save", 2, EventVariant.InTurn),
+                Event("client/1", "crash", "before a save", 3, EventVariant.InTurn),
             ],
             "server b/0 forgot");
 
@@ -132,8 +132,9 @@ public sealed class StoryTests
         Assert.That(Story.Of(run)[0], Is.EqualTo("  1. 1.000 000 s  n/0 stops"));
     }
 
-    private static (TraceEvent Event, Deviation? Deviation) Event(string node, string kind, string text, int at) =>
-        (new TraceEvent(TimeSpan.FromSeconds(at), node, kind, text), null);
+    private static (TraceEvent Event, Deviation? Deviation) Event(
+        string node, string kind, string text, int at, EventVariant variant = default) =>
+        (new TraceEvent(TimeSpan.FromSeconds(at), node, kind, text) { Variant = variant }, null);
 
     private static (TraceEvent Event, Deviation? Deviation) Deviates(string key, string text, int at) =>
         (new TraceEvent(TimeSpan.FromSeconds(at), "world", "deviates", text), new Deviation(key, text, TimeSpan.FromSeconds(at)));

@@ -94,6 +94,23 @@ public sealed class StallTests
     }
 
     [Test]
+    public void No_clue_changes_if_the_events_are_reworded(
+        [Values("refuses", "doubles", "ignores", "blocks", "forgets", "hurries", "throws", "sleeps", "polls", "drops")] string bug)
+    {
+        var run = Run(bug);
+        var reworded = run with { Trace = [.. run.Trace.Select(happened => happened with { Text = "other words" })] };
+
+        Assert.That(Clues(reworded), Is.EqualTo(Clues(run)));
+
+        // A clue quotes the text of a wait, but doesn't depend on it.
+        static IEnumerable<(string, int, SourceLine?)> Clues(RunResult run) => Stall.In(run)!.Clues.Select(clue => (
+            run.Trace.Where(wait => wait.Event == EventKind.Waits).OrderByDescending(wait => wait.Text.Length)
+                .Aggregate(clue.Text, (text, wait) => text.Replace(wait.Text, "WAIT", StringComparison.Ordinal)),
+            clue.Event.Id,
+            clue.Source));
+    }
+
+    [Test]
     public void A_task_that_nothing_completes_is_a_clue_although_no_line_waits() => Assert.That(
         Stall.In(Run("drops"))!.Clues[0].Text,
         Is.EqualTo("the scenario's call of toy/0 at 0.520 s never returns: no code completes the task that it has returned"));
@@ -149,7 +166,7 @@ public sealed class StallTests
         Assert.That(report.WithEventsOf(traced).Lines().Skip(2), Is.EqualTo(new[]
         {
             $"  why      {Stall.In(traced.Run)!.Clues[0].Text}",
-            $"  code     labs/{LineOf("refuses")}",
+            $"  seen at  labs/{LineOf("refuses")} (the bug may be elsewhere)",
         }));
         Assert.That(report.WithEventsOf(traced.WithoutCode()).ToString(), Does.Contain("why").And.Not.Contain(".cs"));
     }

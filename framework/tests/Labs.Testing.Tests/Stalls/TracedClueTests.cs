@@ -43,15 +43,66 @@ public sealed class TracedClueTests
             "from 0.110 s on, boss/0 replies Task 10 times to worker/1, which gets none of these replies; other callers get Wait"));
     }
 
+    [TestCase("Granted = true", "Granted = false")]
+    [TestCase("Rejected = false", "Rejected = true")]
+    [TestCase("Outcome = Yes", "Outcome = Stale")]
+    public void A_refusal_is_a_reply_that_differs_from_those_that_led_to_progress(string good, string bad)
+    {
+        Add(102, "server/0", "call", "Lead()", cause: Call(100, "server/0", "server/1", "Vote", $"Voted {{ Term = 0, {good} }}"));
+        Add(500, "tester", "expects");
+        for (int term = 1; term < 10; term++)
+            Call(term * 1000, "server/0", "server/1", "Vote", $"Voted {{ Term = {term}, {bad} }}");
+
+        Assert.That(Strongest(), Is.EqualTo(
+            $"from 1.000 s on, server/0 sends Vote 9 times to server/1, and always gets a reply like Voted(Term=1, {Short(bad)}); "
+            + $"the replies that led to progress had {Short(good)}"));
+
+        static string Short(string field) => field.Replace(" ", "", StringComparison.Ordinal);
+    }
+
     [Test]
-    public void Refusals_count_as_one_although_their_numbers_change()
+    public void The_usual_reply_to_a_heartbeat_is_not_a_refusal_whatever_it_says()
+    {
+        Add(102, "server/0", "call", "Apply()", cause: Call(100, "server/0", "server/1", "Beat", "Heard { Round = 0, Rejected = false }"));
+        Add(500, "tester", "expects");
+        for (int round = 1; round < 10; round++)
+            Call(round * 1000, "server/0", "server/1", "Beat", $"Heard {{ Round = {round}, Rejected = false }}");
+
+        Assert.That(Explain()!.Clues.Select(clue => clue.Text), Has.None.Contains("Heard"));
+    }
+
+    [Test]
+    public void The_beginning_of_the_wait_is_not_a_clue()
+    {
+        Add(0, "tester", "expects");
+
+        Assert.That(Explain(), Is.Null);
+    }
+
+    [Test]
+    public void Rounds_that_never_achieve_anything_are_a_clue()
     {
         Add(0, "tester", "expects");
         for (int term = 1; term < 10; term++)
-            Call(term * 1000, "server/0", "server/1", "Vote", $"Voted {{ Term = {term}, Granted = false }}");
+            Call(term * 1000, "server/0", "server/1", "Vote", $"Voted {{ Term = {term}, Granted = true }}");
 
         Assert.That(Strongest(), Is.EqualTo(
-            "from 1.000 s on, server/0 sends Vote 9 times to server/1, and is always refused, at first with Voted(Term=1, Granted=false)"));
+            "from 1.000 s on, server/0 sends Vote 9 times to server/1, and always gets a reply like Voted(Term=1, Granted=true)"));
+    }
+
+    [Test]
+    public void The_server_that_refuses_all_others_and_never_tries_itself_is_named_without_a_line()
+    {
+        Add(102, "server/0", "call", "Lead()", cause: Call(100, "server/0", "server/1", "Vote", "Voted { Term = 0, Granted = true }"));
+        Show(200, "server/0", new("log", "1:a 2:b", StateRole.Log));
+        Show(200, "server/1", new("log", "1:a", StateRole.Log));
+        Add(500, "tester", "expects");
+        for (int term = 1; term < 10; term++)
+            Call(term * 1000, $"server/{1 + (term % 2)}", "server/0", "Vote", $"Voted {{ Term = {term}, Granted = false }}");
+
+        Assert.That(Explain()!.Clues[0], Has.Property("Source").Null.And.Property("Text").EqualTo(
+            "from 1.001 s on, server/0 answers Vote from server/1 and server/2 9 times with Granted=false, but never tries itself; "
+            + "its log ends with 2:b, and that of server/1 with 1:a"));
     }
 
     [Test]
@@ -131,7 +182,7 @@ public sealed class TracedClueTests
     private void Show(int at, string node, StateValue value)
     {
         Add(at, node, "state");
-        _events[^1] = _events[^1] with { State = [value] };
+        _events[^1] = _events[^1] with { State = [value], CutOff = value.Role == StateRole.Cut ? [value.Text] : null };
     }
 
     // Returns the event in which the call ends.
@@ -152,6 +203,7 @@ public sealed class TracedClueTests
             Cause = cause?.Id ?? 0,
             Call = call?.Id ?? 0,
             Peer = peer,
+            Value = text,
             Type = call?.Type ?? text,
             Content = text.Aggregate(0UL, (hash, letter) => unchecked((hash * 31) + letter)),
             Source = kind == "send" ? new("Server.cs", 1) : null,
@@ -159,8 +211,10 @@ public sealed class TracedClueTests
         return _events[^1];
     }
 
+    private string Strongest() => Explain()!.Clues[0].Text;
+
     // A real trace is in the order of time, and numbers its events in that order.
-    private string Strongest()
+    private Stall? Explain()
     {
         Add(End, "world", "failure");
         TraceEvent[] ordered = [.. _events.OrderBy(happened => happened.At)];
@@ -172,6 +226,6 @@ public sealed class TracedClueTests
             Call = ids.GetValueOrDefault(happened.Call),
         });
         var run = new World(new WorldOptions { Seed = 1 }).Run(() => throw new FailureException(FailureKind.Liveness, "no progress"));
-        return Stall.In(run with { Trace = [.. trace] })!.Clues[0].Text;
+        return Stall.In(run with { Trace = [.. trace] });
     }
 }

@@ -18,7 +18,7 @@ public sealed class QuestionPartsTests
 
     [Test]
     public void A_record_splits_into_its_fields_whatever_they_contain() => Seeded.Check(Value.Array[1, 5], values => Assert.That(
-        FieldOptions.Fields($"Note({string.Join(", ", values.Select((value, i) => $"F{i}={value}"))})"),
+        RecordText.Fields($"Note({string.Join(", ", values.Select((value, i) => $"F{i}={value}"))})"),
         Is.EqualTo(values.Select((value, i) => ($"F{i}", value)))));
 
     [Test]
@@ -48,22 +48,15 @@ public sealed class QuestionPartsTests
             FieldOptions.Make($"N({right})", [$"N({other})"], [], shown, new DeterministicRandom(1)) is not null, Is.EqualTo(isAsked));
 
     [Test]
-    public void Only_the_braces_of_records_become_parentheses()
-    {
-        var sent = new TraceEvent(default, "a/0", "send", """N { A = "x = { y } to z", B = { 1: M { } }, C = {"k":1} } to a/1""")
-        {
-            Peer = "a/1",
-        };
-
-        Assert.That(Wording.Content(sent), Is.EqualTo("""N(A="x = { y } to z", B={ 1: M() }, C={"k":1})"""));
-    }
+    public void Only_the_braces_of_records_become_parentheses() => Assert.That(
+        RecordText.Compact("""N { A = "x = { y } to z", B = { 1: M { } }, C = {"k":1} }"""),
+        Is.EqualTo("""N(A="x = { y } to z", B={ 1: M() }, C={"k":1})"""));
 
     [Test]
     public void A_read_may_see_a_write_that_has_not_returned_but_none_that_was_overwritten()
     {
         var history = KeyHistory.In(RunOf(
-            (0, "puts \"a\" in \"k\""), (1, "done"), (0, "puts \"b\" in \"k\""), (3, "done"), (0, "appends \"c\" to \"k\""),
-            (0, "gets \"k\""), (6, "\"b\""))).Single();
+            (0, "Put", "a"), (1, "Put", "a"), (0, "Put", "b"), (3, "Put", "b"), (0, "Append", "c"), (0, "Get", null), (6, "Get", "b"))).Single();
 
         Assert.That(history.States().Where(history.Allows).Select(state => state.Value), Is.EquivalentTo(["b", "bc"]));
         Assert.That(history.States(), Does.Contain(new KeyState("a", 0)));
@@ -72,7 +65,7 @@ public sealed class QuestionPartsTests
 
     [Test]
     public void No_read_is_asked_after_an_operation_of_an_unknown_form() =>
-        Assert.That(KeyHistory.In(RunOf((0, "swaps \"j\" and \"k\""), (0, "gets \"k\""), (2, "\"b\""))), Is.Empty);
+        Assert.That(KeyHistory.In(RunOf((0, null, null), (0, "Get", null), (2, "Get", "b"))), Is.Empty);
 
     [TestCase("../..", "_.._")]
     [TestCase("Zoë O'Neil", "Zoë_O_Neil")]
@@ -80,19 +73,16 @@ public sealed class QuestionPartsTests
     public void A_login_becomes_a_name_inside_the_folder(string login, string name) => Assert.That(SafeName.Of(login), Is.EqualTo(name));
 
     // An event with the number of a call is its return.
-    private static Run RunOf(params (int Call, string Text)[] events)
+    private static Run RunOf(params (int Call, string? Kind, string? Value)[] events)
     {
         TraceEvent[] trace =
         [
-            .. events.Select((one, i) => new TraceEvent(
-                default,
-                "client/0",
-                one.Call == 0 ? "invoke" : "return",
-                one.Call == 0 ? $"client 0 {one.Text}" : $"client 0 {events[one.Call - 1].Text}, and is told {one.Text}")
+            .. events.Select((one, i) => TraceEvent.Of(default, "client/0", one.Call == 0 ? EventKind.Invoke : EventKind.Return, "") with
             {
                 Id = i + 1,
                 Call = one.Call == 0 ? i + 1 : one.Call,
                 Type = "k",
+                Operation = new() { Kind = one.Kind, Value = one.Value, Result = one.Call == 0 ? null : "Ok" },
             }),
         ];
         var result = new TrialResult(0, Verdict.Passed, new RunResult(null, null, default, 0, 0, 0, 0, [], trace));

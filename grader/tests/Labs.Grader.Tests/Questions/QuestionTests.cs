@@ -28,7 +28,32 @@ public sealed class QuestionTests : IDisposable
         _runs = [.. Enumerable.Range(1, 12).Select(seed => _runner.Draw(code.Job, search, (ulong)seed, keepTrace: true))];
     }
 
-    // This also fails if the events of clients change their words, from which the questions about reads are made.
+    [Test]
+    public void No_question_changes_if_the_events_are_reworded()
+    {
+        Run[] reworded = [.. _runs.Select(run => run with { Result = run.Result with { Run = Reworded(run.Result.Run) } })];
+
+        Assert.That(Questions(reworded), Is.EqualTo(Questions(_runs)));
+
+        // A table quotes what the suite says about its story and a crash.
+        static RunResult Reworded(RunResult run) => run with
+        {
+            Trace =
+            [
+                .. run.Trace.Select(one => one.Event is EventKind.Story or EventKind.Crash ? one : one with { Text = "other words" }),
+            ],
+        };
+
+        string[] Questions(Run[] runs) =>
+        [
+            .. new[]
+            {
+                new NodeQuestions(_runner, runs, new DeterministicRandom(1)).Make(QuestionKind.Reply, 30)!,
+                new ReadQuestions(_runner, runs, new DeterministicRandom(1)).Make(30)!,
+            }.SelectMany(question => question.Rows.Select(row => row.Text).Concat(question.Options).Append(question.Explanation)),
+        ];
+    }
+
     [Test]
     public void A_key_value_service_gets_questions_about_replies_and_reads_that_can_be_practised()
     {
@@ -76,7 +101,7 @@ public sealed class QuestionTests : IDisposable
         TraceEvent[] trace =
         [
             new(TimeSpan.Zero, "server/0", "start", "") { Id = 1 },
-            new(TimeSpan.Zero, "server/0", "receive", $"Put {{ Log = {list} }} from client/0") { Id = 2, Peer = "client/0" },
+            new(TimeSpan.Zero, "server/0", "receive", "") { Id = 2, Peer = "client/0", Value = $"Put {{ Log = {list} }}" },
         ];
         var run = _runs[0] with { Result = _runs[0].Result with { Run = _runs[0].Result.Run with { Trace = trace } } };
 

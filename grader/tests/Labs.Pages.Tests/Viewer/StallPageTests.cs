@@ -79,6 +79,32 @@ public sealed class StallPageTests
     }
 
     [Test]
+    public async Task A_reply_that_is_cut_off_begins_with_its_flags()
+    {
+        var result = Run();
+        var trace = result.Run.Trace.Select(happened => happened.Event == EventKind.Reply
+            ? happened with { Value = $"Heard {{ Note = \"{new string('x', 200)}\", Accepted = false }}" }
+            : happened);
+        await Open(result with { Run = result.Run with { Trace = [.. trace] } }, _folder);
+
+        await Expect(_page.Locator(".row.reply .text").First).ToContainTextAsync("…(Accepted=false, Note=");
+    }
+
+    [Test]
+    public async Task On_a_laptop_the_events_begin_in_the_first_fifth_of_the_window_and_show_their_numbers()
+    {
+        var before = _page.ViewportSize!;
+        await _page.SetViewportSizeAsync(1366, 650);
+        var result = Failing(string.Concat(Enumerable.Repeat("timed out, and a server is in a long state; ", 30)), "");
+        await Open(result, _folder);
+        var events = await _page.Locator(".events").BoundingBoxAsync();
+        await _page.SetViewportSizeAsync(before.Width, before.Height);
+
+        Assert.That(events!.Y, Is.LessThanOrEqualTo(650 / 5));
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.In(result.Run)!.Clues[0].Event.Id}");
+    }
+
+    [Test]
     public async Task The_link_of_a_failure_opens_its_section_of_the_handout_with_the_hints()
     {
         string lab = Directory.CreateDirectory(Path.Combine(_folder, "labs", "toy")).FullName;

@@ -1,0 +1,32 @@
+namespace Labs.Simulation;
+
+/// <summary>The special cases of some kinds of events.</summary>
+public enum EventVariant
+{
+    /// <summary>The usual case.</summary>
+    None,
+
+    /// <summary>A node restarts, and has saved nothing.</summary>
+    WithEmptyDisk,
+
+    /// <summary>A node restarts with its saved state.</summary>
+    WithSavedState,
+
+    /// <summary>A node crashes before or after an effect, not between two turns.</summary>
+    InTurn,
+
+    /// <summary>A save includes a snapshot.</summary>
+    WithSnapshot,
+
+    /// <summary>A wait is for a delay.</summary>
+    ForDelay,
+
+    /// <summary>A wait is for the reply to a call.</summary>
+    ForReply,
+
+    /// <summary>A clock returns to its right speed, or a search ends all faults after its plan.</summary>
+    EndsFault,
+
+    /// <summary>A note says that the full trace has dropped events.</summary>
+    Gap,
+}

@@ -1,0 +1,47 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The condition of a node from one event until its next change.</summary>
+/// <param name="Since">The event that brought the node into this condition.</param>
+public sealed record NodeCondition(TraceEvent Since)
+{
+    /// <summary>The event that began the node's incarnation; null if the trace has dropped it.</summary>
+    public TraceEvent? Start { get; init; }
+
+    /// <summary>Whether the node has crashed, and not restarted yet.</summary>
+    public bool IsDown { get; init; }
+
+    /// <summary>Whether the node is paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>The nodes that it is cut off from in at least one direction.</summary>
+    public IReadOnlyList<string> CutOff { get; init; } = [];
+
+    /// <summary>Its term, view or ballot; null if the suite shows none.</summary>
+    public StateValue? Epoch { get; init; }
+
+    /// <summary>Whether it follows, stands or leads; <see cref="StateRole.Plain"/> if the suite shows no role.</summary>
+    public StateRole Role { get; init; }
+
+    /// <summary>Returns the condition after an event of the node. It is this object if nothing has changed.</summary>
+    internal NodeCondition After(TraceEvent happened)
+    {
+        var next = happened.Event switch
+        {
+            EventKind.Start => this with { Start = happened, IsDown = false },
+            EventKind.Crash => this with { IsDown = true, IsPaused = false },
+            EventKind.Pause or EventKind.Resume => this with { IsPaused = happened.Event == EventKind.Pause },
+            _ => happened.CutOff is { } others ? this with { CutOff = others } : this,
+        };
+        foreach (var value in happened.State ?? [])
+        {
+            if (value.Role == StateRole.Epoch)
+                next = next with { Epoch = value };
+            else if (value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads)
+                next = next with { Role = value.Role };
+        }
+
+        return next == this ? this : next with { Since = happened };
+    }
+}

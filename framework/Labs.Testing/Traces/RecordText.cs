@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Testing;
+
+/// <summary>Reads the notation in which <c>Labs.Wire</c> describes a student's messages and saved states, such as
+/// <c>Vote { Term = 3 }</c>.</summary>
+/// <remarks>A trace can't contain the student's objects, so this notation is their only form outside the run.</remarks>
+public static partial class RecordText
+{
+    private const int BriefMax = 90;
+
+    /// <summary>Returns a record with less punctuation, such as <c>Vote(Term=3)</c>. The braces of dictionaries and of JSON stay.</summary>
+    public static string Compact(string text)
+    {
+        // Whether each open brace is a record's.
+        var open = new Stack<bool>();
+        return Punctuation().Replace(text, part =>
+        {
+            var type = part.Groups["type"];
+            if (type.Success || part.Value == "{")
+                open.Push(type.Success);
+            if (type.Success)
+                return $"{type.Value}(";
+            return part.Value == " = " ? "=" : part.Value is "}" or " }" && open.TryPop(out bool isRecord) && isRecord ? ")" : part.Value;
+        });
+    }
+
+    /// <summary>Splits a compact record such as <c>Vote(Term=3, Log=[1, 2])</c> into its fields; empty if the text is not one.</summary>
+    public static IReadOnlyList<(string Name, string Value)> Fields(string record)
+    {
+        ArgumentNullException.ThrowIfNull(record);
+        List<(string Name, string Value)> fields = [];
+        var (depth, start) = (0, 0);
+        foreach (var part in Structure().EnumerateMatches(record))
+        {
+            char mark = record[part.Index];
+            if (mark is '(' or '[' or '{' && depth++ == 0)
+                start = part.Index + 1;
+            if (mark is ')' or ']' or '}')
+                depth--;
+            if ((mark, depth) is not ((',', 1) or (')', 0)))
+                continue;
+            if (record[start..part.Index].Trim().Split('=', 2) is not [var name, var value])
+                return [];
+            fields.Add((name, value));
+            if (depth == 0)
+                return fields;
+            start = part.Index + 1;
+        }
+
+        return [];
+    }
+
+    /// <summary>Whether a record lacks its end, or a part of a long list.</summary>
+    public static bool IsShortened(string text) => Omission().IsMatch(text);
+
+    /// <summary>Returns a compact record that is short enough for a sentence.</summary>
+    internal static string Brief(string text) =>
+        Compact(text) is var whole && whole.Length > BriefMax ? $"{whole[..BriefMax]}..." : whole;
+
+    /// <summary>Returns the fields of a record that are Booleans or enums, such as <c>Granted=false</c>; empty if there are none.</summary>
+    internal static string Flags(string text) => string.Join(", ", Fields(Compact(text))
+        .Where(field => field.Value is not "null" and [var first, ..] && char.IsLetter(first) && field.Value.All(char.IsLetterOrDigit))
+        .Select(field => $"{field.Name}={field.Value}"));
+
+    [GeneratedRegex("""
+        "(?:[^"\\]|\\.)*"| = |\b(?<type>[A-Z][\w<>]*) \{ | ?\}|\{
+        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Punctuation();
+
+    [GeneratedRegex("""
+        "(?:[^"\\]|\\.)*"|[(\[{}\]),]
+        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Structure();
+
+    [GeneratedRegex(@"\.\.\.(?: \d+ more|\z)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Omission();
+}

@@ -1,0 +1,128 @@
+using System.Runtime.CompilerServices;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The facts that span several events of a run: calls, causes, the conditions of nodes, and operations.</summary>
+/// <remarks>Clues, stories, questions and the picture all read this index. It never reads the text of an event.</remarks>
+public sealed class RunIndex
+{
+    private static readonly ConditionalWeakTable<RunResult, RunIndex> Known = [];
+
+    private static readonly EventKind[] Answered = [EventKind.Send, EventKind.Receive, EventKind.Reply, EventKind.Answer];
+
+    private readonly OrderedDictionary<int, TracedCall> _calls = [];
+    private readonly OrderedDictionary<int, TracedOperation> _operations = [];
+    private readonly OrderedDictionary<string, List<NodeCondition>> _conditions = new(StringComparer.Ordinal);
+
+    internal RunIndex(IReadOnlyList<TraceEvent> events)
+    {
+        Events = events;
+        foreach (var happened in events)
+        {
+            if (happened.Event == EventKind.Send)
+                _calls[happened.Id] = new TracedCall(happened);
+            else if (happened.Peer is not null)
+                CallOf(happened)?.Add(happened);
+            else
+                AddToOperation(happened);
+            if (happened.IsAtNode())
+                AddToCondition(happened);
+        }
+    }
+
+    /// <summary>The events, oldest first.</summary>
+    public IReadOnlyList<TraceEvent> Events { get; }
+
+    /// <summary>The addresses of all servers and clients, in the order of their first events.</summary>
+    public IReadOnlyList<string> Nodes => _conditions.Keys;
+
+    /// <summary>The calls between nodes, in the order of their requests.</summary>
+    public IReadOnlyList<TracedCall> Calls => _calls.Values;
+
+    /// <summary>The operations, in the order of their calls.</summary>
+    public IReadOnlyList<TracedOperation> Operations => _operations.Values;
+
+    /// <summary>The numbers of the events of all calls that only repeat the previous one, such as heartbeats without news. They have the
+    /// same request, server and reply, and change no state.</summary>
+    public IReadOnlySet<int> Repeated => field ??= Calls.GroupBy(call => (call.Caller, call.Target, call.Send.Type))
+        .SelectMany(link => link.Zip(link.Skip(1)))
+        .Where(pair => IsPlain(pair.First) && IsPlain(pair.Second) && pair.First.Content == pair.Second.Content)
+        .Where(pair => pair.Second.Events.All(happened => happened.State is null))
+        .SelectMany(pair => pair.Second.Events, (_, happened) => happened.Id).ToHashSet();
+
+    /// <summary>Returns the index of a run. It is built only once.</summary>
+    public static RunIndex Of(RunResult run) => Known.GetValue(run, static run => new RunIndex(run.Trace));
+
+    /// <summary>Returns the event with a number; null if the trace has none.</summary>
+    public TraceEvent? Find(int id) =>
+        Events.Count > 0 && Events.ElementAtOrDefault(id - Events[0].Id) is { } found && found.Id == id ? found : null;
+
+    /// <summary>Returns the last event of a kind; null if there is none.</summary>
+    public TraceEvent? Last(EventKind kind) => Events.LastOrDefault(happened => happened.Event == kind);
+
+    /// <summary>Returns the call that an event belongs to; null if it belongs to none, or if the request was dropped.</summary>
+    public TracedCall? CallOf(TraceEvent happened) => happened?.Peer is null ? null : _calls.GetValueOrDefault(happened.Call);
+
+    /// <summary>Returns the operation that an event belongs to; null if it belongs to none.</summary>
+    public TracedOperation? OperationOf(TraceEvent happened) => happened is null
+        ? null
+        : _operations.GetValueOrDefault(happened.Event is EventKind.Invoke or EventKind.Called ? happened.Id : happened.Call);
+
+    /// <summary>Returns the event that led to another one; null if there is none.</summary>
+    public TraceEvent? CauseOf(TraceEvent happened) => happened?.Cause > 0 ? Find(happened.Cause) : null;
+
+    /// <summary>Returns the chain of an event's causes, latest first.</summary>
+    public IEnumerable<TraceEvent> CausesOf(TraceEvent happened)
+    {
+        for (var cause = CauseOf(happened); cause is not null; cause = CauseOf(cause))
+            yield return cause;
+    }
+
+    /// <summary>Returns the events that an event has led to, in order, except what the scenario did later.</summary>
+    public IEnumerable<TraceEvent> EffectsOf(TraceEvent first)
+    {
+        ArgumentNullException.ThrowIfNull(first);
+        HashSet<int> effects = [first.Id];
+        return Events.Skip(first.Id - Events[0].Id + 1)
+            .Where(happened => effects.Contains(happened.Cause) && !happened.Is(EventRoles.ByScenario) && effects.Add(happened.Id));
+    }
+
+    /// <summary>Returns all conditions of a node, in order; none for an unknown node.</summary>
+    public IReadOnlyList<NodeCondition> ConditionsOf(string node) => _conditions.GetValueOrDefault(node, []);
+
+    /// <summary>Returns the condition of an event's node just after the event; null if it doesn't happen at a node.</summary>
+    public NodeCondition? ConditionAfter(TraceEvent happened)
+    {
+        ArgumentNullException.ThrowIfNull(happened);
+        return _conditions.GetValueOrDefault(happened.Node)?.FindLast(condition => condition.Since.Id <= happened.Id);
+    }
+
+    private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);
+
+    private void AddToOperation(TraceEvent happened)
+    {
+        if (happened.Event is EventKind.Invoke or EventKind.Called)
+        {
+            _operations[happened.Id] = new TracedOperation(happened) { IsWrong = happened.Event == EventKind.Called };
+        }
+        else if (_operations.TryGetValue(happened.Call, out var operation))
+        {
+            _operations[happened.Call] = happened.Event switch
+            {
+                EventKind.Return or EventKind.Returned => operation with { End = happened },
+                EventKind.Order => operation with { Place = happened.Operation?.Place ?? 0 },
+                EventKind.Conflict => operation with { IsWrong = true },
+                _ => operation,
+            };
+        }
+    }
+
+    private void AddToCondition(TraceEvent happened)
+    {
+        if (!_conditions.TryGetValue(happened.Node, out var conditions))
+            _conditions.Add(happened.Node, [new NodeCondition(happened).After(happened)]);
+        else if (conditions[^1].After(happened) is var next && !ReferenceEquals(next, conditions[^1]))
+            conditions.Add(next);
+    }
+}

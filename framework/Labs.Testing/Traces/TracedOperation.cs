@@ -1,0 +1,17 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>An operation of a client, or a call of the scenario whose result was wrong.</summary>
+/// <param name="Begin">The event of its call.</param>
+public sealed record TracedOperation(TraceEvent Begin)
+{
+    /// <summary>The event of its return; null if there is none. A suite may note a provisional result first, so the last counts.</summary>
+    public TraceEvent? End { get; init; }
+
+    /// <summary>Its place in the longest legal order, from 1; 0 if it has none.</summary>
+    public int Place { get; init; }
+
+    /// <summary>Whether a check has found that its result is wrong.</summary>
+    public bool IsWrong { get; init; }
+}

@@ -1,0 +1,115 @@
+// The parts of the page that all others are made of, and the types that the scripts share.
+/* exported Role, element, describe, changeText, timeText */
+'use strict';
+
+/**
+ * @typedef {{ name: string, text: string, role: number }} StateValue
+ * @typedef {StateValue & { since: number, before: string }} StatePart
+ *
+ * @typedef {object} ShownRun The data that RunData.cs writes, with the look-ups of run.js. An event is its place in the columns.
+ * @property {string} title
+ * @property {string} verdict
+ * @property {string} reason
+ * @property {string} after What went wrong after the reason; empty if the reason is the failure itself.
+ * @property {string} see
+ * @property {string[]} hint
+ * @property {string} details
+ * @property {string} console
+ * @property {string} hash
+ * @property {string} without
+ * @property {string[]} replays
+ * @property {[number, number, string][]} story The event, time and text of each sentence.
+ * @property {number} count
+ * @property {number} end
+ * @property {number} opening
+ * @property {number} violation
+ * @property {number} breaking
+ * @property {number} thrown The event that threw the failure's exception; -1 if there is none.
+ * @property {boolean} hasFailed
+ * @property {boolean} isBrokenByEvent
+ * @property {{ text: string, event: number, source: number }[]} clues The strongest one first; none unless the run stalled.
+ * @property {{ title: string, steps: number[] }[]} accused
+ * @property {number[]} silent
+ * @property {[string, number, number][]} traffic
+ * @property {number[]} nodes
+ * @property {CodeLine[]} code
+ * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.
+ * @property {number[]} caller The same for the line that called that line's method.
+ * @property {number[]} node
+ * @property {number[]} hidden
+ * @property {Float64Array} seconds
+ * @property {Int32Array} origin For the arrival of a message, the event that sent it.
+ * @property {Int32Array} causeOf
+ * @property {Int32Array} callOf
+ * @property {Map<number, StateValue[]>} changes
+ * @property {Map<number, unknown>} stretches
+ * @property {(event: number) => number} idOf
+ * @property {(event: number) => string} kindOf
+ * @property {(event: number) => string} nodeOf
+ * @property {(event: number) => string} peerOf
+ * @property {(event: number) => string} textOf
+ * @property {(event: number) => string} fateOf
+ * @property {(event: number) => boolean} isResponse Whether it belongs to a call, but is neither the request nor its arrival.
+ * @property {(event: number) => { mark: string, code: string, arrow: string, hasLabel: boolean }} lookOf
+ * @property {(event: number, end: number) => number[]} effectsOf
+ * @property {(node: number, event: number) => Map<string, StatePart>} stateOf
+ * @property {(node: number, event: number) => { up: boolean, role: number }} stretchAt
+ * @property {(node: number, event: number) => string} labelOf
+ *
+ * @typedef {object} ShownPage The part of page.js that the other scripts use.
+ * @property {ShownRun} run
+ * @property {number} selected
+ * @property {(event: number, isCentered?: boolean) => void} select
+ * @property {() => { event: number, points: number[] }[]} chain
+ * @property {() => void} compareWithPassing
+ */
+
+// The values of StateRole.
+const Role = { plain: 0, follows: 1, stands: 2, leads: 3, epoch: 4, log: 5, commit: 6, cut: 7 };
+
+/**
+ * @param {string} name
+ * @param {Record<string, string | number | boolean | (() => void) | undefined>} attributes A function handles the event of its name.
+ * @param {(Node | string | null | undefined)[]} children
+ */
+function element(name, attributes = {}, ...children) {
+  const made = document.createElement(name);
+  for (const [key, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') made.addEventListener(key, value);
+    else if (value !== undefined && value !== false) made.setAttribute(key, value === true ? '' : String(value));
+  }
+  // All text becomes text nodes, because a submission can write anything into a run.
+  made.append(...children.filter(child => child !== null && child !== undefined));
+  return made;
+}
+
+/**
+ * Describes an event: its kind, the other node, the changes of state, and the text.
+ * @param {ShownRun} run
+ * @param {number} i
+ */
+function describe(run, i) {
+  const { arrow, hasLabel } = run.lookOf(i);
+  /** @type {(Node | string)[]} */
+  const parts = [element('span', { class: 'kind' }, hasLabel ? `${run.kindOf(i)} ` : '')];
+  if (arrow && run.peerOf(i)) parts.push(element('span', { class: 'peer' }, `${arrow} ${run.peerOf(i)}`), ' ');
+  // Changes come before the text, because they are short, and a long text is cut.
+  for (const value of run.changes.get(i) ?? []) parts.push(element('span', { class: 'change' }, changeText(value)), ' ');
+  if (run.fateOf(i)) parts.push(element('span', { class: 'fate' }, `✕ ${run.fateOf(i)} `));
+  return [...parts, element('span', { class: 'text' }, run.textOf(i))];
+}
+
+/** @param {StateValue} value */
+function changeText(value) {
+  const text = value.role === Role.log && value.text.length > 24 ? `…${value.text.slice(-22)}` : value.text;
+  if (value.role >= Role.follows && value.role <= Role.leads) return `${'○◐●'[value.role - 1]} ${text}`;
+  if (value.role === Role.cut) return text ? `cut off from ${text}` : 'connected to all';
+  return text ? `${value.name} ${text}` : `no ${value.name}`;
+}
+
+/** @param {number} seconds */
+function timeText(seconds) {
+  const microseconds = Math.round(seconds * 1e6);
+  const [whole, fraction] = [Math.floor(microseconds / 1e6), String(microseconds % 1e6).padStart(6, '0')];
+  return `${whole}.${fraction.slice(0, 3)} ${fraction.slice(3)}`;
+}

@@ -1,0 +1,44 @@
+// The failure at the top of the page, and the story beside the events.
+/* exported headElement, storyElement, followStory */
+/* global element, hintLink, timeText */
+
+/**
+ * The header has room for two lines of the reason and one of facts. The details of the failure have the rest.
+ * @param {ShownPage} page
+ */
+function headElement(page) {
+  const { run } = page;
+  /** @type {(text: string, event: number) => HTMLElement} */
+  const link = (text, event) => element('button', { click: () => page.select(event, true) }, text);
+  /** @type {(event: number) => string} */
+  const numberOf = event => `event ${run.idOf(event)} of ${run.idOf(run.count - 1)}`;
+  // The run ends when a check notices the failure, which may be much later.
+  const wrong = run.seconds[run.violation] < run.end ? `, went wrong at ${timeText(run.seconds[run.violation])} s` : '';
+  return element('header', {},
+    element('h1', { title: run.reason }, run.reason || 'Nothing failed.'),
+    element('p', {},
+      element('span', { class: 'title', title: run.title }, run.title),
+      element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,
+        run.clues.length ? link(`first clue at ${numberOf(run.opening)}`, run.opening)
+          : run.isBrokenByEvent ? link(`broken by ${numberOf(run.breaking)}, at ${run.nodeOf(run.breaking)}`, run.breaking)
+            : `${run.count} events`,
+        run.see ? element('span', {}, ' · read ', hintLink(run.see, run.hint)) : null)));
+}
+
+/** @param {ShownPage} page */
+function storyElement(page) {
+  const sentences = page.run.story.map(([event, seconds, text]) => element('li', {},
+    element('button', { click: () => page.select(event, true), title: text }, element('small', {}, `${timeText(seconds).slice(0, -4)} `), text)));
+  return element('ol', { class: 'story', 'aria-label': 'What happened', tabindex: 0 }, ...sentences);
+}
+
+/**
+ * Scrolls the story to the sentences just before the selected event, unless the reader is using it.
+ * @param {ShownPage} page
+ * @param {HTMLElement} story
+ */
+function followStory({ run, selected }, story) {
+  const last = story.children[run.story.filter(([event]) => event <= selected).length - 1];
+  if (last instanceof HTMLElement && !story.contains(document.activeElement))
+    story.scrollTop = last.offsetTop + last.offsetHeight - story.clientHeight + 4;
+}
