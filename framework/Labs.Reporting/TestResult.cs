@@ -34,6 +34,10 @@ public sealed record TestResult
     /// none. It doesn't affect the points.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>The first rule that a trial broke without losing points, because the rule only gives advice; <see langword="null"/> if
+    /// there was none.</summary>
+    public CheckFinding? AdvisedRule { get; init; }
+
     /// <summary>The virtual time of all trials except those that the host ended and those that were nondeterministic.</summary>
     public required TimeSpan VirtualTime { get; init; }
 

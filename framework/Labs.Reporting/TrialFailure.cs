@@ -25,7 +25,7 @@ public sealed record TrialFailure
     public string? Rule { get; init; }
 
     /// <summary>The first wrong state that a probe showed before the failure; null if there was none.</summary>
-    public ProbeFinding? Cause { get; init; }
+    public CheckFinding? Cause { get; init; }
 
     /// <summary>The submission's line that threw, looped or left the simulation; null if none is known.</summary>
     public FailurePlace? Place { get; init; }

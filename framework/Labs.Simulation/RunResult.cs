@@ -28,6 +28,9 @@ public sealed record RunResult(
     /// <remarks>If the run failed, the failure's reason begins with it. Otherwise it is advice.</remarks>
     public Explanation? Explanation { get; init; }
 
+    /// <summary>The rule that the run has broken, if that rule only gives advice; otherwise <see langword="null"/>.</summary>
+    public Violation? Advice { get; init; }
+
     /// <summary>Whether another run might explain this one, because this one did not read the probes.</summary>
     public bool CanBeExplained { get; init; }
 

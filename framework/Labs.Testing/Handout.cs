@@ -15,4 +15,10 @@ public static class Handout
         string[] folders = path.Split('/', '\\');
         return $"see labs/{folders[Array.LastIndexOf(folders, "labs") + 1]}/README.md#{anchor}";
     }
+
+    /// <summary>Returns the anchor of a heading in Markdown, as GitHub makes it; <see langword="null"/> for any other line.</summary>
+    public static string? AnchorOf(string line) => line is ['#', ..]
+        ? string.Concat(line.TrimStart('#').Trim().ToLowerInvariant().Where(one => char.IsLetterOrDigit(one) || one is ' ' or '-' or '_'))
+            .Replace(' ', '-')
+        : null;
 }

@@ -21,6 +21,9 @@ public static class Release
     public static bool HasSameTrials(string release) =>
         Parse(release) is { } version && version >= Parse(SameTrialsSince) && !IsLater(release);
 
+    /// <summary>Whether one release came before another.</summary>
+    public static bool IsBefore(string release, string? other) => other is not null && Parse(release) < Parse(other);
+
     /// <summary>Whether a release came after this one.</summary>
     public static bool IsLater(string release) => Parse(release) > Parse(Current);
 

@@ -11,7 +11,8 @@ public static class Spelling
         ArgumentNullException.ThrowIfNull(wrong);
         string folded = Fold(wrong);
         // An abbreviation is more similar to the full name than to another name of its length.
-        string? nearest = valid.OrderBy(name => !Abbreviates(folded, Fold(name))).ThenBy(name => Distance(folded, Fold(name))).FirstOrDefault();
+        string? nearest =
+            valid.OrderBy(name => !Abbreviates(folded, Fold(name))).ThenBy(name => Distance(folded, Fold(name))).FirstOrDefault();
         return nearest is not null && (Abbreviates(folded, Fold(nearest)) || IsTypo(folded, Fold(nearest))) ? nearest : null;
     }
 

@@ -11,6 +11,7 @@ internal static class AuthorCommands
         NewCommand.Make(context),
         new SoakCommands(context).MakeSoak(),
         MutantsCommand.Make(context),
+        new RulesCommand(context).Make(),
         new SoakCommands(context).MakePhantoms(),
         new SoakCommands(context).MakeRecord(),
         new SoakCommands(context).MakeCompare(),

@@ -94,7 +94,9 @@ internal sealed class ReplayCommand
             _context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
         report.Print(scenario, graded, traced);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
-            .Doubt(graded, CourseRelease.Of(catalog.Root));
+        {
+            IsPlan = plan is not null,
+        }.Doubt(graded, CourseRelease.Of(catalog.Root));
         if (plan is not null) report.PrintUnreached(graded);
         if (schedule is not null) report.PrintComparison(schedule, graded, isOtherRelease: doubt is not null);
         if (doubt is not null) _context.Print($"\n{doubt}");

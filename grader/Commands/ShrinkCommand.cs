@@ -70,7 +70,8 @@ internal sealed class ShrinkCommand
         var path = _context.PathOf(parsed.GetValue(_out)) ?? files.DefaultPath(seed);
         OutputFile.Check(path);
 
-        string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release)).Doubt();
+        string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
+        string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.Doubt();
         if (doubt is not null) _context.Print($"{doubt}\n");
         var report = new ShrinkReport(Screen.Open(_context), submission.FromHere);
         var run = new ShrinkRun(

@@ -15,12 +15,17 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
 {
     private readonly string? _named = schedule?.Release ?? release;
 
+    /// <summary>Whether a plan gives the trial's steps. It gives the same run even if the search now draws other plans.</summary>
+    public bool IsPlan { get; init; }
+
     /// <summary>Says why this release can't repeat the trial; returns null if it can, as far as is known before the run.</summary>
     public string? Doubt()
     {
         var retired = scenario.RetiredNames
             .FirstOrDefault(old => string.Equals(old.Name, name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase));
-        if ((_named ?? retired?.Release) is not { } recorded || Release.HasSameTrials(recorded)) return null;
+        if ((_named ?? retired?.Release) is not { } recorded) return null;
+        bool isDrawnAnew = !IsPlan && schedule is null && Release.IsBefore(recorded, scenario.DrawnSince);
+        if (Release.HasSameTrials(recorded) && !isDrawnAnew) return null;
         string evidence = _named is null
             ? $"Only release {recorded} called this scenario {retired!.Name}"
             : $"Release {recorded} recorded this trial";

@@ -73,6 +73,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
+        if (_file.Tests.Any(HasOtherPlans))
+        {
+            output.WriteLine(
+                $"The searches draw other plans than in release {_file.Framework}, so only their verdicts were compared. "
+                + "Only that release can repeat their trials.");
+        }
+
         var differences = saved.Differences(AsInFile(request, now));
         Print(differences);
         return differences.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -99,8 +106,11 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         SuiteHash = _file.SuiteHash,
         SubmissionHash = request.Submission.FormerHashes.Contains(_file.SubmissionHash) ? _file.SubmissionHash : now.SubmissionHash,
         Notes = _file.Notes,
-        Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) => WithMembersOf(stored, AsInFile(test, stored)))],
+        Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) =>
+            HasOtherPlans(stored) && test.Verdict == stored.Verdict ? stored : WithMembersOf(stored, AsInFile(test, stored)))],
     };
+
+    private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
 
     // Up to release 1.2.0, a failure had its reason only as a sentence.
     private static TestResult WithMembersOf(TestResult stored, TestResult now) => stored.Failures is [{ Text: null }, ..]
@@ -115,6 +125,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         Name = stored.Name,
         Part = stored.Part,
         Advice = stored.Advice,
+        AdvisedRule = stored.AdvisedRule,
         Points = stored.Points,
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
     };

@@ -39,6 +39,9 @@ internal static class Scoring
                 .OfType<Explanation>()
                 .Select(explanation => PlainText.Line(explanation.Reason))
                 .FirstOrDefault(),
+            AdvisedRule = trials.Select(trial => trial.Result.Run.Advice).OfType<Simulation.Violation>()
+                .Select(advice => new CheckFinding { Text = Line(advice.Text), See = advice.See, Rule = advice.Rule })
+                .FirstOrDefault(),
             VirtualTime = TimeSpan.FromTicks(counted.Sum(result => result.Run.VirtualTime.Ticks)),
             Rpcs = counted.Sum(result => result.Run.Calls),
             Events = counted.Sum(result => result.Run.Events),
@@ -71,7 +74,7 @@ internal static class Scoring
             Text = found.Text,
             See = found.See,
             Rule = found.Rule,
-            Cause = found.Cause is { } cause ? new ProbeFinding { Text = cause.Text, See = cause.See, Rule = cause.Rule } : null,
+            Cause = found.Cause is { } cause ? new CheckFinding { Text = cause.Text, See = cause.See, Rule = cause.Rule } : null,
             Place = failure?.Place is { } place
                 ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
                 : null,

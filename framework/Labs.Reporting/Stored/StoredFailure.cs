@@ -28,7 +28,7 @@ internal sealed record StoredFailure
     public string? Rule { get; init; }
 
     [Description("The first wrong state that a probe showed before the failure.")]
-    public ProbeFinding? Cause { get; init; }
+    public CheckFinding? Cause { get; init; }
 
     [Description("The submission's line that threw, looped or left the simulation.")]
     public FailurePlace? Place { get; init; }

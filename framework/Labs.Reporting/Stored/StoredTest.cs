@@ -38,6 +38,9 @@ internal sealed record StoredTest
     [Description("A wrong state that a probe showed in a trial that passed. It costs no points.")]
     public string? Advice { get; init; }
 
+    [Description("The first rule that a trial broke without losing points, because the rule only gives advice.")]
+    public CheckFinding? AdvisedRule { get; init; }
+
     [Description("The virtual time of the trials.")]
     public required decimal VirtualSeconds { get; init; }
 
@@ -60,6 +63,7 @@ internal sealed record StoredTest
         Inconclusive = test.Inconclusive,
         Failures = [.. test.Failures.Select(StoredFailure.Of)],
         Advice = test.Advice,
+        AdvisedRule = test.AdvisedRule,
         VirtualSeconds = Seconds.Of(test.VirtualTime),
         Rpcs = test.Rpcs,
         Events = test.Events,
@@ -77,6 +81,7 @@ internal sealed record StoredTest
         Inconclusive = Inconclusive,
         Failures = [.. Failures.Select(failure => failure?.ToFailure() ?? throw new FormatException("an entry of failures is null"))],
         Advice = Advice,
+        AdvisedRule = AdvisedRule,
         VirtualTime = Seconds.ToTime(VirtualSeconds),
         Rpcs = Rpcs,
         Events = Events,

@@ -12,6 +12,9 @@ public sealed record SearchNotes
     /// <summary>The steps by which an exhaustive search can continue the run's plan; empty unless the schedule asks for them.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
+    /// <summary>Whether a step has made the trial large, so that budgets don't apply to it.</summary>
+    public bool IsLarge { get; init; }
+
     /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>
     public int WrongStep { get; init; }
 }

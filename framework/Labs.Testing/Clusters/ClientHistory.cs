@@ -23,11 +23,20 @@ public class ClientHistory(World world, Func<string, string> see)
     private readonly List<ClientOperation> _operations = [];
     private readonly Dictionary<NodeHandle, List<bool>> _lines = [];
 
+    /// <summary>Creates a history whose failures name the lab's rules.</summary>
+    /// <param name="world">The world that the clients run in.</param>
+    /// <param name="ruleOf">Returns the rule for each of the history's checks: <c>wrong-answer</c>, <c>not-linearizable</c> and
+    /// <c>no-answer</c>, and those that the lab names itself.</param>
+    public ClientHistory(World world, Func<string, Rule> ruleOf)
+        : this(world, anchor => $"see {ruleOf(anchor).See}") => Rules = ruleOf;
+
     /// <summary>All operations, in the order of their calls.</summary>
     public IReadOnlyList<ClientOperation> Operations => _operations;
 
     /// <summary>The keys of all operations, in the order of their first calls.</summary>
     public IReadOnlyList<string> Keys => [.. _operations.Select(operation => operation.Key).Distinct()];
+
+    private protected Func<string, Rule>? Rules { get; init; }
 
     /// <summary>Records that a client is about to call an operation.</summary>
     /// <param name="client">The client.</param>
@@ -61,7 +70,7 @@ public class ClientHistory(World world, Func<string, string> see)
     /// <param name="model">The behaviour of a single copy of the data.</param>
     /// <exception cref="FailureException">The operations are not linearizable.</exception>
     public void Check(SequentialModel model) => Expect.Linearizable(
-        world, model, _operations.Select(operation => operation.ToOperation()), see("not-linearizable"), found: Note);
+        world, model, _operations.Select(operation => operation.ToOperation()), seen => Describe(seen, "not-linearizable"), found: Note);
 
     /// <summary>Whether the operations of all clients are linearizable.</summary>
     /// <param name="model">The behaviour of a single copy of the data.</param>
@@ -101,7 +110,8 @@ public class ClientHistory(World world, Func<string, string> see)
         ArgumentNullException.ThrowIfNull(about);
         foreach (var operation in about)
             NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
-        return Expect.Unsafe(world, $"{what}; {See(anchor)}");
+        world.Fail(FailureKind.Safety, Describe(what, anchor));
+        return Wrong(what, anchor);
     }
 
     /// <summary>Describes the last answer that one of these clients got, and marks it in the picture of the run.</summary>
@@ -119,6 +129,14 @@ public class ClientHistory(World world, Func<string, string> see)
 
     /// <summary>Returns the handout's section that explains a failure.</summary>
     internal string See(string anchor) => see(anchor);
+
+    /// <summary>Returns the rule of a check; null if the suite has no rules.</summary>
+    internal Rule? RuleOf(string anchor) => Rules?.Invoke(anchor);
+
+    /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
+    internal FailureException Wrong(string what, string anchor) => new(FailureKind.Safety, Describe(what, anchor));
+
+    private Violation Describe(string what, string anchor) => RuleOf(anchor)?.Describe(what) ?? Violation.Read($"{what}; {see(anchor)}");
 
     private protected ClientOperation Add(ClientOperation operation)
     {

@@ -9,8 +9,10 @@ namespace Labs.Testing;
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
 /// <para>Everything that varies comes from the trial's seed: use <see cref="RandomFor"/>.</para>
 /// </remarks>
-public abstract class Cluster
+public abstract partial class Cluster
 {
+    private TimeRule? _patienceRule;
+
     private protected Cluster(Trial trial, NetworkProfile reliable, NetworkProfile unreliable)
     {
         ArgumentNullException.ThrowIfNull(trial);
@@ -52,7 +54,21 @@ public abstract class Cluster
 
     /// <summary>The time limit for clients' operations that begin from now on; <see langword="null"/> if they only have to end after the
     /// faults.</summary>
-    public TimeSpan? Patience { get; set; }
+    public TimeSpan? Patience
+    {
+        get;
+        set => (field, _patienceRule) = (value, null);
+    }
+
+    /// <summary>The rule that limits the clients' operations that begin from now on. Setting it also sets <see cref="Patience"/>.</summary>
+    public TimeRule? PatienceRule
+    {
+        get => _patienceRule;
+        set => (Patience, _patienceRule) = (value?.Limit, value);
+    }
+
+    /// <summary>The time that each wait gets in addition, because a search has made the trial large.</summary>
+    public TimeSpan Grace { get; internal set; }
 
     /// <summary>Whether the servers are real processes. A busy machine may then delay any message, so only safety counts, and waits never
     /// time out.</summary>
@@ -119,106 +135,5 @@ public abstract class Cluster
             node.Resume();
         if (!node.IsUp)
             node.Start();
-    }
-
-    // ---- Waiting -------------------------------------------------------------------------------------------------------------
-
-    /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
-    /// <param name="within">The time limit.</param>
-    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
-    /// by it.</param>
-    /// <param name="of">The client, server or key that the wait is about.</param>
-    /// <param name="task">The task.</param>
-    /// <param name="see">The handout's section that explains this failure.</param>
-    public async Task WithinAsync(TimeSpan within, string what, string of, Task task, string see)
-    {
-        using var ended = new CancellationTokenSource();
-        var start = World.Now;
-        World.WaitingFor = $"{what} ({of})";
-        if (await Task.WhenAny(task, World.Tester.Delay(Limit(within), ended.Token)) != task)
-        {
-            World.NoteTimeout($"{what} ({of})");
-            throw TimedOut(within, $"{what} ({of})", see);
-        }
-
-        ended.Cancel();
-        World.WaitingFor = null;
-        World.NoteMargin(what, World.Now - start, within);
-        await task;
-    }
-
-    /// <summary>Waits until a condition holds, and fails the trial if it takes too long.</summary>
-    /// <param name="within">The time limit.</param>
-    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
-    /// by it.</param>
-    /// <param name="of">The client, server or key that the wait is about.</param>
-    /// <param name="holds">The condition.</param>
-    /// <param name="see">The handout's section that explains this failure.</param>
-    public Task UntilAsync(TimeSpan within, string what, string of, Func<bool> holds, string see) =>
-        PollAsync(within, what, of, holds, () => TimedOut(within, $"{what} ({of})", see));
-
-    /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long.</summary>
-    /// <param name="within">The time limit.</param>
-    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
-    /// by it.</param>
-    /// <param name="ask">Asks the server.</param>
-    /// <param name="isRight">Whether an answer is right.</param>
-    /// <param name="see">The handout's section that explains this failure.</param>
-    /// <param name="describe">Describes the last answer for the failure's message.</param>
-    /// <returns>The right answer.</returns>
-    public async Task<T> UntilAsync<T>(
-        TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, string see, Func<T, string>? describe = null)
-    {
-        ArgumentNullException.ThrowIfNull(ask);
-        ArgumentNullException.ThrowIfNull(isRight);
-        var start = World.Now;
-        World.WaitingFor = what;
-        while (true)
-        {
-            var answer = await ask();
-            if (isRight(answer))
-            {
-                World.WaitingFor = null;
-                World.NoteMargin(what, World.Now - start, within);
-                return answer;
-            }
-
-            if (World.Now - start >= Limit(within))
-                throw TimedOut(within, $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {answer}"})", see);
-            await PassAsync(PollInterval);
-        }
-    }
-
-    /// <summary>Describes the state of the servers in one line, for the message of a wait that took too long.</summary>
-    public virtual string Describe() => "";
-
-    /// <summary>Creates the exception for a wait that took too long.</summary>
-    protected virtual Exception TimedOut(TimeSpan within, string what, string see)
-    {
-        string state = Describe();
-        return new FailureException(
-            FailureKind.Liveness, $"timed out after {TraceText.Seconds(within)}, waiting for {what}{(state.Length == 0 ? "" : ": ")}{state}; {see}");
-    }
-
-    private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within;
-
-    private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
-    {
-        ArgumentNullException.ThrowIfNull(holds);
-        World.WaitingFor = $"{what} ({of})";
-        var start = World.Now;
-        while (!holds())
-        {
-            if (World.Now - start >= Limit(within))
-            {
-                World.NoteTimeout($"{what} ({of})");
-                throw timedOut();
-            }
-
-            await PassAsync(PollInterval);
-        }
-
-        World.NoteMargin(what, World.Now - start, within);
-        World.WaitingFor = null;
     }
 }

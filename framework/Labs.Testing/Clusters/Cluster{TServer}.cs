@@ -11,9 +11,9 @@ namespace Labs.Testing;
 /// {
 ///     for (var round = 0; round &lt; 10; round++)
 ///     {
-///         var leader = await cluster.LeaderAsync(Limits.Election);
+///         var leader = await cluster.LeaderAsync(Rules.Election);
 ///         cluster.ConnectOnly(cluster.Except(leader));
-///         await cluster.LeaderAsync(Limits.Election, cluster.Except(leader));
+///         await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
 ///         cluster.EndFaults();
 ///     }
 /// }
@@ -145,13 +145,17 @@ public abstract class Cluster<TServer> : Cluster
     // ---- Waiting -------------------------------------------------------------------------------------------------------------
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long.</summary>
-    /// <param name="within">The time limit.</param>
+    /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
     /// by it.</param>
     /// <param name="needed">The servers that are needed, all of them. If they are not a connected majority that is up, the trial is
     /// inconclusive instead of failed.</param>
     /// <param name="holds">The condition.</param>
-    /// <param name="see">The handout's section that explains this failure.</param>
+    public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds) =>
+        PollAsync(LimitOf(rule), what, Name(needed), holds, () => TimedOut(rule, $"{what} ({Name(needed)})", needed));
+
+    /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long. The failure links
+    /// to the section <paramref name="see"/>.</summary>
     public Task UntilAsync(TimeSpan within, string what, IReadOnlyList<TServer> needed, Func<bool> holds, string see) =>
         PollAsync(within, what, Name(needed), holds, () => TimedOut(within, $"{what} ({Name(needed)})", needed, see));
 
@@ -185,17 +189,24 @@ public abstract class Cluster<TServer> : Cluster
 
     /// <summary>Creates the exception for a wait that took too long. It is a failure if any majority of the servers is connected and
     /// up.</summary>
+    protected override Exception TimedOut(TimeRule rule, string what) =>
+        MostConnected(Servers, Servers) >= Majority ? base.TimedOut(rule, what) : NoMajority(what);
+
+    /// <inheritdoc cref="TimedOut(TimeRule, string)"/>
     protected override Exception TimedOut(TimeSpan within, string what, string see) =>
         MostConnected(Servers, Servers) >= Majority ? base.TimedOut(within, what, see) : NoMajority(what);
 
     /// <summary>Creates the exception for a wait that took too long. It is a failure only if the needed servers are a connected majority
     /// that is up; otherwise no solution could succeed, and the trial is inconclusive.</summary>
     /// <remarks>This can happen only while a failure is shrunk to fewer servers than the scenario was written for.</remarks>
-    /// <param name="within">The time that the scenario has waited.</param>
+    /// <param name="rule">The rule whose time is over.</param>
     /// <param name="what">A description of what it waited for.</param>
     /// <param name="needed">The servers that are needed.</param>
-    /// <param name="see">The handout's section that explains this failure.</param>
     /// <param name="count">The number of these servers that is needed; all by default.</param>
+    protected Exception TimedOut(TimeRule rule, string what, IReadOnlyList<TServer> needed, int? count = null) =>
+        IsMajority(needed, count ?? needed.Count) ? base.TimedOut(rule, what) : NoMajority(what);
+
+    /// <summary>Creates the exception for a wait of these servers that took too long, and that belongs to no rule.</summary>
     protected Exception TimedOut(
         TimeSpan within, string what, IReadOnlyList<TServer> needed, string see, int? count = null) =>
         IsMajority(needed, count ?? needed.Count) ? base.TimedOut(within, what, see) : NoMajority(what);

@@ -6,7 +6,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The checks of a suite. Each method fails the run with a certain <see cref="FailureKind"/>.</summary>
+/// <summary>Checks that need no <see cref="Rule"/>, as in a student's own scenarios. Each method fails the run with a certain
+/// <see cref="FailureKind"/>.</summary>
 public static class Expect
 {
     private const string CheckTraffic = "check which node sends too much";
@@ -165,6 +166,28 @@ public static class Expect
         IEnumerable<Operation> operations,
         string otherwise,
         long statesMax = 1_000_000,
+        Action<Contradiction>? found = null) =>
+        Linearizable(world, model, operations, seen => Violation.Read($"{seen}; {otherwise}"), statesMax, found);
+
+    /// <summary>Fails the run with a rule if the clients' operations are not linearizable.</summary>
+    public static void Linearizable(
+        World world,
+        SequentialModel model,
+        IEnumerable<Operation> operations,
+        Rule rule,
+        long statesMax = 1_000_000,
+        Action<Contradiction>? found = null)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        Linearizable(world, model, operations, rule.Describe, statesMax, found);
+    }
+
+    internal static void Linearizable(
+        World world,
+        SequentialModel model,
+        IEnumerable<Operation> operations,
+        Func<string, Violation> describe,
+        long statesMax = 1_000_000,
         Action<Contradiction>? found = null)
     {
         ArgumentNullException.ThrowIfNull(world);
@@ -175,12 +198,12 @@ public static class Expect
         if (result.Verdict == CheckVerdict.Unknown)
         {
             string keys = string.Join(", ", result.OutOf.Select(key => $"\"{key.Key}\""));
-            throw new InconclusiveException($"the linearizability check is undecided: it reached its limit of {statesMax:N0} states for {keys}");
+            throw new InconclusiveException(
+                $"the linearizability check is undecided: it reached its limit of {statesMax:N0} states for {keys}");
         }
 
         found?.Invoke(result.Contradictions[0]);
-        string reason = $"{result.Contradictions[0].InOneSentence(Time)}; {otherwise}";
-        var violation = Violation.Read(reason) with { Topic = ViolationTopic.Order };
+        var violation = describe(result.Contradictions[0].InOneSentence(Time)) with { Topic = ViolationTopic.Order };
         // The failure also counts while the run is being shrunk, because no fault excuses it.
         var evidence = result.Contradictions.SelectMany(contradiction => contradiction.Tell(time: Time));
         world.Fail(FailureKind.Safety, violation, string.Join('\n', evidence));

@@ -31,7 +31,8 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     public async Task GetsAsync(string key, string expected, string anchor = "wrong-answer")
     {
         string value = await GetAsync(key);
-        Expect.Safety(value == expected, $"{this} gets \"{key}\" and is told {TraceText.Difference(value, expected)}; {history.See(anchor)}");
+        if (value != expected)
+            throw history.Wrong($"{this} gets \"{key}\" and is told {TraceText.Difference(value, expected)}", anchor);
     }
 
     /// <summary>Limits the servers that the client can reach, in both directions.</summary>
@@ -51,8 +52,8 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);
-        if (cluster.Patience is { } patience)
-            await cluster.WithinAsync(patience, "the end of an operation", $"{operation}", pending, history.See("no-answer"));
+        if (cluster.Patience is not null)
+            await cluster.AnswerAsync(operation, pending, history);
         return history.End(operation, await pending);
     }
 }

@@ -38,27 +38,27 @@ public abstract class VersionedClient<TReply, TResult>(
         bool isMaybe = answers.OfPut(result) == OperationResult.Maybe;
         string anchor = isMaybe ? "maybe" : "wrong-answer";
         // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
-        Expect.Safety(
-            Equals(result, expected) || (cluster.IsReal && isMaybe),
-            $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}; {history.See(anchor)}");
+        if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))
+            throw history.Wrong(
+                $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", anchor);
     }
 
     /// <summary>Gets a key, and fails the run if its value or version is not the expected one.</summary>
     public async Task GetsAsync(string key, string value, long version)
     {
         var reply = await GetAsync(key);
-        Expect.Safety(
-            answers.OfGet(reply) == (true, value, version),
-            $"{this} gets \"{key}\" and is told {reply} instead of \"{value}\" with version {version}{history.WrongRefusal(key, answers.OfGet(reply).Version)}; {history.See("wrong-answer")}");
+        if (answers.OfGet(reply) == (true, value, version))
+            return;
+        string refusal = history.WrongRefusal(key, answers.OfGet(reply).Version);
+        throw history.Wrong($"{this} gets \"{key}\" and is told {reply} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
     }
 
     /// <summary>Gets a key, and fails the run if it exists.</summary>
     public async Task FindsNoKeyAsync(string key)
     {
         var reply = await GetAsync(key);
-        Expect.Safety(
-            !answers.OfGet(reply).IsFound,
-            $"{this} gets \"{key}\", which no client has put, but is told {reply}; {history.See("wrong-answer")}");
+        if (answers.OfGet(reply).IsFound)
+            throw history.Wrong($"{this} gets \"{key}\", which no client has put, but is told {reply}", "wrong-answer");
     }
 
     /// <summary>Gets a key with the student's clerk.</summary>
@@ -96,7 +96,7 @@ public abstract class VersionedClient<TReply, TResult>(
 
     private async Task EndAsync(ClientOperation operation, Task pending)
     {
-        if (cluster.Patience is { } patience)
-            await cluster.WithinAsync(patience, "the end of an operation", $"{operation}", pending, history.See("no-answer"));
+        if (cluster.Patience is not null)
+            await cluster.AnswerAsync(operation, pending, history);
     }
 }

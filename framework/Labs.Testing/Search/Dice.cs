@@ -17,6 +17,17 @@ public sealed class Dice(Random random)
     public TimeSpan Between(TimeSpan min, TimeSpan max) => TimeSpan.FromMilliseconds(
         random.NextInt64(min.Ticks / TimeSpan.TicksPerMillisecond, (max.Ticks / TimeSpan.TicksPerMillisecond) + 1));
 
+    /// <summary>Returns a number from a range in which each order of magnitude is about equally likely.</summary>
+    /// <param name="min">The smallest number, at least 1.</param>
+    /// <param name="max">The largest number.</param>
+    public int Magnitude(int min, int max)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(min, 1);
+        int doublings = System.Numerics.BitOperations.Log2((uint)(max / min));
+        long low = (long)min << Between(0, doublings);
+        return Between((int)low, (int)Math.Min((2 * low) - 1, max));
+    }
+
     /// <summary>Returns one of these values. A value that is listed twice is twice as likely.</summary>
     public T OneOf<T>(params ReadOnlySpan<T> values) => values[random.Next(values.Length)];
 

@@ -28,6 +28,7 @@ public abstract class PlanSearch
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreached = [];
     private readonly Dictionary<string, bool> _situations = [];
     private readonly List<Action> _starts = [];
+    private bool _isRepaired;
 
     /// <summary>Creates a search that allows no faults yet.</summary>
     protected PlanSearch(Cluster cluster)
@@ -43,6 +44,8 @@ public abstract class PlanSearch
         Faults = new SearchFaults(World, _gate, Steps, Time);
         Messages = new SearchMessages(World, _run, _gate, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
+        var parts = new SearchParts(cluster, _run, _gate, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
+        (Scale, Endings) = (new SearchScale(parts), new SearchEndings(parts));
     }
 
     /// <summary>The world that the nodes run in.</summary>
@@ -66,6 +69,15 @@ public abstract class PlanSearch
     /// <summary>The usual way to draw faults.</summary>
     protected RandomFaults RandomFaults { get; }
 
+    /// <summary>The steps that make some trials large.</summary>
+    protected SearchScale Scale { get; }
+
+    /// <summary>The ways in which a trial can end, besides <see cref="FinishAsync"/>.</summary>
+    protected SearchEndings Endings { get; }
+
+    /// <summary>The number of operations that are under way. A large trial repeats a step only as long as they don't pile up.</summary>
+    protected virtual int PendingOperations => _operations.Count(operation => !operation.Done.IsCompleted);
+
     /// <summary>Whether the plan begins with a start of the exhaustive search. Input that the seed draws should then be small.</summary>
     protected bool HasStart => PlanStep.In(World.Kernel.Deviations?.Keys ?? []) is [var first, ..]
         && first.Text.StartsWith(StartWord, StringComparison.Ordinal);
@@ -88,14 +100,19 @@ public abstract class PlanSearch
         }
         else
         {
-            _run.Draw = DrawAt;
-            Draw();
+            _run.Draw = point =>
+            {
+                Scale.DrawAt(point);
+                DrawAt(point);
+            };
+            Scale.Draw(Draw);
+            Endings.Draw();
         }
 
         kernel.Gate = null;
         if (kernel.Explains)
-            World.Search = World.Search! with { Steps = [.. _run.Forms.Select(form => new StepNote($"{form}", form.Example, _run.Occurred.Contains(form)))] };
-        return FinishAsync();
+            World.Search = World.Search! with { Steps = _run.Notes() };
+        return Endings.RunAsync(Repair, FinishAsync);
     }
 
     /// <summary>Draws the plan, by calling one step after the other.</summary>
@@ -138,7 +155,9 @@ public abstract class PlanSearch
     /// lost.</summary>
     protected void Repair()
     {
-        World.TellRepair();
+        if (!_isRepaired || Faults.InForce.Any())
+            World.TellRepair();
+        _isRepaired = true;
         Time.Repair();
         Messages.Repair();
         Faults.Repair();

@@ -80,7 +80,8 @@ public sealed class SearchMessages
     /// <summary>The messages that are being held, oldest first.</summary>
     public IReadOnlyList<SearchMessage> Held => _held;
 
-    /// <summary>The last held message that was let through to a node that could still use it; <see langword="null"/> if there is none.</summary>
+    /// <summary>The last held message that was let through to a node that could still use it; <see langword="null"/> if there is
+    /// none.</summary>
     public SearchMessage? LastDelivered { get; private set; }
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
@@ -130,6 +131,12 @@ public sealed class SearchMessages
             Drop(message);
     }
 
+    internal void LoseNow(SearchMessage message)
+    {
+        _world.Network.Lose(message.Transit);
+        _faults.Begin(Harm.Lose, message.Caller, SearchFaults.Forever, () => { })();
+    }
+
     private bool Passes(SearchMessage message)
     {
         _all.Add(message);
@@ -172,8 +179,7 @@ public sealed class SearchMessages
         if (_run.Point?.Message is not { IsTaken: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
         message.IsTaken = WasCutShort = true;
-        _world.Network.Lose(message.Transit);
-        _faults.Begin(Harm.Lose, message.Caller, SearchFaults.Forever, () => { })();
+        LoseNow(message);
     }
 
     private void DoHold(Harm harm, TimeSpan duration)

@@ -116,13 +116,17 @@ public sealed class SearchTime
         AreClocksStopped = false;
     }
 
-    private void DoSleep(SimulatedNode node, int minutes)
+    /// <summary>Lets a time pass at once for some nodes, while the clocks stand still.</summary>
+    internal void Skip(IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
     {
-        if (_run.Point is not null || node.IsPaused)
+        if (_run.Point is not null || nodes.All(node => node.IsPaused))
             return;
-        node.Clock.Stopped?.Skip(minutes * TimeSpan.TicksPerMinute);
+        foreach (var node in nodes.Where(node => !node.IsPaused))
+            node.Clock.Stopped?.Skip(time.Ticks);
         Settle();
     }
+
+    private void DoSleep(SimulatedNode node, int minutes) => Skip([node], TimeSpan.FromMinutes(minutes));
 
     private bool EndShortWaits()
     {

@@ -23,6 +23,12 @@ public sealed record Lab(
     /// <summary>The mean processor time that a trial of the reference solution takes; null if the file doesn't say.</summary>
     public TimeSpan? TrialCost { get; init; }
 
+    /// <summary>The ids of rules that cost points in this course, although they only give advice by default.</summary>
+    public IReadOnlyList<string> Demands { get; init; } = [];
+
+    /// <summary>The oldest release in which a seed draws the same plans in the lab's searches; null if all releases do.</summary>
+    public string? SearchesSince { get; init; }
+
     /// <summary>Reads a <c>lab.json</c>.</summary>
     /// <exception cref="LabException">The file doesn't exist or is wrong. The message names the file and the member, and says what to
     /// write.</exception>

@@ -51,7 +51,11 @@ internal sealed class LabFile
 
     private Lab Lab(JsonElement root)
     {
-        Check(root, "", ["name", "title", "assembly", "parts", "scenarios"], ["owns", "buildsOn", "trialMilliseconds", "retiredNames"]);
+        Check(
+            root,
+            "",
+            ["name", "title", "assembly", "parts", "scenarios"],
+            ["owns", "buildsOn", "trialMilliseconds", "retiredNames", "demands", "searchesSince"]);
         HashSet<string> parts = [];
         return new Lab(
             Text(root, "", "name"),
@@ -65,8 +69,14 @@ internal sealed class LabFile
             TrialCost = Has(root, "trialMilliseconds")
                 ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, MillisecondsMax))
                 : null,
+            Demands = Items(root, "", "demands", TextOf),
+            SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
         };
     }
+
+    private string Version(JsonElement value, string at) => TextOf(value, at) is var text && Release.IsVersion(text)
+        ? text
+        : throw Wrong(value, at, "is not a release", "write a version such as 1.3.0");
 
     private LabPart Part(JsonElement item, string at, HashSet<string> seen)
     {

@@ -71,6 +71,12 @@ public sealed class Scenario
     /// <summary>Whether the scenario is a search, whose name begins with <c>Search_</c>.</summary>
     public bool IsSearch => NamesSearch(_method.Name);
 
+    /// <summary>The oldest release in which a seed draws the same plan in this search; null if all releases do.</summary>
+    public string? DrawnSince { get; internal set; }
+
+    /// <summary>The ids of the rules that only give advice.</summary>
+    internal IReadOnlyList<string> AdviceRules { get; set; } = [];
+
     /// <summary>The number of servers in an exhaustive search: the first one that the scenario lists.</summary>
     public int UsualServers => _sizes[0];
 
@@ -111,6 +117,7 @@ public sealed class Scenario
             IsMine = true,
             Plan = plan,
             Planned = (attempt, lines),
+            AdviceRules = AdviceRules,
         };
 
     internal static bool NamesSearch(string name) => name.StartsWith("Search_", StringComparison.Ordinal);

@@ -7,6 +7,9 @@ namespace Labs.Testing;
 /// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
 public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
 {
+    /// <summary>The rules of the handout, in their order; empty if the suite has no class <c>Rules</c>.</summary>
+    public IReadOnlyList<Rule> Rules { get; init; } = [];
+
     /// <summary>Finds the scenarios of a suite: its methods that have a <see cref="ScenarioAttribute"/>. Its <c>lab.json</c> is the
     /// nearest one in the assembly's folder or above.</summary>
     /// <exception cref="LabException">Suite and <c>lab.json</c> don't match, or one of them is wrong.</exception>
@@ -32,11 +35,30 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             .Select(one => one.Key);
         if (needed.Except(lab.Scenarios.Select(s => s.Name)).Order(StringComparer.Ordinal).FirstOrDefault() is { } unlisted)
             throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.");
-        return new Suite(lab, [.. lab.Scenarios.Select(listed => Make(listed, lab, methods, path, assembly))]);
+        var suite = new Suite(lab, [.. lab.Scenarios.Select(listed => Make(listed, lab, methods, path, assembly))])
+        {
+            Rules = RuleList.In(assembly),
+        };
+        string[] advice = suite.AdviceRules(path);
+        foreach (var scenario in suite.Scenarios)
+            (scenario.AdviceRules, scenario.DrawnSince) = (advice, scenario.IsSearch ? lab.SearchesSince : null);
+        return suite;
     }
 
     /// <summary>Finds the scenario that has this name, or had it before; returns null if there is none.</summary>
     public Scenario? Find(string name) => Scenarios.FirstOrDefault(scenario => scenario.Names.Contains(name));
+
+    private string[] AdviceRules(string path)
+    {
+        if (Rules.CountBy(rule => rule.Id).FirstOrDefault(id => id.Value > 1).Key is { } twice)
+            throw new LabException($"{Lab.Name} has two rules with the id {twice}; rename one.");
+        string[] advice = [.. Rules.Where(rule => rule.IsAdvice).Select(rule => rule.Id)];
+        // A later release may demand a rule by default, and the file must still open then.
+        if (Lab.Demands.Except(Rules.Select(rule => rule.Id)).FirstOrDefault() is not { } unknown)
+            return [.. advice.Except(Lab.Demands)];
+        string fix = advice.Length == 0 ? "remove it, because no rule of this lab is only advice" : $"choose from {string.Join(", ", advice)}";
+        throw new LabException($"{path}: 'demands' lists {unknown}, but {Lab.Name} has no such rule; {fix}.");
+    }
 
     private static string PathOf(Assembly assembly)
     {

@@ -57,6 +57,7 @@ public static class TrialRunner
                 subject.StandIns?.Begin(world);
                 return scenario.RunAsync(new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed)));
             });
+            run = Blame.Judge(scenario, run);
             return new TrialResult(seed, VerdictOf(run), run, console.ToString());
         }
         catch (SubjectException missing)

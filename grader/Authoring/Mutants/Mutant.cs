@@ -11,6 +11,9 @@ internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyL
     /// <summary>Whether it does next to nothing, so that no scenario may pass.</summary>
     public bool IsVacuous { get; init; }
 
+    /// <summary>The ids of the lab's rules by which a search must find it.</summary>
+    public IReadOnlyList<string> Breaks { get; init; } = [];
+
     /// <summary>The name of a scenario that shows the bug; null if none is known.</summary>
     public string? ShownIn { get; init; }
 }

@@ -44,6 +44,15 @@ internal sealed class MutantBank
             : throw new InputException($"{Folder} contains no *{MutantFile.Extension} file");
     }
 
+    /// <summary>Reads the mutants that name a rule. Those of rules that only give advice keep their points, so they are not in the bank,
+    /// but in the folder <c>advice</c>.</summary>
+    /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
+    public IReadOnlyList<Mutant> OfRules() =>
+    [
+        .. Files(Folder, MutantFile.Extension).Concat(Files(Path.Combine(_solution, "advice"), MutantFile.Extension))
+            .Select(path => Load(path)).Where(mutant => mutant.Breaks.Count > 0),
+    ];
+
     /// <summary>Reads all variants and vacuous solutions.</summary>
     /// <exception cref="InputException">There are none, or one is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> Variants()
@@ -111,6 +120,10 @@ internal sealed class MutantBank
     {
         var file = MutantFile.Read(path);
         var files = file.Edits.Change(Reference, _lab.Name);
-        return new Mutant(Path.GetFileNameWithoutExtension(path), file.Title, file.Rule, file.Expect, files) { ShownIn = file.ShownIn };
+        return new Mutant(Path.GetFileNameWithoutExtension(path), file.Title, file.Rule, file.Expect, files)
+        {
+            ShownIn = file.ShownIn,
+            Breaks = file.Breaks,
+        };
     }
 }

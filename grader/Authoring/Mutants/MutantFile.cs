@@ -23,8 +23,10 @@ internal sealed class MutantFile
     public string Rule => Edits.Header["rule"];
 
     /// <summary>The expected kinds of failure.</summary>
-    public IReadOnlyList<string> Expect =>
-        Edits.Header["expect"].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    public IReadOnlyList<string> Expect => List("expect");
+
+    /// <summary>The ids of the lab's rules by which a search must find the bug.</summary>
+    public IReadOnlyList<string> Breaks => List("breaks");
 
     /// <summary>The scenario with which <c>shows:</c> begins; null if there is no such line.</summary>
     public string? ShownIn => Edits.Header.GetValueOrDefault("shows")?.Split(':', ' ', ',')[0];
@@ -38,4 +40,7 @@ internal sealed class MutantFile
             throw new InputException($"{path}: 'expect' names an unknown kind '{unknown}'; kinds are {string.Join(", ", Kinds)}");
         return file;
     }
+
+    private string[] List(string key) =>
+        Edits.Header.GetValueOrDefault(key, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

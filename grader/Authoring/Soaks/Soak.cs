@@ -52,7 +52,8 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
     private bool CanSavePlans(TextWriter output, Scenario search)
     {
         var check = new PlanCheck(search, Subject);
-        string? problem = check.Run([.. Enumerable.Range(0, Math.Min(Trials, PlansMax)).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
+        string? problem =
+            check.Run([.. Enumerable.Range(0, Math.Min(Trials, PlansMax)).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
         foreach (string step in check.Unchecked.Where(_ => problem is null))
             output.WriteLine($"  not checked, because it was never drawn and one of its words has no Examples: {step}");

@@ -5,7 +5,8 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The advice at the end of a grade: wrong states that a student's probe showed in scenarios without a failure.</summary>
+/// <summary>The advice at the end of a grade: wrong states that a student's probe showed in scenarios without a failure, and
+/// broken rules that cost no points.</summary>
 internal static class Advice
 {
     /// <summary>Returns one line for all scenarios with the same wrong state, and none if a failure already begins with it.</summary>
@@ -16,7 +17,9 @@ internal static class Advice
         return result.Tests.Where(test => test is { Advice: not null, Failures.Count: 0 })
             .GroupBy(test => MarkOf(Violation.Read(test.Advice!)))
             .Where(alike => !known.Contains(alike.Key))
-            .Select(alike => Line(alike.First().Advice!, alike.Count() - 1));
+            .Select(alike => Line(alike.First().Advice!, alike.Count() - 1))
+            .Concat(result.Tests.Select(test => test.AdvisedRule).OfType<CheckFinding>().DistinctBy(rule => rule.Rule).Select(rule =>
+                $"Advice (no points lost): a run broke the rule {rule.Rule}: {rule.Text}; see {rule.See}"));
     }
 
     private static FailureMark MarkOf(Violation found) => FailureMark.Of("advice", found.Cause ?? found);

@@ -9,6 +9,10 @@ internal interface IStepWord
 
     IEnumerable<string> Examples { get; }
 
+    bool HasTexts { get; }
+
+    object? ChangeTexts(object? value, Func<string, string> change);
+
     string Write(object? value);
 
     bool TryRead(string text, out object? value);

@@ -14,7 +14,8 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
     /// <summary>The kinds of step that have been checked.</summary>
     public IEnumerable<string> Checked => _occurred.Order(StringComparer.Ordinal);
 
-    /// <summary>The kinds of step that could not be checked, because they were never drawn, and one of their words has no example.</summary>
+    /// <summary>The kinds of step that could not be checked, because they were never drawn, and one of their words has no
+    /// example.</summary>
     public IEnumerable<string> Unchecked => _missing.Keys.Order(StringComparer.Ordinal);
 
     /// <summary>Checks the plans that these seeds draw, and then an example of each kind of step that none of them has.</summary>
@@ -25,9 +26,13 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         return seeds.Select(seed => Check(new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything))).FirstOrDefault(IsProblem)
             ?? _missing.Values.Where(step => step.Example is not null).ToList().Select(CheckExample).FirstOrDefault(IsProblem);
 
-        string? CheckExample(StepNote step) =>
-            Check(new Attempt(seeds[0], scenario.Servers, new Schedule([new PlanStep(1, step.Example!).Key])))
-            ?? (_missing.ContainsKey(step.Sentence) ? $"'{step.Example}' is not read as the step '{step.Sentence}'; reword one of the two" : null);
+        string? CheckExample(StepNote step)
+        {
+            string? problem = Check(new Attempt(seeds[0], scenario.Servers, new Schedule([new PlanStep(1, step.Example!).Key])));
+            return problem is null && _missing.ContainsKey(step.Sentence)
+                ? $"'{step.Example}' is not read as the step '{step.Sentence}'; reword one of the two"
+                : problem;
+        }
 
         static bool IsProblem(string? problem) => problem is not null;
     }
@@ -56,7 +61,10 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
     }
 
     private RunResult Run(Attempt attempt) => TrialRunner.Run(
-        scenario, subject, attempt.Seed, new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always }).Run;
+        scenario,
+        subject,
+        attempt.Seed,
+        new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always }).Run;
 
     private void Note(IReadOnlyList<StepNote> steps)
     {

@@ -7,11 +7,14 @@ namespace Labs.Testing;
 /// <remarks>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</remarks>
 internal sealed class PlanRun(World world)
 {
+    private const int RecentMax = 3;
+
     private readonly Kernel _kernel = world.Kernel;
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _context = new((Incarnation)world.Tester);
     private readonly HashSet<string> _pointKinds = new(SearchGate.Effects, StringComparer.Ordinal);
     private readonly Dictionary<PointName, int> _counts = [];
+    private readonly HashSet<StepForm> _occurred = new(ReferenceEqualityComparer.Instance);
     private List<Given> _planned = [];
     private List<string>? _choices;
     private int _recorded;
@@ -45,8 +48,37 @@ internal sealed class PlanRun(World world)
     /// <summary>The kinds of step of the search.</summary>
     public List<StepForm> Forms { get; } = [];
 
-    /// <summary>The kinds of the steps that were recorded.</summary>
-    public HashSet<StepForm> Occurred { get; } = new(ReferenceEqualityComparer.Instance);
+    /// <summary>The kinds of step that are about other steps, and so are neither repeated nor changed.</summary>
+    public HashSet<StepForm> Unrepeated { get; } = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The last three steps that can be repeated, oldest first.</summary>
+    public Queue<StepCall> Recent { get; } = [];
+
+    /// <summary>The callback that gets each drawn step with the action that does it, and may draw other steps around it.</summary>
+    public Action<StepCall, Action>? Around { get; set; }
+
+    /// <summary>The change of the next step that has texts.</summary>
+    public Func<StepCall, StepCall>? ChangeNext { get; set; }
+
+    /// <summary>Describes each kind of step, and whether the plan has had one.</summary>
+    public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurred.Contains(form)));
+
+    /// <summary>Does a part of a step at whose points nothing is drawn, and no situation is looked for.</summary>
+    public void WithoutDrawing(Action part)
+    {
+        var (draw, look) = (Draw, Look);
+        (Draw, Look) = (draw is null ? null : static _ => { }, null);
+        part();
+        (Draw, Look) = (draw, look);
+    }
+
+    /// <summary>Does steps after the end of the plan. They are not recorded.</summary>
+    public void Unrecorded(Action steps)
+    {
+        _depth += 2;
+        steps();
+        _depth -= 2;
+    }
 
     /// <summary>Does a step that the search calls. It is recorded, unless it is a part of another step.</summary>
     public void Call(StepCall call)
@@ -57,7 +89,10 @@ internal sealed class PlanRun(World world)
         }
         else if (_depth == 0)
         {
-            Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
+            if (Around is { } around && Point is null && !Unrepeated.Contains(call.Form))
+                around(call, () => DoDrawn(call));
+            else
+                DoDrawn(call);
         }
         else
         {
@@ -154,10 +189,22 @@ internal sealed class PlanRun(World world)
         Do(step.Call, step.Step.Number, step.Step.Text);
     }
 
+    private void DoDrawn(StepCall call) =>
+        Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
+
     private void Do(StepCall call, int number, string? text)
     {
         Record(number, text);
-        Occurred.Add(call.Form);
+        _occurred.Add(call.Form);
+        if (Point is null && !Unrepeated.Contains(call.Form))
+        {
+            if (ChangeNext is { } change && call.HasTexts)
+                (call, ChangeNext) = (change(call), null);
+            Recent.Enqueue(call);
+            if (Recent.Count > RecentMax)
+                Recent.Dequeue();
+        }
+
         _depth++;
         call.Perform();
         if (--_depth == 0 && Point is null)
@@ -221,7 +268,7 @@ internal sealed class PlanRun(World world)
 
     private InconclusiveException Wrong(PlanStep step, string message)
     {
-        world.Search = new() { WrongStep = step.Number };
+        world.Search = (world.Search ?? new()) with { WrongStep = step.Number };
         return new InconclusiveException(message);
     }
 

@@ -27,7 +27,7 @@ public sealed partial record PlanStep(int Number, string Text)
     /// <summary>The step's point, such as <c>the 2nd save of raft/1</c>; <see langword="null"/> if it is at none.</summary>
     public string? Point => AtPoint().Match(Text) is { Success: true } match ? match.Groups["point"].Value : null;
 
-    /// <summary>What happens, without the point.</summary>
+    /// <summary>The text of the step without its point.</summary>
     public string Action => Text[AtPoint().Match(Text).Length..];
 
     /// <summary>Returns the step that a key stands for; <see langword="null"/> for another deviation.</summary>

@@ -27,7 +27,8 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
         int ordinal = int.Parse(parts["ordinal"].Value, CultureInfo.InvariantCulture);
         return new(parts["what"].Value, Find("node"), parts["from"].Success ? Find("from") : null, parts["reply"].Success, ordinal);
 
-        SimulatedNode Find(string part) => nodes.FirstOrDefault(node => node.Address == parts[part].Value) ?? throw NoSuchNode(parts[part].Value);
+        SimulatedNode Find(string part) =>
+            nodes.FirstOrDefault(node => node.Address == parts[part].Value) ?? throw NoSuchNode(parts[part].Value);
 
         FormatException NoSuchNode(string wrong)
         {

@@ -18,7 +18,8 @@ internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<Si
     {
         // Stories call the node raft/0 'server 0'.
         string number = string.Concat(wrong.Reverse().TakeWhile(char.IsAsciiDigit).Reverse());
-        string? nearest = Spelling.Nearest(wrong, valid) ?? valid.FirstOrDefault(name => name.EndsWith($"/{number}", StringComparison.Ordinal));
+        string? nearest =
+            Spelling.Nearest(wrong, valid) ?? valid.FirstOrDefault(name => name.EndsWith($"/{number}", StringComparison.Ordinal));
         return nearest is null ? "" : $"did you mean '{nearest}'? If not, ";
     }
 
@@ -30,7 +31,8 @@ internal sealed class StepReader(IReadOnlyList<StepForm> forms, IReadOnlyList<Si
         foreach (var form in forms)
         {
             object?[] values = new object?[form.Words.Length];
-            if (text.StartsWith(form.Parts[0], StringComparison.Ordinal) && Matches(form, text[form.Parts[0].Length..], 0, values, ref problem))
+            if (text.StartsWith(form.Parts[0], StringComparison.Ordinal)
+                && Matches(form, text[form.Parts[0].Length..], 0, values, ref problem))
                 return new StepCall(form, values);
         }
 

@@ -36,6 +36,7 @@ public static partial class StepWord
         () => "a text in quotation marks")
     {
         Examples = ["\"k\""],
+        ChangeTexts = (text, change) => change(text),
     };
 
     /// <summary>Creates a word for a whole number from a range, which includes both ends.</summary>
@@ -87,6 +88,7 @@ public static partial class StepWord
             () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}")
         {
             Examples = word.Examples,
+            ChangeTexts = word.ChangeTexts is { } inOne ? (values, change) => [.. values.Select(value => inOne(value, change))] : null,
         };
     }
 

@@ -14,6 +14,15 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     /// gets the nearest one as a suggestion.</summary>
     public IEnumerable<string> Examples { get; init; } = [];
 
+    /// <summary>Returns a value in which each text is changed, the stored value before the key; <see langword="null"/> if values have no
+    /// texts. A large trial uses it to make texts long, or new in each repetition.</summary>
+    public Func<T, Func<string, string>, T>? ChangeTexts { get; init; }
+
+    bool IStepWord.HasTexts => ChangeTexts is not null;
+
+    object? IStepWord.ChangeTexts(object? value, Func<string, string> change) =>
+        ChangeTexts is null ? value : ChangeTexts((T)value!, change);
+
     string IStepWord.Expected => Expected();
 
     string IStepWord.Write(object? value) => Write((T)value!);

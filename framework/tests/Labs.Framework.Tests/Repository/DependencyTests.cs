@@ -79,8 +79,8 @@ internal sealed class DependencyTests
         Assert.That(DependencyRules.GraderViolations(new RepositoryFile(path, text)), Has.Exactly(1).Items);
     }
 
-    [TestCase("framework/Labs.Testing", ". Traces Subjects Suites Trials Clusters Search Stalls Reports Shrinking Viewer MyTests Deployments NUnit")]
-    [TestCase("grader/Authoring", "FileSets Packages Handouts Scaffolding Mutants Soaks")]
+    [TestCase("framework/Labs.Testing", ". Traces Rules Subjects Suites Trials Clusters Search Stalls Reports Shrinking Viewer MyTests Deployments NUnit")]
+    [TestCase("grader/Authoring", "FileSets Packages Handouts Scaffolding Mutants Soaks Rules")]
     public void Each_subfolder_uses_only_those_before_it(string parent, string order)
     {
         Assert.That(FolderLayers.Violations(WorkingTree.Code, parent, order), Is.Empty);
@@ -93,7 +93,8 @@ internal sealed class DependencyTests
     public void A_use_of_a_later_subfolder_is_found(string low, int violations)
     {
         RepositoryFile[] files =
-            [new("any/A/Low.cs", low), new("any/B/High.cs", "class High { } static class Lifts { public static void Lift(this Low low) { } }")];
+            [new("any/A/Low.cs", low),
+                new("any/B/High.cs", "class High { } static class Lifts { public static void Lift(this Low low) { } }")];
 
         Assert.That(FolderLayers.Violations(files, "any", "A B"), Has.Exactly(violations).Items);
         Assert.That(FolderLayers.Violations(files, "any", "B A"), Has.Exactly(1).Items);

@@ -15,7 +15,7 @@ internal sealed partial class HintTests
     private const string Folded = $"{Open}\n<summary>Hints: the steps</summary>\n\n";
 
     private static IEnumerable<RepositoryFile> Handouts =>
-        WorkingTree.Files.Where(file => Regex.IsMatch(file.Path, @"^labs/[^/]+/README\.md$"));
+        WorkingTree.Files.Where(file => Regex.IsMatch(file.Path, @"^labs/[^/]+/[A-Z]+\.md$"));
 
     [Test]
     public void Steps_and_frequent_mistakes_are_folded_and_the_rest_is_visible()
@@ -50,29 +50,33 @@ internal sealed partial class HintTests
             from file in WorkingTree.Code
             where file.IsIn("labs")
             from Match see in See().Matches(file.Text)
-            select (From: file.Path, To: $"labs/{file.Path.Split('/')[1]}/README.md", Anchor: see.Groups[1].Value);
+            let page = see.Groups["hints"].Success ? "FAILURES" : "README"
+            select (From: file.Path, To: $"labs/{file.Path.Split('/')[1]}/{page}.md", Anchor: see.Groups["anchor"].Value);
         var ofHandouts =
             from file in Handouts
             from Match link in Link().Matches(file.Text)
             let path = link.Groups[1].Value
             select (From: file.Path, To: path.Length == 0 ? file.Path : $"{file.Path}/../{path}", Anchor: link.Groups[2].Value);
 
-        Assert.That(ofFailures.Count(), Is.GreaterThan(100));
+        Assert.That(ofHandouts.Count(), Is.GreaterThan(50));
         Assert.That(ofFailures.Concat(ofHandouts).Distinct().Where(link => !AnchorsOf(link.To).Contains(link.Anchor)), Is.Empty);
     }
 
     private static IEnumerable<string> AnchorsOf(string path) =>
         File.ReadLines(Path.GetFullPath(WorkingTree.FullPath(path)))
             .Where(line => line.StartsWith('#'))
-            .Select(line => Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-'));
+            .Select(line => Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-'))
+            .Concat(Regex.Matches(File.ReadAllText(WorkingTree.FullPath(path)), "<a id=\"([^\"]+)\">")
+            .Select(kept => kept.Groups[1].Value));
 
     private static IEnumerable<string> Faults(string text)
     {
         string[] lines = text.ReplaceLineEndings("\n").Split('\n');
-        var (section, isFolded) = ("", false);
+        var (section, isFolded) = (lines[0] == $"# {Failures}" ? Failures : "", false);
         foreach (var (at, line) in lines.Index())
         {
-            if (line.StartsWith("## ", StringComparison.Ordinal))
+            // The catalogue of failures is a page of its own, whose headings all belong to it.
+            if (line.StartsWith("## ", StringComparison.Ordinal) && (lines[0] != $"# {Failures}" || line == "## Frequent mistakes"))
                 section = line[3..];
             string? fault = line switch
             {
@@ -94,7 +98,7 @@ internal sealed partial class HintTests
 
     private static string? FaultOfFolded(string line) =>
         line.StartsWith('#') ? "a link can't reach a folded heading"
-        : line.EndsWith("| limit |", StringComparison.Ordinal) ? "limits must be visible"
+        : line.EndsWith("| limit |", StringComparison.Ordinal) || line == "| rule | what must hold |" ? "limits must be visible"
         : null;
 
     private static string? FaultOfVisible(string line, string section) =>
@@ -103,7 +107,7 @@ internal sealed partial class HintTests
         : section == Failures && Regex.IsMatch(line, @"^(?!- \*\*).*(\?( |$)|[Ll]ook for:)") ? "fold what to look for"
         : null;
 
-    [GeneratedRegex(@"\bSee\(""([a-z0-9-]+)""\)")]
+    [GeneratedRegex(@"\b(?:See|(?<hints>WithHints))\(""(?<anchor>[a-z0-9-]+)""\)")]
     private static partial Regex See();
 
     [GeneratedRegex(@"\]\(([^)#:\s]*)#([^)\s]+)\)")]

@@ -14,7 +14,7 @@ internal sealed class CounterSearch : PlanSearch
     private readonly bool _checksCount;
     private int _added;
 
-    private CounterSearch(Empty cluster, Harm harms, bool areClocksStopped, bool checksCount)
+    private CounterSearch(Empty cluster, Harm harms, bool areClocksStopped, bool checksCount, bool isWide)
         : base(cluster)
     {
         _checksCount = checksCount;
@@ -29,15 +29,22 @@ internal sealed class CounterSearch : PlanSearch
         DefineStart("one addition", _add);
         Sometimes("the server is down", _ => !_server.IsUp);
         Sometimes("pigs fly", _ => false);
+        if (isWide)
+            Widen(cluster);
     }
 
     /// <summary>Runs a plan, or draws one if there are no keys.</summary>
     public static RunResult Run(
-        Schedule? schedule, ulong seed = 1, Harm harms = Harm.All, bool areClocksStopped = false, bool checksCount = false)
+        Schedule? schedule,
+        ulong seed = 1,
+        Harm harms = Harm.All,
+        bool areClocksStopped = false,
+        bool checksCount = false,
+        bool isWide = false)
     {
         var world = new World(new WorldOptions { Seed = seed, Schedule = schedule, KeepTrace = schedule is not null, Explains = true });
         var trial = new Trial(world, Toy, 1);
-        return world.Run(() => new CounterSearch(new Empty(trial), harms, areClocksStopped, checksCount).RunAsync());
+        return world.Run(() => new CounterSearch(new Empty(trial), harms, areClocksStopped, checksCount, isWide).RunAsync());
     }
 
     public static Schedule Plan(params string[] steps) => new([.. steps.Select((text, i) => new PlanStep(i + 1, text).Key)]);
@@ -81,6 +88,28 @@ internal sealed class CounterSearch : PlanSearch
             }
         });
         return node;
+    }
+
+    private void Widen(Cluster cluster)
+    {
+        Steps.Define("say {} and {}", StepWord.Text, StepWord.Text, (one, other) => World.Tell($"{one} {other}"));
+        Steps.Define("tell the grace", () => World.Tell($"the grace is {cluster.Grace.TotalSeconds} s"));
+        Endings.Quiet(20, () => AddAfterAsync("quiet"));
+        Endings.WithoutMinority(20, [_server], away => away.Count == 1, _ => AddAfterAsync("without"));
+        Endings.OverBadLinks(20, [_server], 1.Seconds(), async _ =>
+        {
+            var start = World.Now;
+            await AddAsync();
+            World.Tell($"it took {(int)(World.Now - start).TotalSeconds} s");
+        });
+        Endings.HealthyAgain(50, () => AddAfterAsync("healthy"));
+        Scale.Allow(Dimensions.All, percent: 70);
+
+        Task AddAfterAsync(string word)
+        {
+            World.Tell(word);
+            return AddAsync();
+        }
     }
 
     private async Task AddAsync()

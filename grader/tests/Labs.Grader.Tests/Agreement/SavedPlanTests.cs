@@ -47,7 +47,9 @@ public sealed class SavedPlanTests
         var defined = lab.Suite.Scenarios.Where(scenario => scenario.IsSearch)
             .SelectMany(search => Run(lab, search, new Attempt(1, search.Servers, new Schedule([]))).Run.Search!.Steps);
 
-        Assert.That(Samples(lab, "steps.txt").SelectMany(File.ReadLines).Distinct(), Is.Not.Empty.And.SubsetOf(defined.Select(step => step.Sentence)));
+        Assert.That(
+            Samples(lab, "steps.txt").SelectMany(File.ReadLines).Distinct(),
+            Is.Not.Empty.And.SubsetOf(defined.Select(step => step.Sentence)));
     }
 
     private static IEnumerable<string> Samples(BuiltLab lab, string pattern) =>
@@ -56,5 +58,8 @@ public sealed class SavedPlanTests
             .SelectMany(folder => Directory.EnumerateFiles(folder, pattern));
 
     private static TrialResult Run(BuiltLab lab, Scenario search, Attempt attempt) => TrialRunner.Run(
-        search, lab.Subject, attempt.Seed, new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always });
+        search,
+        lab.Subject,
+        attempt.Seed,
+        new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always });
 }

@@ -34,5 +34,7 @@ public sealed class DivergenceTests
     }
 
     private static TrialResult Run(ulong hash) => new(
-        1, Verdict.Failed, new RunResult(new Failure(FailureKind.Safety, "two leaders", TimeSpan.Zero), null, TimeSpan.Zero, hash, 0, 0, 0, [], []));
+        1,
+        Verdict.Failed,
+        new RunResult(new Failure(FailureKind.Safety, "two leaders", TimeSpan.Zero), null, TimeSpan.Zero, hash, 0, 0, 0, [], []));
 }

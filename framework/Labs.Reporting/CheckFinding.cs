@@ -1,0 +1,20 @@
+using System.ComponentModel;
+
+namespace Labs.Reporting;
+
+/// <summary>Something that a check has found, but that costs no points: a wrong state that a probe showed, or a rule that only gives
+/// advice.</summary>
+public sealed record CheckFinding
+{
+    /// <summary>A description of what was found.</summary>
+    [Description("What was found. The wording can change between releases.")]
+    public required string Text { get; init; }
+
+    /// <inheritdoc cref="TrialFailure.See"/>
+    [Description("The section of the handout that explains it.")]
+    public string? See { get; init; }
+
+    /// <inheritdoc cref="TrialFailure.Rule"/>
+    [Description("The id of the lab's rule that was broken.")]
+    public string? Rule { get; init; }
+}

@@ -1,0 +1,153 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <content>Waits with a time limit. Each wait has one form for a rule, and one with a time and a link for suites without rules.</content>
+public abstract partial class Cluster
+{
+    /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
+    /// by it.</param>
+    /// <param name="of">The client, server or key that the wait is about.</param>
+    /// <param name="task">The task.</param>
+    public Task WithinAsync(TimeRule rule, string what, string of, Task task) =>
+        WaitAsync(LimitOf(rule), what, of, task, () => TimedOut(rule, $"{what} ({of})"));
+
+    /// <summary>Waits for a task, and fails the trial if it takes too long. The failure links to the section
+    /// <paramref name="see"/>.</summary>
+    public Task WithinAsync(TimeSpan within, string what, string of, Task task, string see) =>
+        WaitAsync(within, what, of, task, () => TimedOut(within, $"{what} ({of})", see));
+
+    /// <summary>Waits until a condition holds, and fails the trial if it takes too long.</summary>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
+    /// <param name="of">The client, server or key that the wait is about.</param>
+    /// <param name="holds">The condition.</param>
+    public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds) =>
+        PollAsync(LimitOf(rule), what, of, holds, () => TimedOut(rule, $"{what} ({of})"));
+
+    /// <summary>Waits until a condition holds, and fails the trial if it takes too long. The failure links to the section
+    /// <paramref name="see"/>.</summary>
+    public Task UntilAsync(TimeSpan within, string what, string of, Func<bool> holds, string see) =>
+        PollAsync(within, what, of, holds, () => TimedOut(within, $"{what} ({of})", see));
+
+    /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long.</summary>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
+    /// <param name="ask">Asks the server.</param>
+    /// <param name="isRight">Whether an answer is right.</param>
+    /// <param name="describe">Describes the last answer for the failure's message.</param>
+    /// <returns>The right answer.</returns>
+    public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null) =>
+        AskAsync(LimitOf(rule), what, ask, isRight, answer => TimedOut(rule, WithAnswer(what, answer, describe)));
+
+    /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long. The failure links to the
+    /// section <paramref name="see"/>.</summary>
+    public Task<T> UntilAsync<T>(
+        TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, string see, Func<T, string>? describe = null) =>
+        AskAsync(within, what, ask, isRight, answer => TimedOut(within, WithAnswer(what, answer, describe), see));
+
+    /// <summary>Describes the state of the servers in one line, for the message of a wait that took too long.</summary>
+    public virtual string Describe() => "";
+
+    /// <summary>Creates the exception for a wait that took too long.</summary>
+    protected virtual Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
+
+    /// <summary>Creates the exception for a wait that took too long, and that belongs to no rule.</summary>
+    protected virtual Exception TimedOut(TimeSpan within, string what, string see) =>
+        new FailureException(FailureKind.Liveness, $"{TimedOutText(within, what)}; {see}");
+
+    /// <summary>Waits for an operation of a client, within <see cref="Patience"/>.</summary>
+    internal Task AnswerAsync(ClientOperation operation, Task pending, ClientHistory history)
+    {
+        const string What = "the end of an operation";
+        return PatienceRule is { } rule
+            ? WithinAsync(rule, What, $"{operation}", pending)
+            : WaitAsync(Patience!.Value, What, $"{operation}", pending, Late(Patience.Value));
+
+        Func<Exception> Late(TimeSpan patience) => () => history.RuleOf("no-answer") is { } named
+            ? named.Broken(TimedOutText(patience, $"{What} ({operation})"))
+            : TimedOut(patience, $"{What} ({operation})", history.See("no-answer"));
+    }
+
+    private protected static TimeSpan LimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
+
+    private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
+    {
+        ArgumentNullException.ThrowIfNull(holds);
+        World.WaitingFor = $"{what} ({of})";
+        var start = World.Now;
+        while (!holds())
+        {
+            if (World.Now - start >= Limit(within))
+            {
+                World.NoteTimeout($"{what} ({of})");
+                throw timedOut();
+            }
+
+            await PassAsync(PollInterval);
+        }
+
+        Done(what, start, within);
+    }
+
+    private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>
+        $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {answer}"})";
+
+    private async Task WaitAsync(TimeSpan within, string what, string of, Task task, Func<Exception> timedOut)
+    {
+        using var ended = new CancellationTokenSource();
+        var start = World.Now;
+        World.WaitingFor = $"{what} ({of})";
+        // The trial may become large while this wait is under way.
+        for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
+        {
+            left = start + Limit(within) - World.Now;
+            if (left > TimeSpan.Zero && Grace > TimeSpan.Zero)
+                continue;
+            World.NoteTimeout($"{what} ({of})");
+            throw timedOut();
+        }
+
+        ended.Cancel();
+        Done(what, start, within);
+        await task;
+    }
+
+    private async Task<T> AskAsync<T>(TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, Exception> timedOut)
+    {
+        ArgumentNullException.ThrowIfNull(ask);
+        ArgumentNullException.ThrowIfNull(isRight);
+        var start = World.Now;
+        World.WaitingFor = what;
+        while (true)
+        {
+            var answer = await ask();
+            if (isRight(answer))
+            {
+                Done(what, start, within);
+                return answer;
+            }
+
+            if (World.Now - start >= Limit(within))
+                throw timedOut(answer);
+            await PassAsync(PollInterval);
+        }
+    }
+
+    private void Done(string what, TimeSpan start, TimeSpan within)
+    {
+        World.WaitingFor = null;
+        if (Grace == TimeSpan.Zero)
+            World.NoteMargin(what, World.Now - start, within);
+    }
+
+    private string TimedOutText(TimeSpan within, string what)
+    {
+        string state = Describe();
+        return $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}{(state.Length == 0 ? "" : ": ")}{state}";
+    }
+
+    private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
+}

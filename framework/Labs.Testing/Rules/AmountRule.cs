@@ -1,0 +1,62 @@
+using System.Globalization;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>A rule with a number: a budget that must not be exceeded, or the least work that must be done.</summary>
+public sealed record AmountRule : Rule
+{
+    internal AmountRule(FailureKind kind, string id, string table, string sentence, string hints, string path)
+        : base(kind, id, table, sentence, hints, path)
+    {
+    }
+
+    /// <summary>The number.</summary>
+    public long Limit { get; internal init; }
+
+    /// <summary>Returns the same rule for several units, if the handout states its limit for each operation, server or second.</summary>
+    public AmountRule Times(long units) => this with { Limit = Limit * units };
+
+    /// <summary>Returns the same rule with an addition that the handout states, such as the size of the data itself.</summary>
+    public AmountRule Plus(long amount) => this with { Limit = Limit + amount };
+
+    /// <inheritdoc/>
+    public override AmountRule WithHints(string anchor) => (AmountRule)base.WithHints(anchor);
+
+    /// <summary>Fails the run if an amount is on the wrong side of the limit.</summary>
+    /// <param name="world">The world.</param>
+    /// <param name="amount">The amount that was used or done.</param>
+    /// <param name="what">What is counted, such as 'calls while idle for 1 s'. It must be the same in every trial, because margins are
+    /// collected by it.</param>
+    /// <param name="otherwise">The end of the message: what to check. Without it, a budget's picture shows which node has sent
+    /// most.</param>
+    /// <exception cref="FailureException">The rule was broken.</exception>
+    public void Check(World world, long amount, string what, string? otherwise = null)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        if (Kind == FailureKind.Liveness)
+        {
+            if (amount < Limit)
+            {
+                string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End("")}";
+                throw new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true };
+            }
+
+            world.NoteMargin(
+                $"percent: the required number of {what}, as a share of the actual number", 100 * Limit / Math.Max(1, amount), 100);
+            return;
+        }
+
+        world.NoteMargin(what, amount, Limit);
+        if (amount <= Limit)
+            return;
+        var violation = Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End("; check which node sends too much")}");
+        // A number of messages can't be larger than that of all requests and replies.
+        var traffic = amount > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;
+        throw new FailureException(Kind, otherwise is null ? violation with { Topic = traffic } : violation);
+
+        string End(string byDefault) => otherwise is null ? byDefault : $"; {otherwise}";
+    }
+
+    internal static string Write(long amount) => amount.ToString("N0", CultureInfo.InvariantCulture);
+}

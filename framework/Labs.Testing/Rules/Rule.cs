@@ -1,0 +1,120 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>A demand of a lab's handout. Every check of the suite belongs to one rule, and a failure names it.</summary>
+/// <remarks>A suite lists its rules as the static fields of a class <c>Rules</c>. <c>labs rules</c> writes them into the handout's tables,
+/// so the handout can't differ from what is checked.</remarks>
+public record Rule
+{
+    /// <summary>The file beside a lab's handout that has the hints of its rules.</summary>
+    public const string HintsFile = "FAILURES.md";
+
+    private readonly string _lab;
+
+    private protected Rule(FailureKind kind, string id, string table, string sentence, string hints, string path)
+    {
+        string[] folders = path.Split('/', '\\');
+        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, folders[Array.LastIndexOf(folders, "labs") + 1]);
+    }
+
+    /// <summary>The name in reports and result files, such as <c>one-leader</c>.</summary>
+    public string Id { get; }
+
+    /// <summary>The kind of a failure that breaks the rule.</summary>
+    public FailureKind Kind { get; }
+
+    /// <summary>The name of the handout's table that states the rule, usually a part.</summary>
+    public string Table { get; }
+
+    /// <summary>The demand as a sentence in Markdown, with its limit if it has one.</summary>
+    public string Sentence { get; }
+
+    /// <summary>The anchor of the section in <see cref="HintsFile"/> that lists the usual causes.</summary>
+    public string Hints { get; private init; }
+
+    /// <summary>Whether a run that breaks the rule only gives advice, unless <c>lab.json</c> lists the rule in <c>demands</c>.</summary>
+    public bool IsAdvice { get; init; }
+
+    /// <summary>The reason why no search can check the rule; <see langword="null"/> if one does.</summary>
+    public string? OnlyStaged { get; init; }
+
+    /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
+    public string See => $"labs/{_lab}/{HintsFile}#{Hints}";
+
+    /// <summary>Creates a rule about something that must never happen.</summary>
+    /// <param name="id">The name in reports: lower-case words with hyphens.</param>
+    /// <param name="table">The handout's table that states the rule.</param>
+    /// <param name="sentence">The demand, in Markdown.</param>
+    /// <param name="hints">The anchor of its hints; by default, the id.</param>
+    /// <param name="path">The source file of the caller, which the compiler fills in.</param>
+    public static Rule Safety(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
+        new(FailureKind.Safety, id, table, sentence, hints ?? id, path);
+
+    /// <summary>Creates a rule about something that must happen, but has no limit of its own.</summary>
+    /// <inheritdoc cref="Safety"/>
+    public static Rule Progress(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
+        new(FailureKind.Liveness, id, table, sentence, hints ?? id, path);
+
+    /// <summary>Creates a rule about something that must happen within a virtual time. <c>{}</c> in the sentence stands for it.</summary>
+    public static TimeRule Within(
+        string id, string table, string sentence, TimeSpan limit, string? hints = null, [CallerFilePath] string path = "") =>
+        new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit };
+
+    /// <summary>Creates a budget, such as a number of requests or bytes. <c>{}</c> in the sentence stands for it.</summary>
+    public static AmountRule AtMost(
+        string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
+        new(FailureKind.Budget, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path) { Limit = limit };
+
+    /// <summary>Creates a rule about the least work that must be done. <c>{}</c> in the sentence stands for it.</summary>
+    public static AmountRule AtLeast(
+        string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
+        new(FailureKind.Liveness, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path) { Limit = limit };
+
+    /// <summary>Returns the same rule with another section of hints, for a check that knows more about the cause.</summary>
+    public virtual Rule WithHints(string anchor) => this with { Hints = anchor };
+
+    /// <summary>Fails the run unless a condition holds.</summary>
+    /// <param name="holds">Whether the rule was kept.</param>
+    /// <param name="otherwise">What was seen if not, such as 'term 3 has two leaders: servers 0 and 2'.</param>
+    /// <exception cref="FailureException"><paramref name="holds"/> is false.</exception>
+    public void Check([DoesNotReturnIf(false)] bool holds, string otherwise)
+    {
+        if (!holds)
+            throw Broken(otherwise);
+    }
+
+    /// <inheritdoc cref="Check(bool, string)"/>
+    public void Check([DoesNotReturnIf(false)] bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText otherwise)
+    {
+        if (!holds)
+            throw Broken(otherwise.ToString());
+    }
+
+    /// <summary>Creates the exception that says that the rule was broken.</summary>
+    /// <param name="seen">What was seen.</param>
+    public FailureException Broken(string seen) => new(Kind, Describe(seen));
+
+    /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
+    /// <remarks>Unlike a failed <see cref="Check(bool, string)"/>, it also counts if faults are suppressed while the run is being
+    /// shrunk.</remarks>
+    /// <param name="world">The world in which it happened.</param>
+    /// <param name="seen">What was seen.</param>
+    /// <param name="details">More information, in lines.</param>
+    /// <returns>The exception to throw, which also ends the scenario.</returns>
+    public FailureException Fail(World world, string seen, string details = "")
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        world.Fail(Kind, Describe(seen), details);
+        return Broken(seen);
+    }
+
+    /// <summary>Returns what was seen, together with the rule and its hints.</summary>
+    public Violation Describe(string seen) => new(seen, See, Id);
+
+    private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)
+        ? sentence.Replace("{}", limit, StringComparison.Ordinal)
+        : throw new ArgumentException($"The sentence of the rule {id} must have {{}} where its limit stands.", nameof(sentence));
+}

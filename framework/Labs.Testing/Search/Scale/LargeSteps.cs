@@ -1,0 +1,173 @@
+using Labs.Framework;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The steps that make a trial large. They know no lab, only the kinds of value in its steps.</summary>
+internal sealed class LargeSteps
+{
+    public const int RepetitionsMax = 3000;
+    public const int LossesMax = 3000;
+    public const int LettersMax = 100_000;
+
+    // A caller sends again after the default timeout of a call at the latest.
+    private static readonly TimeSpan Silence = 12.Seconds();
+
+    private readonly SearchParts _search;
+    private readonly SearchScale _scale;
+    private readonly WorkCap _cap;
+    private (SearchMessage? First, int Left) _losses;
+    private int _rounds;
+
+    public LargeSteps(SearchParts search, SearchScale scale, WorkCap cap)
+    {
+        (_search, _scale, _cap) = (search, scale, cap);
+        var (steps, first) = (search.Steps, search.Run.Forms.Count);
+        Repeat = steps.Define(
+            "repeat the last {} {} times, with {}",
+            StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
+            StepWord.Number(1, RepetitionsMax),
+            StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
+            (count, times, change) => Unwatched(() => DoRepeat(count, times, change)));
+        Lose = steps.Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
+        AwaitLosses = steps.Define("wait until these messages are lost", () => Unwatched(DoAwaitLosses));
+        Lengthen = steps.Define(
+            "in the next step, {} has {} letters",
+            StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),
+            StepWord.Number(1, LettersMax),
+            DoLengthen);
+        Linger = steps.Define(
+            "let {} pass, in which these nodes sleep: {}",
+            StepWord.Time,
+            StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
+            (time, sleepers) => Unwatched(() => DoLinger(time, sleepers)));
+        search.Run.Unrepeated.UnionWith(search.Run.Forms.Skip(first));
+        var passes = search.Gate.Passes;
+        search.Gate.Passes = message => !IsLost(message) && passes(message);
+    }
+
+    /// <summary>What differs between the repetitions of a step.</summary>
+    public enum Change
+    {
+        Nothing,
+        Values,
+        KeysAndValues,
+        Clients,
+    }
+
+    public Action<int, int, Change> Repeat { get; }
+
+    public Action<int> Lose { get; }
+
+    public Action AwaitLosses { get; }
+
+    public Action<bool, int> Lengthen { get; }
+
+    public Action<TimeSpan, IReadOnlyList<SimulatedNode>> Linger { get; }
+
+    private static string Describe(Change change) => change switch
+    {
+        Change.Nothing => "the same texts",
+        Change.Values => "new values",
+        Change.KeysAndValues => "new keys and values",
+        _ => "new clients",
+    };
+
+    // Faults at thousands of points would make the plan too long to read.
+    private void Unwatched(Action step)
+    {
+        if (_search.Run.Point is null)
+            _search.Run.WithoutDrawing(() => _cap.Outside(step));
+    }
+
+    private void DoRepeat(int count, int times, Change change)
+    {
+        var calls = _search.Run.Recent.TakeLast(count).ToList();
+        var patience = 3 * _search.RandomFaults.Timeout;
+        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : patience, () => _search.Pending() == 0);
+        // Operations that pile up would make the history too hard to check.
+        int pending = _search.Pending(), done = 0;
+        for (; done < times && _cap.HasRoom && _search.Pending() <= pending; done++)
+        {
+            string suffix = $"#{++_rounds}";
+            foreach (var call in calls)
+            {
+                if (change == Change.Clients)
+                    Restart(call);
+                call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
+                if (_search.Pending() > pending && !_search.Time.AreClocksStopped)
+                    _search.Time.WaitUntil(patience, () => _search.Pending() <= pending);
+            }
+        }
+
+        _scale.Grow(done * calls.Count);
+
+        bool IsNew(int place) => change == Change.KeysAndValues || (place == 0 && change != Change.Nothing);
+    }
+
+    private void Restart(StepCall call)
+    {
+        var nodes = call.Values.Select(value => (value as NodeHandle)?.Node ?? value as SimulatedNode);
+        foreach (var client in nodes.OfType<SimulatedNode>().Where(node => node.IsClient))
+            _search.Faults.Crash(client, TimeSpan.Zero);
+    }
+
+    private void DoLose(int more)
+    {
+        if (_search.Run.Point?.Message is not { IsTaken: false } message || !_search.Faults.Allows(Harm.Lose, message.Caller))
+            return;
+        _cap.Begin();
+        _search.Messages.Lose();
+        _losses = (message, more);
+    }
+
+    private bool IsLost(SearchMessage message)
+    {
+        if (_losses is not { Left: > 0, First: { } first } || (message.From, message.To) != (first.From, first.To)
+            || !_search.Faults.Allows(Harm.Lose, message.Caller))
+        {
+            return false;
+        }
+
+        _losses.Left--;
+        _search.World.RunAsTester(() => _search.Messages.LoseNow(message));
+        return true;
+    }
+
+    private void DoAwaitLosses()
+    {
+        // While the clocks stand still, a timeout may send to another node first.
+        for (int idle = 0; _losses.Left > 0 && _cap.HasRoom && idle < (_search.Time.AreClocksStopped ? 3 : 1);)
+        {
+            int left = _losses.Left;
+            if (_search.Time.AreClocksStopped)
+                _search.Messages.Exchange(
+                    [_losses.First!.From, _losses.First.To], () => _search.Time.TimeOut(_losses.First.Caller, Silence));
+            else
+                _search.Time.WaitUntil(Silence, () => _losses.Left < left);
+            idle = _losses.Left < left ? 0 : idle + 1;
+        }
+
+        _losses = default;
+    }
+
+    // A solution that sends a long value in small pieces needs more time.
+    private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext = call =>
+    {
+        _scale.Grow(letters / 100);
+        return call.WithTexts((text, place) => isEach || place == 0 ? text.PadRight(letters, '.') : text);
+    };
+
+    private void DoLinger(TimeSpan time, IReadOnlyList<SimulatedNode> sleepers)
+    {
+        if (_search.Time.AreClocksStopped)
+        {
+            _search.Time.Skip(sleepers, time);
+            return;
+        }
+
+        foreach (var node in sleepers)
+            _search.Faults.Pause(node, time);
+        _search.Time.WaitUntil(time, () => !_cap.HasRoom);
+    }
+}

@@ -1,0 +1,88 @@
+using Labs.Framework;
+using Labs.Simulation;
+using static Labs.Testing.LargeSteps;
+
+namespace Labs.Testing;
+
+/// <summary>Draws the large steps of one trial, and puts them between the steps that the lab draws.</summary>
+internal sealed class LargeTrial
+{
+    private const int LossPercentAtMessage = 8;
+    private const int AllSleepPercent = 55;
+    private const int OneSleepsPercent = 30;
+
+    // Hours are cheap only if no node runs.
+    private const int SecondsAsleepMax = 7200;
+    private const int SecondsAwakeMax = 300;
+
+    private readonly SearchParts _search;
+    private readonly LargeSteps _steps;
+    private readonly Dice _dice;
+    private readonly Dimensions _dimension;
+    private readonly int _percentAtStep;
+    private readonly int _letters;
+    private int _left;
+    private bool _isLosing;
+
+    public LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension)
+    {
+        (_search, _steps, _dice, _dimension) = (search, steps, dice, dimension);
+        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), dice.Magnitude(100, LettersMax));
+        _left = dimension == Dimensions.Lengths ? 3 : 1;
+    }
+
+    /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
+    public void Around(StepCall call, Action perform)
+    {
+        // Steps with texts are the clients' operations, which are worth repeating more than others.
+        bool isChosen = _left > 0 && _dice.Chance(call.HasTexts ? 2 * _percentAtStep : _percentAtStep / 2);
+        if (isChosen && _dimension == Dimensions.Lengths && call.HasTexts)
+        {
+            _left--;
+            _steps.Lengthen(_dice.Chance(25), _letters);
+        }
+
+        perform();
+        if (_isLosing)
+            _steps.AwaitLosses();
+        _isLosing = false;
+        if (isChosen)
+            Enlarge();
+    }
+
+    /// <summary>Draws whether the losses begin at a point.</summary>
+    public void At(SearchPoint point)
+    {
+        if (_dimension != Dimensions.Losses || _left == 0 || point.Message is not { IsTaken: false } || !_dice.Chance(LossPercentAtMessage))
+            return;
+        (_left, _isLosing) = (0, true);
+        _steps.Lose(_dice.Magnitude(4, LossesMax));
+    }
+
+    /// <summary>Draws the repetition or the long time now, unless the trial has had it.</summary>
+    public void Enlarge()
+    {
+        if (_left == 0 || _dimension is not (Dimensions.Repetitions or Dimensions.Durations))
+            return;
+        _left--;
+        if (_dimension == Dimensions.Durations)
+        {
+            Linger();
+            return;
+        }
+
+        var change = _dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
+        _steps.Repeat(_dice.OneOf(1, 1, 1, 2, 3), _dice.Magnitude(6, RepetitionsMax), change);
+    }
+
+    private void Linger()
+    {
+        var (nodes, areStopped) = (_search.World.Nodes, _search.Time.AreClocksStopped);
+        IReadOnlyList<SimulatedNode> sleepers = _dice.Chance(AllSleepPercent) ? nodes
+            : areStopped || _dice.Chance(OneSleepsPercent) ? [_dice.Pick(nodes)]
+            : [];
+        bool isCheap = areStopped
+            || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && _search.Faults.Allows(Harm.Pause, node)));
+        _steps.Linger(_dice.Magnitude(5, isCheap ? SecondsAsleepMax : SecondsAwakeMax).Seconds(), [.. sleepers]);
+    }
+}

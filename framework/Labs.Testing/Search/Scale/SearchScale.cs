@@ -1,0 +1,65 @@
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>Makes some trials of a search large in one dimension, to find bugs that show only past a size or a time.</summary>
+/// <remarks>
+/// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
+/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends and
+/// passes at a cap on its counted work, and also if it exceeds a budget or if its history is too large to check.</para>
+/// </remarks>
+public sealed class SearchScale
+{
+    // A correct solution may catch up by only one entry in each heartbeat, after it has gone back by one in each.
+    private static readonly TimeSpan TimePerUnit = 400.Milliseconds();
+
+    // The end of a run consists of several waits.
+    private const int WaitsAtEnd = 8;
+
+    private readonly SearchParts _search;
+    private readonly WorkCap _cap;
+    private readonly Dice _dice;
+    private LargeSteps? _steps;
+    private LargeTrial? _trial;
+
+    internal SearchScale(SearchParts search) =>
+        (_search, _cap, _dice) = (search, new WorkCap(search.World), new Dice(search.World.RandomFor("scale")));
+
+    /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
+    public Dimensions Drawn { get; private set; }
+
+    /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
+    /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
+    /// <param name="percent">The share of the trials that are large.</param>
+    public void Allow(Dimensions dimensions, int percent)
+    {
+        _steps = new LargeSteps(_search, this, _cap);
+        Dimensions[] weighted =
+            [Dimensions.Repetitions, Dimensions.Repetitions, Dimensions.Losses, Dimensions.Lengths, Dimensions.Durations];
+        if (_dice.Chance(percent) && Array.FindAll(weighted, one => dimensions.HasFlag(one)) is { Length: > 0 } allowed)
+            Drawn = _dice.Pick(allowed);
+    }
+
+    /// <summary>Makes the trial a large one. Call it inside a step of the lab's own that can be large, such as one that sets the
+    /// input.</summary>
+    /// <param name="units">The number of things that a solution has to deal with. Each gives all later waits 400 ms more.</param>
+    public void Grow(int units)
+    {
+        _cap.Begin();
+        _search.Cluster.Grace += units * TimePerUnit;
+        _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
+    }
+
+    /// <summary>Draws the lab's plan, with the large steps in between.</summary>
+    internal void Draw(Action draw)
+    {
+        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, _steps!, _dice, Drawn);
+        _search.Run.Around = _trial is null ? null : _trial.Around;
+        draw();
+        _search.Run.Around = null;
+        _trial?.Enlarge();
+        _trial = null;
+    }
+
+    internal void DrawAt(SearchPoint point) => _trial?.At(point);
+}

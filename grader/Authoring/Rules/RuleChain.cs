@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
+using Labs.Testing;
+
+namespace Labs.Grader.Authoring;
+
+/// <summary>Shows that each rule is really checked: a mutant breaks it, and a search finds that mutant by this rule.</summary>
+/// <param name="catalog">The repository.</param>
+/// <param name="suite">The lab's suite.</param>
+internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite)
+{
+    private const int ScenariosNamedMax = 4;
+
+    private readonly IReadOnlyList<Mutant> _witnesses = MutantBank.Open(catalog, suite.Suite.Lab).OfRules();
+
+    private IReadOnlyList<Rule> Rules => suite.Suite.Rules;
+
+    /// <summary>Lists the rules that no mutant breaks, and the mutants that name no rule of the lab.</summary>
+    public IEnumerable<string> Problems()
+    {
+        string[] ids = [.. Rules.Select(rule => rule.Id)];
+        foreach (string id in ids.Except(_witnesses.SelectMany(mutant => mutant.Breaks)))
+            yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
+        foreach (var mutant in _witnesses)
+        {
+            foreach (string id in mutant.Breaks.Except(ids))
+                yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {Nearest.Hint(id, ids, "the handout lists them")}";
+        }
+    }
+
+    /// <summary>Looks for a failure by each rule in the mutants that break it, and prints the results.</summary>
+    /// <param name="isChosen">Selects the rules.</param>
+    /// <param name="trialsMax">The largest number of trials of each scenario; it never has more than in a grade.</param>
+    /// <param name="threads">The threads.</param>
+    /// <returns>Whether each mutant was found by its rules.</returns>
+    public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
+    {
+        var below = LoadedSubmission.CompileBelow(suite, catalog);
+        var work = _witnesses.Select(
+            mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
+            .Where(one => one.Rules.Count > 0).ToList();
+        var results = new ConcurrentDictionary<int, List<(bool IsFound, string Line)>>();
+        threads.Run("Mutants", work.Count, index =>
+        {
+            var (mutant, rules) = work[index];
+            var subject = Subject.Load(LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, below, hasRules: false).Job.Images);
+            results[index] = rules.ConvertAll(rule => Find(rule, mutant, subject, trialsMax));
+        });
+        var lines = results.OrderBy(result => result.Key).SelectMany(result => result.Value).ToList();
+        lines.ForEach(line => threads.Output.WriteLine(line.Line));
+        threads.Output.WriteLine($"{suite.Suite.Lab.Name}: {lines.Count(line => line.IsFound)} of {lines.Count} were found by their rule.");
+        return lines.TrueForAll(line => line.IsFound);
+    }
+
+    private (bool IsFound, string Line) Find(Rule rule, Mutant mutant, Subject subject, int trialsMax)
+    {
+        var usable = suite.Suite.Scenarios
+            .Where(scenario => scenario.IsSearch == rule.OnlyStaged is null && !OptionalPart.IsMissing(scenario, subject)).ToList();
+        // The searches of other parts would only take time.
+        var scenarios = usable.FindAll(scenario => scenario.Name == mutant.ShownIn) is [_] shown ? shown
+            : usable.FindAll(scenario => scenario.Part == rule.Table) is [_, ..] ofPart ? ofPart
+            : usable;
+        var others = new SortedSet<string>(StringComparer.Ordinal);
+        for (int trial = 0; trial < trialsMax && scenarios.Exists(scenario => trial < scenario.Trials); trial++)
+        {
+            foreach (var scenario in scenarios.Where(scenario => trial < scenario.Trials))
+            {
+                ulong seed = Seeds.Derive(Seeds.OfLab(suite.Suite.Lab.Name), scenario.SeedName, trial);
+                var run = TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never }).Run;
+                if ((run.Failure?.Violation ?? run.Advice) is not { } broken) continue;
+                if (broken.Rule == rule.Id) return (true, $"  {rule.Id}: {mutant.Name} breaks it in trial {trial + 1} of {scenario.Name}");
+                others.Add(broken.Rule ?? $"{FailureReport.Word(run.Failure!.Kind)} without a rule");
+            }
+        }
+
+        string tried = scenarios.Count > ScenariosNamedMax
+            ? $"{scenarios.Count} scenarios"
+            : string.Join(", ", scenarios.Select(one => one.Name));
+        string instead = others.Count == 0 ? "it passes" : $"it fails only by {string.Join(", ", others)}";
+        return (false, $"  {rule.Id}: NOT FOUND in {mutant.Name}; {instead} in {tried}");
+    }
+}

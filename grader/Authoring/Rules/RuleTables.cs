@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+using Labs.Testing;
+
+namespace Labs.Grader.Authoring;
+
+/// <summary>The tables of rules in a lab's pages. Each follows a line <c>&lt;!-- rules: NAME --&gt;</c>, and is written from the
+/// suite.</summary>
+/// <param name="folder">The lab's folder.</param>
+/// <param name="suite">The lab's suite.</param>
+internal sealed partial class RuleTables(string folder, Suite suite)
+{
+    private string[] Pages => [.. Directory.EnumerateFiles(folder, "*.md").Order(StringComparer.Ordinal)];
+
+    /// <summary>Writes the tables again.</summary>
+    public void Write()
+    {
+        foreach (string page in Pages)
+        {
+            string text = File.ReadAllText(page);
+            if (WithTables(text) is var written && written != text) File.WriteAllText(page, written);
+        }
+    }
+
+    /// <summary>Lists the ways in which the pages differ from the rules that are checked.</summary>
+    public IEnumerable<string> Problems()
+    {
+        var texts = Pages.ToDictionary(page => Name(page), File.ReadAllText);
+        var tables = texts.Values.SelectMany(text => Table().Matches(text)).Select(table => table.Groups["name"].Value).ToList();
+        foreach (string table in suite.Rules.Select(rule => rule.Table).Except(tables))
+            yield return $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong";
+        foreach (string table in tables.Except(suite.Rules.Select(rule => rule.Table)))
+            yield return $"no rule belongs to the table '{table}'; remove the line <!-- rules: {table} -->";
+        foreach (var (page, text) in texts)
+        {
+            if (WithTables(text) != text)
+                yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
+            foreach (var table in Table().Matches(text).Where(table => IsFolded(text[..table.Index])))
+                yield return $"{page}: the rules of '{table.Groups["name"].Value}' are inside a fold; move them out, so that every student sees them";
+        }
+
+        var anchors = texts.GetValueOrDefault(Name(Rule.HintsFile), "").Split('\n').Select(Handout.AnchorOf).ToHashSet();
+        foreach (var rule in suite.Rules.Where(rule => !anchors.Contains(rule.Hints)))
+            yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
+    }
+
+    private static bool IsFolded(string before) =>
+        before.LastIndexOf("<details>", StringComparison.Ordinal) > before.LastIndexOf("</details>", StringComparison.Ordinal);
+
+    private string Name(string page) => $"labs/{suite.Lab.Name}/{Path.GetFileName(page)}";
+
+    private string WithTables(string text) => Table().Replace(text, table =>
+    {
+        string name = table.Groups["name"].Value;
+        var rows = suite.Rules.Where(rule => rule.Table == name).Select(rule =>
+            $"| [{rule.Id}]({Rule.HintsFile}#{rule.Hints}) | {rule.Sentence.Replace("|", "\\|", StringComparison.Ordinal)}{Note(rule)} |");
+        string end = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+        return string.Join(end, [$"<!-- rules: {name} -->", "| rule | what must hold |", "|---|---|", .. rows]) + end;
+    });
+
+    private string Note(Rule rule) =>
+        rule.IsAdvice && !suite.Lab.Demands.Contains(rule.Id) ? " *This is advice, and costs no points.*" : "";
+
+    [GeneratedRegex(@"^<!-- rules: (?<name>[^\r\n]+) -->\r?\n(?:\|[^\n]*\n)*", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Table();
+}

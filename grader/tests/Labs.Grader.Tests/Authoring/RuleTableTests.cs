@@ -1,0 +1,91 @@
+using Labs.Grader.Authoring;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that a handout can't differ from the rules of its suite.</summary>
+public sealed class RuleTableTests
+{
+    private const string Source = "/course/labs/toy/tests/Rules.cs";
+    private const string Page = "# Toy\n\n<!-- rules: A -->\n\nMore text.\n";
+
+    private static readonly Rule[] Rules =
+    [
+        Rule.Safety("kept", "A", "A value is kept, even `a|b`.", path: Source),
+        Rule.Within("answer", "A", "A get returns within {}.", TimeSpan.FromSeconds(1.5), "kept", Source),
+        Rule.AtMost("calls", "A", "A get takes at most {} calls.", 3000, "kept", Source) with { IsAdvice = true },
+    ];
+
+    private string _folder = "";
+
+    private string Readme => Path.Combine(_folder, "README.md");
+
+    [SetUp]
+    public void CreateLab()
+    {
+        _folder = Directory.CreateTempSubdirectory("labs-rules").FullName;
+        File.WriteAllText(Path.Combine(_folder, Rule.HintsFile), "# What failures mean\n\n## Kept\n");
+    }
+
+    [TearDown]
+    public void DeleteLab() => Directory.Delete(_folder, recursive: true);
+
+    [TestCase("\n")]
+    [TestCase("\r\n")]
+    public void A_table_is_written_with_the_limits_that_are_checked(string end)
+    {
+        File.WriteAllText(Readme, Page.ReplaceLineEndings(end));
+
+        Tables().Write();
+
+        Assert.That(File.ReadAllText(Readme), Is.EqualTo("""
+            # Toy
+
+            <!-- rules: A -->
+            | rule | what must hold |
+            |---|---|
+            | [kept](FAILURES.md#kept) | A value is kept, even `a\|b`. |
+            | [answer](FAILURES.md#kept) | A get returns within 1.5 s. |
+            | [calls](FAILURES.md#kept) | A get takes at most 3,000 calls. *This is advice, and costs no points.* |
+
+            More text.
+
+            """.ReplaceLineEndings(end)));
+        Assert.That(Tables().Problems(), Is.Empty);
+    }
+
+    [TestCase("1.5 s", "2 s", "labs/toy/README.md differs from the suite's rules")]
+    [TestCase("<!-- rules: A -->", "", "no page of labs/toy states the rules of 'A'")]
+    [TestCase("# Toy", "<details>", "the rules of 'A' are inside a fold")]
+    [TestCase("More text.", "<!-- rules: B -->", "no rule belongs to the table 'B'")]
+    public void A_page_that_differs_is_named(string before, string after, string problem)
+    {
+        File.WriteAllText(Readme, Page);
+        Tables().Write();
+        File.WriteAllText(Readme, File.ReadAllText(Readme).Replace(before, after, StringComparison.Ordinal));
+
+        Assert.That(Tables().Problems(), Has.Some.Contains(problem));
+    }
+
+    [Test]
+    public void A_rule_needs_its_hints()
+    {
+        File.Delete(Path.Combine(_folder, Rule.HintsFile));
+
+        Assert.That(Tables().Problems(),
+            Has.Some.Contains("the rule kept links to labs/toy/FAILURES.md#kept, but there is no such heading"));
+    }
+
+    [Test]
+    public void A_course_that_demands_a_rule_does_not_call_it_advice()
+    {
+        File.WriteAllText(Readme, Page);
+
+        Tables("calls").Write();
+
+        Assert.That(File.ReadAllText(Readme), Does.Not.Contain("advice"));
+    }
+
+    private RuleTables Tables(params string[] demands) =>
+        new(_folder, new Suite(new Lab("toy", "Toy", "Labs.Toy", [], [], [], []) { Demands = demands }, []) { Rules = Rules });
+}
