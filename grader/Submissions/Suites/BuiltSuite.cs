@@ -11,6 +11,7 @@ namespace Labs.Grader.Submissions;
 internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<SourceFile> Sources)
 {
     private static readonly string[] SourceFolders = ["api", "tests"];
+    private static readonly Lock Loading = new();
 
     /// <summary>The name of the course's release; null if it has none.</summary>
     public string? CourseRelease { get; init; }
@@ -45,9 +46,15 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
 
     private static Assembly LoadAssembly(SuiteFiles files)
     {
-        foreach (string contract in files.Contracts)
-            AssemblyLoadContext.Default.LoadFromAssemblyPath(contract);
-        return AssemblyLoadContext.Default.LoadFromAssemblyPath(files.Assembly);
+        var context = AssemblyLoadContext.Default;
+        lock (Loading)
+        {
+            // Two suites may have separate builds of one contract, and a process can load only one of them.
+            var loaded = context.Assemblies.Select(assembly => assembly.GetName().Name).ToHashSet();
+            foreach (string contract in files.Contracts.Where(path => !loaded.Contains(Path.GetFileNameWithoutExtension(path))))
+                context.LoadFromAssemblyPath(contract);
+            return context.LoadFromAssemblyPath(files.Assembly);
+        }
     }
 
     private static SourceFile[] ReadSources(string lab)

@@ -23,6 +23,7 @@ public sealed class HandoutTests
     public void HandOut()
     {
         _folder = new ScratchFolder();
+        CommandHost.BuildSuites(_ => true);
         var outcome = Run(Repository, Students);
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         _files = Read(Students);

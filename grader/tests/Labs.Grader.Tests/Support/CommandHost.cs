@@ -1,5 +1,6 @@
 using Labs.Grader.Commands;
 using Labs.Grader.Processes;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Tests;
@@ -8,6 +9,8 @@ namespace Labs.Grader.Tests;
 /// starting these takes longer than most tests.</summary>
 internal static class CommandHost
 {
+    private static readonly IReadOnlyList<string> RealLabs = new LabCatalog(Installation.Folder).Labs();
+
     static CommandHost() => KeptProcesses.IsOn = true;
 
     /// <summary>Runs a command to its end.</summary>
@@ -17,6 +20,7 @@ internal static class CommandHost
     /// <param name="input">The text that the command can read.</param>
     public static LabsProcess.Outcome Run((string Name, string Value)[] environment, string folder, string[] arguments, string input = "")
     {
+        BuildSuites(lab => arguments is [_, var named, ..] && named == lab);
         using var typed = new StringReader(input);
         using var printed = new StringWriter();
         using var errors = new StringWriter();
@@ -25,6 +29,12 @@ internal static class CommandHost
         return new LabsProcess.Outcome(status, printed.ToString(), errors.ToString());
 
         string? Variable(string name) => environment.LastOrDefault(variable => variable.Name == name).Value;
+    }
+
+    /// <summary>Builds some of the repository's suites, so that a command's output doesn't depend on what was built before.</summary>
+    public static void BuildSuites(Func<string, bool> isNeeded)
+    {
+        foreach (string lab in RealLabs.Where(isNeeded)) new SuiteBuild(new LabCatalog(Installation.Folder), lab).Find();
     }
 
     /// <summary>Creates a context for code whose output doesn't matter.</summary>
