@@ -1,0 +1,205 @@
+#!/usr/bin/env python3
+"""Compares the time of everyday commands at two commits. It needs Linux, and should have a quiet machine.
+
+The commits take turns, each in a clone of its own. The processor time includes all processes that a command
+starts, also the build servers that outlive it. Packages that are not in NuGet's cache yet add to the first round.
+"""
+
+import argparse
+import contextlib
+import ctypes
+import os
+import resource
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+import uuid
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+RELEASE = "1c7e609f"
+SET_CHILD_SUBREAPER = 36
+LAB = "kv-server"
+SCENARIO = "A_put_needs_the_right_version"
+GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
+# The caller's tuning of the runtime would hide that of the commands.
+TUNING = ("DOTNET_Tiered", "DOTNET_TC_", "DOTNET_gc", "DOTNET_GC", "DOTNET_EnableWriteXorExecute", "LABS_")
+
+
+@dataclass(frozen=True)
+class Cost:
+    """The times of a command, in seconds."""
+
+    processor: float
+    elapsed: float
+
+
+def descendants() -> dict[int, float]:
+    """Returns the processor time of each process below this one, with that of its ended children."""
+    children: dict[int, list[tuple[int, float]]] = {}
+    for path in Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError):
+            fields = path.read_text(errors="replace").rpartition(")")[2].split()
+            seconds = sum(int(ticks) for ticks in fields[11:15]) / os.sysconf("SC_CLK_TCK")
+            children.setdefault(int(fields[1]), []).append((int(path.parent.name), seconds))
+    found = list(children.get(os.getpid(), []))
+    for process, _ in found:
+        found.extend(children.get(process, []))
+    return dict(found)
+
+
+def processor_time() -> float:
+    """Returns the time of all processes that this one has started, directly or not."""
+    ended = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return ended.ru_utime + ended.ru_stime + sum(descendants().values())
+
+
+def end_servers() -> None:
+    """Ends the processes that earlier commands have left behind."""
+    while processes := descendants():
+        for process in processes:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGKILL)
+        with contextlib.suppress(ChildProcessError):
+            os.wait()
+
+
+class Side:
+    """One of the two commits, with its folders."""
+
+    def __init__(self, commit: str, folder: Path) -> None:
+        self.commit = commit
+        self.folder = folder
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith(TUNING)}
+        # Build servers that somebody else has started would not be counted.
+        own = uuid.uuid4().hex
+        self.environment |= {"SharedCompilationId": own, "MSBUILDNODEHANDSHAKESALT": own}
+        self.environment["LABS_CACHE"] = str(folder / "cache")
+        folder.mkdir()
+
+    def run(self, folder: Path, command: list[str]) -> Cost:
+        """Runs a command that must succeed."""
+        log = self.folder / "output.txt"
+        before, start = processor_time(), time.monotonic()
+        with log.open("w") as output:
+            status = subprocess.call(
+                command, cwd=folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output
+            )
+        if status != 0:
+            end = log.read_text(errors="replace")[-4000:]
+            sys.exit(f"{end}\n{' '.join(command)} ended with {status} at {self.commit}; its last lines are above.")
+        return Cost(processor_time() - before, time.monotonic() - start)
+
+    def fresh_clone(self) -> Path:
+        """Returns a clone in which nothing was built."""
+        clone = self.folder / "clone"
+        for old in (clone, self.folder / "cache"):
+            shutil.rmtree(old, ignore_errors=True)
+        self.run(self.folder, ["git", "clone", "--quiet", "--no-checkout", str(REPOSITORY), str(clone)])
+        self.run(clone, ["git", "checkout", "--quiet", self.commit])
+        return clone
+
+    def fresh_handout(self) -> Path:
+        """Returns a handout in which one lab is solved, and nothing was run."""
+        original, handout = self.folder / "original", self.folder / "handout"
+        if not original.exists():
+            clone = self.fresh_clone()
+            self.run(clone, ["./lab", "handout", str(original)])
+            for source in (clone / "solutions-private" / LAB / "src").glob("*.cs"):
+                shutil.copy(source, original / "labs" / LAB / "src")
+            end_servers()
+        shutil.rmtree(handout, ignore_errors=True)
+        shutil.copytree(original, handout)
+        return handout
+
+    def edited_handout(self) -> Path:
+        """Returns a handout that was graded, and then got an edit that no cache has seen."""
+        handout = self.fresh_handout()
+        self.run(handout, GRADE)
+        with min((handout / "labs" / LAB / "src").glob("*.cs")).open("a") as source:
+            source.write(f"// {uuid.uuid4()}\n")
+        return handout
+
+
+def replay(side: Side) -> Cost:
+    """Replays one trial after a grade."""
+    handout = side.edited_handout()
+    side.run(handout, GRADE)
+    return side.run(handout, ["./lab", "replay", LAB, "--scenario", SCENARIO, "--seed", "0x1"])
+
+
+def first_command(side: Side) -> Cost:
+    """Runs the README's first command with one trial."""
+    command = ["./lab", "grade", "raft", "--submission", "solutions-private", "--trials", "1"]
+    return side.run(side.fresh_clone(), command)
+
+
+ROWS: dict[str, Callable[[Side], Cost]] = {
+    "grade": lambda side: side.run(side.edited_handout(), GRADE),
+    "replay": replay,
+    "handout-test": lambda side: side.run(side.fresh_handout(), ["dotnet", "test", "-e", "LABS_TRIALS=1"]),
+    "first-command": first_command,
+    "clone-test": lambda side: side.run(side.fresh_clone(), ["dotnet", "test"]),
+    "gate": lambda side: side.run(side.fresh_clone(), [".ci/run"]),
+}
+
+
+def measure(row: str, sides: list[Side], rounds: int) -> None:
+    """Prints a row with the median of each time."""
+    costs: dict[Side, list[Cost]] = {side: [] for side in sides}
+    for number in range(rounds):
+        for side in sides if number % 2 == 0 else sides[::-1]:
+            print(f"{row}, round {number + 1} of {rounds}, at {side.commit[:8]} ...", file=sys.stderr)
+            costs[side].append(ROWS[row](side))
+            end_servers()
+    line = f"{row:<14}"
+    for times in (lambda cost: cost.processor, lambda cost: cost.elapsed):
+        old, new = (statistics.median(map(times, costs[side])) for side in sides)
+        line += f"{old:>12.1f}{new:>8.1f}{new / old:>7.2f}"
+    print(line, flush=True)
+
+
+def commit_of(name: str) -> str:
+    """Returns the hash of a commit."""
+    try:
+        command = ["git", "rev-parse", "--quiet", "--verify", f"{name}^{{commit}}"]
+        return subprocess.check_output(command, cwd=REPOSITORY, text=True).strip()
+    except subprocess.CalledProcessError:
+        sys.exit(f"This repository has no commit '{name}'; fetch it, or name another one.")
+
+
+def main() -> None:
+    """Runs the rows that the command line names."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"{', '.join(ROWS)} (default: all)")
+    parser.add_argument("--old", default=RELEASE, help="the commit to compare with (default: release 1.2.0)")
+    parser.add_argument("--new", default="HEAD", help="the commit to measure (default: HEAD)")
+    parser.add_argument("--rounds", type=int, default=1, help="the runs of each row at each commit (default: 1)")
+    options = parser.parse_args()
+    if unknown := [row for row in options.rows if row not in ROWS]:
+        parser.error(f"there is no row '{unknown[0]}'; the rows are {', '.join(ROWS)}")
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    # A server whose parent has ended becomes a child of this process, so its time is still counted.
+    ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+    with tempfile.TemporaryDirectory(prefix="labs-times-") as work:
+        sides = [Side(commit_of(options.old), Path(work, "old")), Side(commit_of(options.new), Path(work, "new"))]
+        print(f"{'seconds':<12}{'processor: old':>14}{'new':>8}{'ratio':>7}{'clock: old':>12}{'new':>8}{'ratio':>7}")
+        try:
+            for row in options.rows or ROWS:
+                measure(row, sides, options.rounds)
+        finally:
+            end_servers()
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except KeyboardInterrupt:
+        sys.exit(130)
