@@ -20,6 +20,9 @@ internal static class Dotnet
         // A process that stays for the next build would keep the pipes open.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_NOLOGO"] = "true";
+        // MSBuild and the compiler end before the runtime's tuning pays off.
+        foreach (string setting in (string[])["TieredPGO", "gcServer", "gcConcurrent", "EnableWriteXorExecute"])
+            start.Environment[$"DOTNET_{setting}"] = "0";
         try
         {
             using var process = Process.Start(start)!;

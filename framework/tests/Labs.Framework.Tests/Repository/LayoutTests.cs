@@ -6,9 +6,9 @@ internal sealed class LayoutTests
 {
     private static readonly string[] TopLevel =
     [
-        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "Directory.Build.props", "Directory.Packages.props",
-        "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework", "global.json", "grader", "lab",
-        "lab.cmd", "labs", "solutions-private",
+        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "Directory.Build.props", "Directory.Build.rsp",
+        "Directory.Packages.props", "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework",
+        "global.json", "grader", "lab", "lab.cmd", "labs", "solutions-private",
     ];
 
     [Test]
