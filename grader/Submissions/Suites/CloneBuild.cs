@@ -8,7 +8,8 @@ namespace Labs.Grader.Submissions;
 /// <param name="output">The folder of the build.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string output)
 {
-    // labs/Suites.targets writes this file at the end of a build. It contains the time at which the build began, in ticks.
+    // labs/Suites.targets writes this file at the end of a build. It has the time at which the build began, in ticks, and
+    // then the lab's C# files, one on each line.
     private const string Stamp = "build.stamp";
 
     /// <summary>The clone that contains the course; null if the course has only copies of builds.</summary>
@@ -20,16 +21,19 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string output)
     {
         var stamp = new FileInfo(Path.Combine(output, Stamp));
         if (Clone is null) return true;
-        if (!stamp.Exists || !long.TryParse(File.ReadAllText(stamp.FullName), CultureInfo.InvariantCulture, out long begin)) return false;
+        string[] lines = stamp.Exists ? File.ReadAllLines(stamp.FullName) : [];
+        if (!long.TryParse(lines.FirstOrDefault(), CultureInfo.InvariantCulture, out long begin)) return false;
 
         string[] sources = [.. SuiteInputs.FilesOf(catalog.LabsFolder, lab)];
         var buildFiles = new[] { Clone, Path.Combine(Clone, "labs") }
             .SelectMany(Directory.EnumerateFiles)
             .Where(path => Path.GetExtension(path) is ".props" or ".targets");
-        // A deleted file changes its folder. The build itself may change these folders and the framework.
-        var folders = sources.Select(path => Path.GetDirectoryName(path)!).Distinct();
-        return sources.Concat(buildFiles).All(path => File.GetLastWriteTimeUtc(path).Ticks <= begin)
-            && folders.Concat(ReferenceAssemblies(Clone)).All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
+        string own = Path.Combine(catalog.LabsFolder, lab) + Path.DirectorySeparatorChar;
+        var listed = lines.Skip(1).Select(path => Path.GetFullPath(path, Path.Combine(own, "tests"))).ToHashSet();
+        // The framework may have been built after this build began.
+        return listed.SetEquals(sources.Where(path => path.StartsWith(own, StringComparison.Ordinal) && Path.GetExtension(path) == ".cs"))
+            && sources.Concat(buildFiles).All(path => File.GetLastWriteTimeUtc(path).Ticks <= begin)
+            && ReferenceAssemblies(Clone).All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
     }
 
     // The compiler rewrites a reference assembly only if the members of its project change.

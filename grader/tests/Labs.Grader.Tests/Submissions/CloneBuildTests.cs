@@ -15,6 +15,7 @@ public sealed class CloneBuildTests
     [TestCase("labs/echo/tests/New.cs", false)]
     [TestCase("labs/echo/api/IEcho.cs", false)]
     [TestCase("labs/Suites.props", false)]
+    [TestCase("labs/echo/tests/TestResults/run.trx", true)]
     [TestCase("labs/echo/src/Server.cs", true)]
     [TestCase("labs/relay/tests/Scenarios.cs", true)]
     [TestCase("framework/Labs.Testing/Cluster.cs", true)]
@@ -48,7 +49,7 @@ public sealed class CloneBuildTests
         string[] files = ["Labs.sln", Members, "labs/echo/api/IEcho.cs", "labs/echo/tests/Scenarios.cs", "labs/echo/tests/Cluster.cs"];
         foreach (string file in files) Save(clone, file, "");
         Save(clone, "labs/echo/lab.json", File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/lab.json")));
-        Save(clone, $"{Output}/build.stamp", $"{Built.Ticks}\n");
+        Save(clone, $"{Output}/build.stamp", $"{Built.Ticks}\nCluster.cs\nScenarios.cs\n../api/IEcho.cs\n");
         foreach (var entry in new DirectoryInfo(clone.Path).GetFileSystemInfos("*", SearchOption.AllDirectories))
             entry.LastWriteTimeUtc = Built;
         var build = new CloneBuild(new LabCatalog(clone.Path), "echo", Path.Combine(clone.Path, Output));
