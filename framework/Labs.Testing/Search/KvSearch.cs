@@ -11,20 +11,17 @@ public abstract class KvSearch : PlanSearch
 {
     private const int RepeatsMax = 600;
     private const int KeysMax = 6;
-    private const int EchoAmong = 500;
-
-    private static readonly string[] OddTexts =
-        ["", " ", "k", "K", "a|b", "a,b;c:d=e", "two\nlines", "\"a\\b\"", "null", "0", "é€", "{}"];
+    private const int RecentMessages = 500;
 
     private readonly ClientHistory _history;
-    private readonly HashSet<string> _echoed = [];
+    private readonly HashSet<string> _repeatedTypes = [];
     private readonly List<(string Key, string Value)> _puts = [];
     private readonly Action<KvClient, string, string, int> _appendOften;
     private readonly Action<KvClient, string, string, int> _restartOften;
     private string[] _keys = ["k"];
     private IReadOnlyList<string> _values = [];
-    private IReadOnlyList<OperationKind> _kinds = [OperationKind.Append];
-    private (int Race, int Strand, int Echo) _percent;
+    private IReadOnlyList<OperationKind> _kinds = [OperationKind.Get, OperationKind.Append];
+    private (int Race, int LostAnswer, int EarlierRequest) _percent;
     private (SimulatedNode? From, SimulatedNode? To, TimeSpan Most, int Left) _slow;
     private KvClient? _unanswered;
     private string? _key;
@@ -84,27 +81,28 @@ public abstract class KvSearch : PlanSearch
     /// <param name="mayRepeat">Whether values may repeat. If not, they are <c>[1]</c>, <c>[2]</c> and so on.</param>
     protected void DrawInput(bool mayRepeat = true)
     {
-        _keys = Dice.Chance(25)
-            ? [.. Dice.Shuffled(OddTexts).Take(Dice.OneOf(1, 2, 4))]
-            : ((string[])["k", "K", "m"])[..Dice.OneOf(1, 1, 1, 2, 3)];
-        _values = !mayRepeat || Dice.Chance(60) ? []
-            : Dice.Chance(60) ? ["x", Dice.OneOf("y", "y", "")]
-            : ["", .. Dice.Shuffled(OddTexts).Take(3)];
-        (_newKeyPercent, _oldValuePercent) = (Dice.OneOf(0, 0, 15, 50), mayRepeat ? Dice.OneOf(0, 0, 40) : 0);
+        _keys = Dice.Chance(KvOdds.UnusualKeys)
+            ? [.. Dice.Shuffled(Dice.Pick(UnusualTexts.Groups)).Take(Dice.Pick(KvOdds.UnusualKeyCounts))]
+            : ((string[])["k", "K", "m"])[..Dice.Pick(KvOdds.PlainKeyCounts)];
+        _values = !mayRepeat || Dice.Chance(KvOdds.UniqueValues) ? []
+            : Dice.Chance(KvOdds.TwoValues) ? ["x", Dice.OneOf("y", "y", "")]
+            : ["", .. Dice.Shuffled(UnusualTexts.All).Take(KvOdds.UnusualValueCount)];
+        (_newKeyPercent, _oldValuePercent) = (Dice.Pick(KvOdds.NewKey), mayRepeat ? Dice.Pick(KvOdds.OldValue) : 0);
     }
 
     /// <summary>Draws the style of the next steps: the kinds of operation, and what happens at points.</summary>
     protected void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.OneOf(0, 0, 15, 40, 100), Dice.OneOf(1, 2, 4, 8));
+        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(KvOdds.FaultsPerMille), Dice.Pick(KvOdds.FaultCounts));
         _kinds = [OperationKind.Get, .. Dice.OneOf<OperationKind[]>(
             [OperationKind.Append],
             [OperationKind.Append, OperationKind.Append],
             [OperationKind.Put],
             [OperationKind.Put, OperationKind.Append])];
-        (_percent, _racesLeft, _slow) = ((Dice.OneOf(0, 0, 5, 20), Dice.OneOf(0, 0, 0, 15), Dice.OneOf(0, 0, 10, 100)), 6, default);
-        _echoed.Clear();
+        _percent = (Dice.Pick(KvOdds.Race), Dice.Pick(KvOdds.LostAnswer), Dice.Pick(KvOdds.EarlierRequest));
+        (_racesLeft, _slow) = (KvOdds.RacesMax, default);
+        _repeatedTypes.Clear();
     }
 
     /// <summary>Lets no more steps happen at points, until the next style is drawn.</summary>
@@ -116,7 +114,7 @@ public abstract class KvSearch : PlanSearch
         base.DrawAt(point);
         if (point.Message is not { } message)
             return;
-        if (_slow.Left > 0 && (message.From, message.To) == (_slow.From, _slow.To) && Dice.Chance(70))
+        if (_slow.Left > 0 && (message.From, message.To) == (_slow.From, _slow.To) && Dice.Chance(KvOdds.LateOnSlowLink))
         {
             _slow.Left--;
             Messages.Hold(Dice.Between(_slow.Most / 4, _slow.Most));
@@ -125,10 +123,10 @@ public abstract class KvSearch : PlanSearch
         if (point.IsIdle)
             return;
         if (message.IsReply && Servers.Contains(message.From) && Clients.Any(client => client.Node == message.To)
-            && (message.To == _unanswered?.Node || Dice.Chance(_percent.Strand)))
+            && (message.To == _unanswered?.Node || Dice.Chance(_percent.LostAnswer)))
         {
             // Anything can happen to the service before the client repeats its request.
-            (_percent.Strand, _unanswered) = (0, null);
+            (_percent.LostAnswer, _unanswered) = (0, null);
             Messages.Lose();
             Faults.CutOff(message.To, SearchFaults.Forever);
         }
@@ -136,16 +134,16 @@ public abstract class KvSearch : PlanSearch
         {
             DrawOperation();
         }
-        else if (Dice.Chance(_percent.Echo) && Predecessor(message) is { } echo)
+        else if (Dice.Chance(_percent.EarlierRequest) && Predecessor(message) is { } earlier)
         {
             // An earlier request of the same type arrives first.
-            Messages.Deliver(echo);
+            Messages.Deliver(earlier);
         }
     }
 
     /// <summary>Lets the next messages from one node to another be late.</summary>
     protected void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
-        _slow = (from, to, Dice.OneOf(8, 40, 150, 450, 1500).Milliseconds(), Dice.OneOf(2, 5, 12));
+        _slow = (from, to, Dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), Dice.Pick(KvOdds.SlowLinkMessages));
 
     /// <summary>Draws an operation of a client that is ready, if there is one.</summary>
     protected void DrawOperation() => DrawOperation(AnyReady());
@@ -161,7 +159,7 @@ public abstract class KvSearch : PlanSearch
         var kind = isWrite == false ? OperationKind.Get : _kinds[Dice.Between(isWrite == true ? 1 : 0, _kinds.Count - 1)];
         if (kind != OperationKind.Get && _keys.Length < KeysMax && Dice.Chance(_newKeyPercent))
             _keys = [.. _keys, _key = $"k{_keys.Length}"];
-        else if (Dice.Chance(40) || _key is null)
+        else if (Dice.Chance(KvOdds.OtherKey) || _key is null)
             _key = Dice.Pick(_keys);
         if (kind == OperationKind.Get)
             Get(client, _key);
@@ -180,23 +178,37 @@ public abstract class KvSearch : PlanSearch
         ArgumentNullException.ThrowIfNull(meanwhile);
         if (AnyReady() is not { } client)
             return;
-        DrawOperation(_unanswered = client, Dice.Chance(75));
-        if (Dice.Chance(50))
+        DrawOperation(_unanswered = client, Dice.Chance(KvOdds.RetryOfWrite));
+        if (Dice.Chance(KvOdds.OperationBeforeRetry))
             DrawOperation();
         meanwhile();
-        DrawOperation(AnyReady(), isWrite: true, 3 * RandomFaults.Timeout);
-        _unanswered = null;
-        Faults.Recover(client.Node);
-        Await(client, 3 * RandomFaults.Timeout);
-        DrawOperation(client, isWrite: false);
+        DrawEndOfRetry(client);
+    }
+
+    /// <summary>Draws an append whose answer is lost, and which its client can repeat only after a long time or after many other
+    /// operations. Does nothing unless <see cref="PlanSearch.Scale"/> has made the trial large in one of these ways.</summary>
+    /// <remarks>It finds filters for duplicates that expire, or that hold only some clients. Call it once, while the service
+    /// works.</remarks>
+    protected void DrawLateRetry()
+    {
+        if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions) || AnyReady() is not { } client)
+            return;
+        Append(_unanswered = client, NextValue(), _key ??= _keys[0]);
+        DrawOperation(AnyReady(), isWrite: false, 3 * RandomFaults.Timeout);
+        // A put in the same key would hide that the append is executed twice, so the repeated operation has its own key.
+        if (AnyReady() is { } other)
+            Put(other, NextValue(), "other");
+        Scale.DrawNow();
+        DrawEndOfRetry(client);
     }
 
     /// <summary>Draws a long run of operations: those of one clerk, or of a new clerk each.</summary>
+    /// <remarks>A search that allows <see cref="Dimensions.Repetitions"/> doesn't need it.</remarks>
     /// <param name="count">The number of operations, up to 600.</param>
     protected void DrawCrowd(int count)
     {
         if (AnyReady() is { } client)
-            (Dice.Chance(70) ? _restartOften : _appendOften)(client, ".", "crowd", count);
+            (Dice.Chance(KvOdds.CrowdOfNewClerks) ? _restartOften : _appendOften)(client, ".", "crowd", count);
     }
 
     /// <summary>Lets any client get each key, for as long as it gets answers.</summary>
@@ -217,19 +229,20 @@ public abstract class KvSearch : PlanSearch
 
     /// <summary>Draws a wait below, around or above <see cref="RandomFaults.Timeout"/>.</summary>
     protected void DrawWait() =>
-        Time.Wait(Dice.Between(1.Milliseconds(), TimeSpan.FromTicks(RandomFaults.Timeout.Ticks * Dice.OneOf(1, 6, 6, 30, 60) / 20)));
+        Time.Wait(Dice.Between(1.Milliseconds(), TimeSpan.FromTicks(RandomFaults.Timeout.Ticks * Dice.Pick(KvOdds.WaitPercents) / 100)));
 
     /// <summary>Draws a wait after which a solution may be tempted to give up, or to forget.</summary>
-    protected void DrawLongWait() => Time.Wait(Dice.OneOf(12, 12, 12, 25, 65).Seconds());
+    /// <remarks>A search that allows <see cref="Dimensions.Durations"/> doesn't need it.</remarks>
+    protected void DrawLongWait() => Time.Wait(Dice.Pick(KvOdds.LongWaitSeconds).Seconds());
 
     /// <summary>Draws a fault of a client.</summary>
     protected void DrawClientFault()
     {
         var node = Dice.Pick(Clients).Node;
-        if (Dice.Chance(40))
+        if (Dice.Chance(KvOdds.ClientRestarts))
             Faults.Crash(node, TimeSpan.Zero);
-        else if (Dice.Chance(50))
-            Faults.Jump(node, Dice.OneOf(-3600, -1, 3600));
+        else if (Dice.Chance(KvOdds.ClientClockJumps))
+            Faults.Jump(node, Dice.Pick(KvOdds.JumpSeconds));
         else
             RandomFaults.HarmNode(node);
     }
@@ -237,7 +250,8 @@ public abstract class KvSearch : PlanSearch
     /// <summary>Draws old requests that a node gets once more.</summary>
     protected void DrawOldMessages(SimulatedNode node)
     {
-        for (int left = Dice.OneOf(1, 2, 3); left > 0 && RandomFaults.OldMessage(node, Dice.OneOf(30, 150, 600)) is { } old; left--)
+        int left = Dice.Pick(KvOdds.OldMessageCounts);
+        for (; left > 0 && RandomFaults.OldMessage(node, Dice.Pick(KvOdds.OldMessageAges)) is { } old; left--)
             Messages.Deliver(old);
     }
 
@@ -260,7 +274,16 @@ public abstract class KvSearch : PlanSearch
     protected KvClient? AnyReady() =>
         Clients.Where(client => client != Reserved && IsReady(client)).ToList() is { Count: > 0 } ready ? Dice.Pick(ready) : null;
 
-    // A server that has missed some puts may take one that brings an old value back for no change.
+    private void DrawEndOfRetry(KvClient client)
+    {
+        DrawOperation(AnyReady(), isWrite: true, 3 * RandomFaults.Timeout);
+        _unanswered = null;
+        Faults.Recover(client.Node);
+        Await(client, 3 * RandomFaults.Timeout);
+        DrawOperation(client, isWrite: false);
+    }
+
+    // A server that has missed some puts may wrongly skip one that brings an old value back.
     private void DrawPut(KvClient client, string key)
     {
         var earlier = _puts.FindAll(put => put.Key == key);
@@ -274,9 +297,9 @@ public abstract class KvSearch : PlanSearch
 
     // Each type of request is repeated only once in a round, so that frequent types leave room for rare ones.
     private SearchMessage? Predecessor(SearchMessage message) =>
-        !message.IsReply && !_echoed.Contains(message.Type) && Messages.All.TakeLast(EchoAmong).LastOrDefault(
+        !message.IsReply && !_repeatedTypes.Contains(message.Type) && Messages.All.TakeLast(RecentMessages).LastOrDefault(
             old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step) is { } earlier
-        && _echoed.Add(message.Type) ? earlier : null;
+        && _repeatedTypes.Add(message.Type) ? earlier : null;
 
     private void Repeat(KvClient client, int count, Action operate)
     {

@@ -75,6 +75,14 @@ internal sealed class LargeTrial
         _steps.Repeat(_dice.OneOf(1, 1, 1, 2, 3), _dice.Magnitude(6, RepetitionsMax), change);
     }
 
+    /// <summary>Draws the repetition or the long time now, even if the trial has had one.</summary>
+    public void EnlargeAgain()
+    {
+        if (_dimension is Dimensions.Repetitions or Dimensions.Durations)
+            _left = 1;
+        Enlarge();
+    }
+
     private void Linger()
     {
         var (nodes, areStopped) = (_search.World.Nodes, _search.Time.AreClocksStopped);

@@ -50,6 +50,10 @@ public sealed class SearchScale
         _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
     }
 
+    /// <summary>Draws a repetition of the last steps, or a long time, if the trial is large in that way. Call it while you draw, at a
+    /// moment at which that is likely to show a bug.</summary>
+    public void DrawNow() => _trial?.EnlargeAgain();
+
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)
     {
