@@ -3,9 +3,10 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Shrinks a failing run by leaving out everything that the failure doesn't need.</summary>
-/// <remarks>The search first leaves out whole kinds of deviations, then smaller and smaller parts of the list (after the delta debugging of
-/// Zeller and Hildebrandt, 2002), then operations, then servers. Each attempt that fails in the same way is the starting point for the next
-/// ones. Attempts depend only on earlier results, which are taken in order, so several can run in parallel.</remarks>
+/// <remarks>The search first cuts everything after the wrong answer. Then it leaves out whole kinds of deviations, then smaller and smaller
+/// parts of the list (after the delta debugging of Zeller and Hildebrandt, 2002), then operations, then servers. Each attempt that fails in
+/// the same way is the starting point for the next ones. Attempts depend only on earlier results, which are taken in order, so several can
+/// run in parallel.</remarks>
 /// <param name="run">Runs attempts and returns their results in order. It may run attempts ahead, and ends early if it is canceled.</param>
 /// <param name="attemptsMax">The largest number of attempts.</param>
 public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, int attemptsMax = 4000)
@@ -61,6 +62,9 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             return first;
         _mark = FailureMark.Of(failure);
         Original = _best = Finding.Of(given, first);
+        // A scenario may need its last faults to get as far as its check, so these go separately.
+        CutEnd(key => DeviationKinds.IsNoise(key) || DeviationKinds.IsOperation(key));
+        CutEnd(key => !DeviationKinds.IsNoise(key) && !DeviationKinds.IsOperation(key));
         if (Best.Keys.Any(DeviationKinds.IsStep))
         {
             ShrinkPlan(isDrawn: given.Schedule.Keys is null);
@@ -71,6 +75,18 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         Vary();
         TryOtherSeeds();
         return first;
+    }
+
+    // A suite often checks the answers long after the wrong one. Leaving out what came later can't change that answer, whereas leaving out
+    // something earlier changes the rest of the run. So a binary search first finds the shortest beginning that still fails.
+    private void CutEnd(Func<string, bool> isInScope)
+    {
+        var scope = Best.Keys.Where(isInScope).ToList();
+        for (var (least, most) = (0, scope.Count); least < most && !IsSpent;)
+        {
+            int kept = (least + most) / 2;
+            (least, most) = Try([WithoutAll(scope[kept..])]) ? (least, kept) : (kept + 1, most);
+        }
     }
 
     private void Reduce()

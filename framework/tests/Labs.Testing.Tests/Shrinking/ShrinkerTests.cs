@@ -33,7 +33,18 @@ public sealed class ShrinkerTests
     {
         var shrinker = Shrink(_ => "broken");
         Assert.That(shrinker.Best.Keys, Is.Empty);
-        Assert.That(shrinker.Attempts, Is.LessThan(10));
+        Assert.That(shrinker.Attempts, Is.LessThan(15));
+    }
+
+    [Test]
+    public void The_first_attempts_cut_everything_after_the_wrong_answer()
+    {
+        // Leaving out anything before the wrong answer changes the run, and the scenario needs its last fault to reach its check.
+        string[] needed = [.. All[..25], "isolate n/0 #4"];
+
+        var shrinker = Shrink(run => needed.All(run.Contains) ? "broken" : null, attemptsMax: 8);
+
+        Assert.That(shrinker.Best.Keys.Where(key => DeviationKinds.Of(key) != "isolate"), Is.EqualTo(All[..25]));
     }
 
     [Test]
