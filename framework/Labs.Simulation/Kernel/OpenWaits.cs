@@ -59,8 +59,7 @@ internal sealed class OpenWaits(Kernel kernel)
     public void Return(Task returned)
     {
         var now = TimeSpan.FromTicks(kernel.Now);
-        // A call that returns at once is already among the causes.
-        if (_waits.FindLast(wait => wait.Task == returned)?.Begin is not { } call || call.At == now || _operations.Contains(call.Cause))
+        if (_waits.FindLast(wait => wait.Task == returned)?.Begin is not { } call || _operations.Contains(call.Cause))
             return;
         var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
         var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node");

@@ -7,6 +7,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
     where TService : class
 {
     private readonly TaskCompletionSource<TResult> _returned = new();
+    private bool _hasWaited;
 
     public Task<TResult> Task => _returned.Task;
 
@@ -19,12 +20,20 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
 
         target.Kernel.Waits?.Call(Task, target);
         Await(service);
+        _hasWaited = true;
     }
 
     public void Abandon()
     {
         var down = new NodeDownException(target.Node.Address);
         target.Node.World.CompleteForTester(() => _returned.SetException(down));
+    }
+
+    // A call that returns without waiting is already among the causes of what follows.
+    private void NoteReturn()
+    {
+        if (_hasWaited)
+            target.Kernel.Waits?.Return(Task);
     }
 
     private async void Await(TService service)
@@ -36,7 +45,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         }
         catch (Exception error)
         {
-            target.Kernel.Waits?.Return(Task);
+            NoteReturn();
             target.Escaped(error, $"a call of {typeof(TService).Name}");
             return;
         }
@@ -45,7 +54,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         if (!target.IsAlive)
             return;
         target.Finish(this);
-        target.Kernel.Waits?.Return(Task);
+        NoteReturn();
         target.Node.World.CompleteForTester(() => _returned.SetResult(result));
     }
 }

@@ -53,8 +53,8 @@ internal sealed class RefusalClues(StalledRun run, Refusals refusals)
             || own * RoundsMin > refused.Length)
             return null;
         string tries = own == 0 ? "never tries itself" : $"tries only {(own == 1 ? "once" : $"{own} times")} itself";
-        string text = $"from {When(reply)} on, {first.Target} answers {first.Send.Type} from {string.Join(" and ", callers)} "
-            + $"{run.Times(refused.Length)} with {refusals.FlagsOf(first)}, but {tries}";
+        string text = $"from {When(reply)} on, {first.Target} replies {refusals.FlagsOf(first)} {run.Times(refused.Length)} to the "
+            + $"{first.Send.Type} of {string.Join(" and ", callers)}, but {tries}";
         if (LastEntryOf(first.Target) is { } its && callers.All(caller => LastEntryOf(caller) != its))
             text += $"; its log ends with {its}, and that of {callers[0]} with {LastEntryOf(callers[0]) ?? "nothing"}";
         return new StallClue(text, reply) { Weight = ClueWeight.IdleRefuser, Source = null };

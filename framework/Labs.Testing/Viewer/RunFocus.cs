@@ -62,11 +62,13 @@ internal sealed class RunFocus
     }
 
     /// <summary>Returns the steps of an operation: its effects, the causes of its return, and the crashes in between.</summary>
-    /// <remarks>A request that left before the call is a step, too, if its reply ended the operation.</remarks>
+    /// <remarks>A request that left before the call is a step, too, if its reply led to the return.</remarks>
     public TraceEvent[] StepsOf(TracedOperation operation)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
         var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();
+        if (CausesOf(end).ElementAtOrDefault(causes.Count) is { Event: EventKind.Answer } answer && answer.Node == begin.Node)
+            causes.Add(answer);
         var earlier = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
             .Select(call => call!.Send);
         var crashes = _index.Events.Where(one => one.Event == EventKind.Crash && one.Id > begin.Id && one.Id < end.Id);

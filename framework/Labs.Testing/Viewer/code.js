@@ -22,14 +22,16 @@ function codeElements(run, event) {
   const isOwn = run.source[event] > 0 || run.isResponse(event) || next === undefined;
   const lines = linesOfEvent(run, isOwn ? event : next).map(one => isOwn ? one : { ...one, title: `Then ${one.title.toLowerCase()}` });
   // The line of a clue may belong to another event, such as the wait in a loop.
-  const blamed = run.code[(run.clues.find(clue => clue.event === event)?.source ?? 0) - 1];
+  const clue = run.clues.find(one => one.event === event);
+  const blamed = run.code[(clue?.source ?? 0) - 1];
   if (blamed && !lines.some(({ line, caller }) => line === blamed || caller === blamed))
     lines.unshift({ title: 'Clue seen at', line: blamed, caller: undefined });
-  const quoted = blamed ?? lines[0]?.line;
+  // A clue without a line is about something that did not happen, so the code of its event would mislead.
+  const quoted = clue ? blamed : lines[0]?.line;
   return lines.flatMap(({ title, line, caller }) => {
     const head = document.createElement('h2');
     head.append(`${title} `, placeElement(line), ...caller ? [', called from ', placeElement(caller)] : []);
-    return quoted === line || quoted === caller ? [head, excerptElement(quoted)] : [head];
+    return quoted && (quoted === line || quoted === caller) ? [head, excerptElement(quoted)] : [head];
   });
 }
 

@@ -101,7 +101,7 @@ public sealed class TracedClueTests
             Call(term * 1000, $"server/{1 + (term % 2)}", "server/0", "Vote", $"Voted {{ Term = {term}, Granted = false }}");
 
         Assert.That(Explain()!.Clues[0], Has.Property("Source").Null.And.Property("Text").EqualTo(
-            "from 1.001 s on, server/0 answers Vote from server/1 and server/2 9 times with Granted=false, but never tries itself; "
+            "from 1.001 s on, server/0 replies Granted=false 9 times to the Vote of server/1 and server/2, but never tries itself; "
             + "its log ends with 2:b, and that of server/1 with 1:a"));
     }
 

@@ -42,6 +42,29 @@ public sealed class RunIndexTests
         Assert.That(RunIndex.Of(run), Is.SameAs(index));
     }
 
+    [Test]
+    public void The_picture_shows_a_request_that_left_before_the_call_whose_result_it_decided()
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
+        Task<Told?>? shared = null;
+        var nodes = world.AddGroup("n", 2, (node, _) =>
+        {
+            node.Handle((Ask _) => new Told(7));
+            shared ??= node.Others[0].CallAsync(new Ask());
+            return node;
+        });
+        var run = world.Run(async () =>
+        {
+            await world.Tester.Delay(TimeSpan.FromTicks(1));
+            await nodes[0].InvokeAsync(async (INode _) => (await shared!)!.Number);
+            throw new FailureException(FailureKind.Safety, "too old");
+        });
+
+        Assert.That(
+            Facts(run)["accused"]![0]!["steps"]!.AsArray().Select(step => run.Trace[(int)step!].Kind),
+            Is.EqualTo(["send", "called", "receive", "reply", "answer", "returned"]));
+    }
+
     [TestCase(FailureKind.Safety, "accused")]
     [TestCase(FailureKind.Budget, "traffic")]
     public void No_panel_of_the_picture_changes_if_the_events_and_the_failure_are_reworded(FailureKind kind, string panel)
