@@ -11,6 +11,9 @@ internal sealed record ChildKind(string Verb, JsonSerializerContext Json)
     /// <summary>The runtime features to disable, as environment variables that are set to 0.</summary>
     public IReadOnlyList<string> SwitchedOff { get; init; } = [];
 
+    /// <summary>The runtime's settings of sizes in bytes, by the names of their environment variables.</summary>
+    public IReadOnlyList<(string Name, long Bytes)> Sizes { get; init; } = [];
+
     /// <summary>The access that the process keeps in its sandbox.</summary>
     public SandboxAccess Access { get; init; } = SandboxAccess.Reading();
 }

@@ -72,7 +72,8 @@ internal static class ChildStart
             command.Environment.Remove(name);
         foreach (string name in SwitchedOff.Concat(kind.SwitchedOff))
             command.Environment[name] = "0";
-        command.Environment["DOTNET_GCHeapHardLimit"] = memory.ToString("x", CultureInfo.InvariantCulture);
+        foreach (var (name, bytes) in kind.Sizes.Append(("DOTNET_GCHeapHardLimit", memory)))
+            command.Environment[name] = bytes.ToString("x", CultureInfo.InvariantCulture);
         kind.Access.WriteTo(command.Environment);
         return command;
     }

@@ -25,7 +25,12 @@ internal sealed class WorkerProcess : IDisposable
 
     // Tiered compilation recompiles and inlines hot methods, which changes stack traces. Code that depends on a stack trace would then
     // behave differently in a process that has run longer.
-    private static readonly ChildKind Short = new(Verb, WorkerJson.Default) { SwitchedOff = ["DOTNET_TieredCompilation"] };
+    private static readonly ChildKind Short = new(Verb, WorkerJson.Default)
+    {
+        SwitchedOff = ["DOTNET_TieredCompilation"],
+        // Most objects die with their trial. A saved state would often count as a large object, which only a full collection frees.
+        Sizes = [("DOTNET_GCgen0size", 32 << 20), ("DOTNET_GCLOHThreshold", 1 << 20)],
+    };
 
     // Without the precompiled code of the base library, all code is compiled for this processor. That makes trials a sixth faster.
     private static readonly ChildKind Long = Short with { SwitchedOff = [.. Short.SwitchedOff, "DOTNET_ReadyToRun"] };
