@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Labs.Grader;
 
-/// <summary>A path that the user has given. In a message it appears as it was given, and as a <see cref="string"/> it is absolute.</summary>
+/// <summary>A path that the user has given. A message shows it as it was given, and as a <see cref="string"/> it is absolute.</summary>
 /// <param name="Shown">The path as it was given, for messages and commands.</param>
 /// <param name="Full">The path for the file system.</param>
 internal sealed record UserPath(string Shown, string Full)

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The console, the folder and the environment of one command. Several commands can run in one process, each with its own.</summary>
+/// <summary>The console, the folder and the environment of one command. Several commands can share a process.</summary>
 /// <param name="Input">The standard input.</param>
 /// <param name="Output">The standard output, to which any thread may write.</param>
 /// <param name="Error">The standard error, to which any thread may write.</param>
