@@ -4,6 +4,10 @@ namespace Labs.PaxosLab.Tests;
 /// ballot after a chosen one has another value (2.2, P2b), and only a chosen value is decided.</summary>
 internal sealed class AcceptorWatch(IReadOnlyList<PaxosServer> servers, DecisionLog decisions)
 {
+    private static readonly Rule Promises = Rules.OneValue.WithHints("promises");
+    private static readonly Rule OneBallotOneValue = Rules.OneValue.WithHints("one-ballot-one-value");
+    private static readonly Rule ChosenForever = Rules.OneValue.WithHints("chosen-forever");
+
     private readonly Dictionary<(int Sequence, int Server), (long Promised, long Accepted)> _seen = [];
     private readonly Dictionary<int, SortedDictionary<long, Vote>> _ballots = [];
     private readonly Dictionary<int, (long Ballot, string Value)> _chosen = [];
@@ -43,15 +47,15 @@ internal sealed class AcceptorWatch(IReadOnlyList<PaxosServer> servers, Decision
             return;
 
         _seen[(view.Sequence, server.Id)] = (view.Promised, view.Accepted);
-        Expect.Safety(
+        Promises.Check(
             view.Promised >= seen.Promised,
-            $"the promise of {server} in instance {view.Sequence} went back from ballot {seen.Promised} to {view.Promised}; {Handout.See("promises")}");
-        Expect.Safety(
+            $"the promise of {server} in instance {view.Sequence} went back from ballot {seen.Promised} to {view.Promised}");
+        Promises.Check(
             view.Accepted >= seen.Accepted,
-            $"the accepted ballot of {server} in instance {view.Sequence} went back from {seen.Accepted} to {view.Accepted}; {Handout.See("promises")}");
-        Expect.Safety(
+            $"the accepted ballot of {server} in instance {view.Sequence} went back from {seen.Accepted} to {view.Accepted}");
+        Promises.Check(
             view.Accepted <= view.Promised,
-            $"{server} accepted ballot {view.Accepted} in instance {view.Sequence}, but its promise is only {view.Promised}; {Handout.See("promises")}");
+            $"{server} accepted ballot {view.Accepted} in instance {view.Sequence}, but its promise is only {view.Promised}");
         if (view.Accepted > seen.Accepted)
             CheckVote(server, view);
     }
@@ -65,9 +69,9 @@ internal sealed class AcceptorWatch(IReadOnlyList<PaxosServer> servers, Decision
             .Select(vote => vote.Voters.Count)
             .DefaultIfEmpty()
             .Max();
-        Expect.Safety(
+        Rules.MajorityAccepts.Check(
             most + unseen > servers.Count / 2,
-            $"{server} decided \"{PaxosServer.Show(view.Status.Value)}\" in instance {view.Sequence}, but at most {most} of {servers.Count} servers have accepted it in the same ballot; {Handout.See("not-chosen")}");
+            $"{server} decided \"{PaxosServer.Show(view.Status.Value)}\" in instance {view.Sequence}, but at most {most} of {servers.Count} servers have accepted it in the same ballot");
     }
 
     private void CheckVote(PaxosServer server, View view)
@@ -77,13 +81,13 @@ internal sealed class AcceptorWatch(IReadOnlyList<PaxosServer> servers, Decision
             _ballots.Add(sequence, ballots = []);
         if (!ballots.TryGetValue(ballot, out var vote))
             ballots.Add(ballot, vote = new Vote(value, []));
-        Expect.Safety(
+        OneBallotOneValue.Check(
             vote.Value == value,
-            $"ballot {ballot} of instance {sequence} has two values: \"{PaxosServer.Show(vote.Value)}\", and \"{PaxosServer.Show(value)}\" that {server} accepted; {Handout.See("one-ballot-one-value")}");
+            $"ballot {ballot} of instance {sequence} has two values: \"{PaxosServer.Show(vote.Value)}\", and \"{PaxosServer.Show(value)}\" that {server} accepted");
         vote.Voters.Add(server.Id);
-        Expect.Safety(
+        ChosenForever.Check(
             !_chosen.TryGetValue(sequence, out var chosen) || ballot <= chosen.Ballot || chosen.Value == value,
-            $"\"{PaxosServer.Show(chosen.Value)}\" was chosen in ballot {chosen.Ballot} of instance {sequence}, but {server} accepted \"{PaxosServer.Show(value)}\" in ballot {ballot}; {Handout.See("chosen-forever")}");
+            $"\"{PaxosServer.Show(chosen.Value)}\" was chosen in ballot {chosen.Ballot} of instance {sequence}, but {server} accepted \"{PaxosServer.Show(value)}\" in ballot {ballot}");
         if (vote.Voters.Count > servers.Count / 2)
             Choose(server, sequence, ballot, value);
     }
@@ -92,9 +96,9 @@ internal sealed class AcceptorWatch(IReadOnlyList<PaxosServer> servers, Decision
     {
         if (_chosen.TryGetValue(sequence, out var chosen))
         {
-            Expect.Safety(
+            ChosenForever.Check(
                 chosen.Value == value,
-                $"two values were chosen in instance {sequence}: \"{PaxosServer.Show(chosen.Value)}\" in ballot {chosen.Ballot}, and \"{PaxosServer.Show(value)}\" in ballot {ballot}; {Handout.See("chosen-forever")}");
+                $"two values were chosen in instance {sequence}: \"{PaxosServer.Show(chosen.Value)}\" in ballot {chosen.Ballot}, and \"{PaxosServer.Show(value)}\" in ballot {ballot}");
             if (ballot >= chosen.Ballot)
                 return;
         }

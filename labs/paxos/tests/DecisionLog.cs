@@ -8,6 +8,8 @@ internal sealed class DecisionLog
     private readonly SortedDictionary<int, (string Value, PaxosServer By)> _decided = [];
     private readonly Dictionary<int, int> _done = [];
     private readonly List<int> _byBeginning = [];
+    private readonly Dictionary<int, long[]> _savesAtBeginning = [];
+    private IReadOnlyList<PaxosServer> _savers = [];
 
     /// <summary>All instances that any server has begun, ordered by number.</summary>
     public SortedSet<int> Begun { get; } = [];
@@ -18,11 +20,21 @@ internal sealed class DecisionLog
     /// <summary>The number of instances whose decision any server has reported.</summary>
     public int DecidedCount => _decided.Count;
 
+    /// <summary>Demands that a majority saves something between the first proposal and the decision of each instance.</summary>
+    /// <remarks>Otherwise a crash of the right servers would lose the decision. Only searches demand it, so that the first scenarios
+    /// pass before a student has written the saves.</remarks>
+    public void DemandSaves(IReadOnlyList<PaxosServer> servers) => _savers = servers;
+
     /// <summary>Records that a service begins an instance.</summary>
     public void Propose(int sequence, string value)
     {
         if (Begun.Add(sequence))
+        {
             _byBeginning.Add(sequence);
+            if (_savers.Count > 0)
+                _savesAtBeginning[sequence] = [.. _savers.Select(server => server.Node.Saves)];
+        }
+
         if (!_proposed.TryGetValue(sequence, out var values))
             _proposed.Add(sequence, values = new HashSet<string>(StringComparer.Ordinal));
         values.Add(value);
@@ -40,19 +52,30 @@ internal sealed class DecisionLog
     /// <summary>Checks a decision that a server reports.</summary>
     public void Decide(PaxosServer server, int sequence, string? value)
     {
-        Expect.Safety(value is not null, $"{server} reports instance {sequence} as decided, but without a value; {Handout.See("never-proposed")}");
+        Rules.ProposedValue.Check(value is not null, $"{server} reports instance {sequence} as decided, but without a value");
         if (_decided.TryAdd(sequence, (value, server)))
         {
             server.Node.World.Tell($"{server} reports \"{PaxosServer.Show(value)}\" as decided in instance {sequence}");
-            Expect.Safety(
+            Rules.ProposedValue.Check(
                 _proposed.TryGetValue(sequence, out var values) && values.Contains(value),
-                $"{server} decided \"{PaxosServer.Show(value)}\" in instance {sequence}, but no server proposed it there; {Handout.See("never-proposed")}");
+                $"{server} decided \"{PaxosServer.Show(value)}\" in instance {sequence}, but no server proposed it there");
+            CheckSaves(server, sequence);
             return;
         }
 
         var (first, by) = _decided[sequence];
-        Expect.Safety(
+        Rules.OneValue.Check(
             first == value,
-            $"instance {sequence} has two values: {by} decided \"{PaxosServer.Show(first)}\", and {server} \"{PaxosServer.Show(value)}\"; {Handout.See("two-values")}");
+            $"instance {sequence} has two values: {by} decided \"{PaxosServer.Show(first)}\", and {server} \"{PaxosServer.Show(value)}\"");
+    }
+
+    private void CheckSaves(PaxosServer server, int sequence)
+    {
+        if (!_savesAtBeginning.Remove(sequence, out var before))
+            return;
+        var count = _savers.Count(saver => saver.Node.Saves > before[saver.Id]);
+        Rules.MajorityAccepts.Check(
+            count > _savers.Count / 2,
+            $"{server} reports instance {sequence} as decided, but only {count} of {_savers.Count} servers have saved anything since it was started");
     }
 }

@@ -24,7 +24,7 @@ public sealed class DecreeCrashScenarios
             await cluster.StartAsync([servers[0]]);
             await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(0));
             // Replies that it has just sent still arrive, and may be counted.
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             servers[1].Crash();
             servers[1].Restart();
             cluster.ConnectOnly(servers[1], servers[2]);
@@ -87,7 +87,7 @@ public sealed class DecreeCrashScenarios
             proposer.Restart();
             await cluster.PassAsync(1.Milliseconds());
             await ballot.ProposeAsync(proposer, promising: servers[2..], voting: servers[2..], 1.Milliseconds());
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             // If two values have the same ballot, it depends on the order of the promises which one is proposed next.
             cluster.ConnectOnly(voter, servers[2], servers[3]);
             var next = round % 2 == 0 ? voter : servers[2];

@@ -18,14 +18,14 @@ public sealed class DecreeFaultScenarios
             cluster.ConnectOnly(minority);
             // After a long fault, a second proposer could hide that the first one sleeps too long.
             await cluster.StartAsync(minority.Take(round == 0 ? 1 : random.Next(1, 3)));
-            await cluster.StaysUndecidedAsync(round == 0 ? 2 * Limits.LongFault : Limits.NoDecision);
+            await cluster.StaysUndecidedAsync(round == 0 ? 2 * Durations.LongFault : Durations.NoDecision);
             // This changes the time of day, but not the length of a pause.
             foreach (var server in minority)
                 server.Node.JumpClock(-3600.Seconds());
             cluster.EndFaults();
             // The proposers continue without another Start.
             await cluster.DecidesAsync(
-                cluster.Servers, 0, Limits.AfterFaults, "a decision that every server knows, after the end of all faults");
+                Rules.DecisionAfterFaults, cluster.Servers, 0, "a decision that every server knows, after the end of all faults");
             cluster.Renew();
         }
     }
@@ -51,7 +51,7 @@ public sealed class DecreeFaultScenarios
             await cluster.StartAsync(deaf);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
             await cluster.StartAsync([others[random.Next(3)]]);
-            await cluster.PassUntilAsync(Limits.Decision, () => cluster.Decided() is not null);
+            await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Decided() is not null);
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -79,7 +79,7 @@ public sealed class DecreeFaultScenarios
             servers[2].Node.CancelPlannedCrash();
             servers[2].Restart();
             cluster.ConnectOnly(servers[2], servers[3], servers[4]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             var (failing, second) = random.Next(2) == 0 ? (servers[3], servers[4]) : (servers[4], servers[3]);
             // A promise for a ballot that fails must not change what the shared server has accepted.
             if (random.Next(2) == 0)
@@ -113,7 +113,7 @@ public sealed class DecreeFaultScenarios
         shared.Node.CancelPlannedCrash();
         shared.Restart();
         cluster.ConnectOnly(shared, rival, partner);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Durations.InFlight);
         await cluster.StartAsync([partner]);
         await cluster.DecidesAsync([partner]);
     }
@@ -203,16 +203,12 @@ public sealed class DecreeFaultScenarios
             foreach (var server in early)
                 server.Crash();
             cluster.Partition(early, heard);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             var before = cluster.Network.Calls;
             await cluster.StartAsync(late);
             await cluster.DecidesAsync(heard);
             await cluster.PassAsync(100.Milliseconds());
-            Expect.Budget(
-                cluster.World,
-                cluster.Network.Calls - before,
-                Limits.CallsOfLateProposer,
-                "calls of a single late proposer");
+            Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - before, "calls of a single late proposer");
             cluster.Renew();
         }
     }
@@ -262,7 +258,7 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
             cluster.Profile = cluster.Unreliable;
             await cluster.StartAsync(cluster.Servers);
-            await cluster.DecidesAsync(cluster.Servers, 0, Limits.UnreliableDecision, "a decision on an unreliable network");
+            await cluster.DecidesAsync(Rules.DecisionAfterFaults, cluster.Servers, 0, "a decision on an unreliable network");
             cluster.Renew();
         }
     }
@@ -370,7 +366,7 @@ public sealed class DecreeFaultScenarios
         // It doesn't learn a decision.
         second.CrashAt(EffectKind.Reply, 1, Boundary.After);
         await cluster.PassUntilAsync(500.Milliseconds(), () => proposer.HasDecided(0));
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Durations.InFlight);
         second.Node.CancelPlannedCrash();
         second.Restart();
         // The older proposer must not compete with the first server.
@@ -404,7 +400,7 @@ public sealed class DecreeFaultScenarios
     /// <summary>Two proposers can prevent each other from deciding for as long as an adversary chooses the delay of each message, as
     /// Fischer, Lynch and Paterson proved. Afterwards, they decide.</summary>
     /// <remarks>A solution that decides earlier is also right: its timeouts are shorter, or its pauses longer, than this adversary expects.
-    /// The last section of the handout explains such a run.</remarks>
+    /// OPTIONAL.md explains such a run.</remarks>
     [Scenario(Part = "A")]
     public async Task Proposers_that_preempt_each_other_finally_decide(PaxosCluster cluster)
     {
@@ -422,7 +418,7 @@ public sealed class DecreeFaultScenarios
         await cluster.PassAsync(1.Milliseconds());
         await cluster.StartAsync([proposer], 0, isNeeded: false);
         await cluster.PassUntilAsync(1.Seconds(), () => !victim.IsUp);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Durations.InFlight);
         victim.Node.CancelPlannedCrash();
         victim.Restart();
     }

@@ -20,11 +20,8 @@ public sealed class DecreeScenarios
             await proposer.StartAsync(0, value);
             await cluster.DecidesAsync(cluster.Servers);
             await cluster.PassAsync(100.Milliseconds());
-            Expect.Budget(
-                cluster.World,
-                cluster.Network.Calls - before,
-                Limits.UncontestedCalls * cluster.Servers.Count,
-                "calls for a value without a competing proposal");
+            Rules.SingleProposerCalls.Times(cluster.Servers.Count).Check(
+                cluster.World, cluster.Network.Calls - before, "calls for a value without a competing proposal");
             cluster.Renew();
         }
     }
@@ -63,11 +60,8 @@ public sealed class DecreeScenarios
             }
 
             await cluster.DecidesAsync(cluster.Servers);
-            Expect.Budget(
-                cluster.World,
-                cluster.Network.Calls - before,
-                Limits.ContestedCalls * cluster.Servers.Count,
-                "calls for one value with three competing proposers");
+            Rules.ThreeProposersCalls.Times(cluster.Servers.Count).Check(
+                cluster.World, cluster.Network.Calls - before, "calls for one value with three competing proposers");
             cluster.Renew();
         }
     }
@@ -89,7 +83,7 @@ public sealed class DecreeScenarios
             cluster.Renew();
         }
 
-        Expect.Budget(cluster.World, calls, Limits.CallsOfFiveContests, "calls for five values with nine competing proposers");
+        Rules.NineProposersCalls.Check(cluster.World, calls, "calls for five values with nine competing proposers");
     }
 
     /// <summary>Any three of five servers decide while the other two are down or cut off.</summary>
@@ -134,17 +128,9 @@ public sealed class DecreeScenarios
             var random = cluster.RandomFor(round);
             var quick = cluster.Draw(random, 3);
             await cluster.PassAsync(10.Milliseconds());
-            foreach (var slow in cluster.Except(quick))
-            {
-                foreach (var other in cluster.Except(slow))
-                {
-                    cluster.Network.SetLatency(slow.Node, other.Node, 3.Seconds(), 4.Seconds());
-                    cluster.Network.SetLatency(other.Node, slow.Node, 3.Seconds(), 4.Seconds());
-                }
-            }
-
+            cluster.SlowDownAllBut(quick);
             await cluster.StartAsync([quick[random.Next(3)]]);
-            await cluster.DecidesAsync(quick, 0, Limits.QuickDecision, "a decision while a minority is slow");
+            await cluster.DecidesAsync(Rules.SlowMinority, quick, 0, "a decision while a minority is slow");
             await cluster.ConvergeAsync();
             cluster.Renew();
         }

@@ -12,7 +12,7 @@ public sealed class ForgettingScenarios
         await cluster.PassAsync(10.Milliseconds());
         var random = cluster.RandomFor(0);
         foreach (var server in cluster.Servers)
-            Expect.Safety(server.Min == 0, $"no server is done with any instance, but Min of {server} is {server.Min} instead of 0; {Handout.See("min")}");
+            Rules.Min.Check(server.Min == 0, $"no server is done with any instance, but Min of {server} is {server.Min} instead of 0");
         for (var round = 0; round < 3; round++)
         {
             var last = 0;
@@ -66,9 +66,9 @@ public sealed class ForgettingScenarios
                 newest = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
             {
-                Expect.Safety(
+                Rules.Min.Check(
                     server.Min == min || cluster.World.IsFaultSuppressed,
-                    $"Min of {server} is {server.Min}, but {absent} is not done with instance {min}; {Handout.See("min")}");
+                    $"Min of {server} is {server.Min}, but {absent} is not done with instance {min}");
             }
 
             foreach (var server in others)
@@ -78,8 +78,7 @@ public sealed class ForgettingScenarios
             await absent.DoneAsync(newest);
             foreach (var server in cluster.Servers)
             {
-                Expect.Safety(
-                    server.Max == newest, $"Max of {server} is {server.Max}, but it has heard of instance {newest}; {Handout.See("max")}");
+                Rules.Max.Check(server.Max == newest, $"Max of {server} is {server.Max}, but it has heard of instance {newest}");
             }
 
             await cluster.GossipAsync();
@@ -144,8 +143,7 @@ public sealed class ForgettingScenarios
             }
 
             await cluster.PassAsync(100.Milliseconds());
-            Expect.Budget(
-                cluster.World, cluster.Network.Calls - before, Limits.IdleCalls, "calls for forgotten instances");
+            Rules.FinishedInstanceCalls.Check(cluster.World, cluster.Network.Calls - before, "calls for forgotten instances");
             cluster.CheckMemory();
         }
     }
@@ -235,7 +233,7 @@ public sealed class ForgettingScenarios
 
         await cluster.ConvergeAllAsync();
         await cluster.ForgetAsync(last);
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Durations.LateMessages);
         cluster.CheckMemory();
     }
 

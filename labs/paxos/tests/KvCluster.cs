@@ -11,8 +11,8 @@ public sealed class KvCluster : PaxosGroup
     public KvCluster(Trial trial)
         : base(trial, isSequence: true)
     {
-        History = new ClientHistory(World, anchor => Handout.See(anchor));
-        Patience = Limits.Operation;
+        History = new ClientHistory(World, check => check == "no-answer" ? Rules.Operation : Rules.Linearizable.WithHints(check));
+        PatienceRule = Rules.Operation;
     }
 
     /// <summary>All clients, ordered by number.</summary>
@@ -52,11 +52,7 @@ public sealed class KvCluster : PaxosGroup
 
     /// <summary>Waits for operations that were under way at the end of the faults.</summary>
     public Task ReturnAsync(params IReadOnlyList<Task> operations) => WithinAsync(
-        Limits.AfterFaults,
-        "the pending operations after the end of all faults",
-        "all clients",
-        Task.WhenAll(operations),
-        Handout.See("no-answer"));
+        Rules.AnswerAfterFaults, "the pending operations after the end of all faults", "all clients", Task.WhenAll(operations));
 
     /// <summary>Ends all faults, waits for all clients and all late messages, and then gets every key from every server. The values must
     /// match what the clients were told.</summary>
@@ -67,8 +63,8 @@ public sealed class KvCluster : PaxosGroup
         if (load is not null)
             await ReturnAsync(load.StopAsync());
 
-        await PassAsync(Limits.LateMessages);
-        Patience = Limits.AfterFaults;
+        await PassAsync(Durations.LateMessages);
+        PatienceRule = Rules.AnswerAfterFaults;
         foreach (var server in Servers)
         {
             _clients[0].ReachOnly(server);

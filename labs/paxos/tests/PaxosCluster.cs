@@ -43,13 +43,12 @@ public class PaxosCluster : PaxosGroup
     // ---- What must be decided, and what must not -----------------------------------------------------------------------------
 
     /// <summary>Waits until these servers know the decision of an instance.</summary>
-    public Task DecidesAsync(
-        IReadOnlyList<PaxosServer> servers, int sequence = 0, TimeSpan? within = null, string what = "a decision") => UntilAsync(
-            within ?? Limits.Decision,
-            what,
-            $"instance {sequence}, {Name(servers)}",
-            () => servers.All(server => server.HasDecided(sequence)),
-            Handout.See("no-decision"));
+    public Task DecidesAsync(IReadOnlyList<PaxosServer> servers, int sequence = 0, TimeSpan? within = null, string what = "a decision") =>
+        DecidesAsync(Rules.Decision.Plus((within - Rules.Decision.Limit) ?? TimeSpan.Zero), servers, sequence, what);
+
+    /// <summary>Waits until these servers know the decision of an instance, within the limit of a rule.</summary>
+    public Task DecidesAsync(TimeRule rule, IReadOnlyList<PaxosServer> servers, int sequence, string what) =>
+        UntilAsync(rule, what, $"instance {sequence}, {Name(servers)}", () => servers.All(server => server.HasDecided(sequence)));
 
     /// <summary>Checks for some time that an undecided instance stays undecided, because no server can reach a majority.</summary>
     public async Task StaysUndecidedAsync(TimeSpan time, int sequence = 0)
@@ -57,9 +56,9 @@ public class PaxosCluster : PaxosGroup
         RequireMinority(Servers);
         var before = Decided(sequence);
         await PassAsync(time);
-        Expect.Safety(
+        Rules.MajorityAccepts.Check(
             before is not null || Decided(sequence) is not { } value || World.IsFaultSuppressed,
-            $"\"{Decided(sequence)}\" was decided in instance {sequence}, but no server could reach a majority; {Handout.See("not-chosen")}");
+            $"\"{Decided(sequence)}\" was decided in instance {sequence}, but no server could reach a majority");
     }
 
     /// <summary>Ends all faults, starts the instance on all servers that don't know its decision, and waits until all servers know
@@ -70,7 +69,7 @@ public class PaxosCluster : PaxosGroup
         // Lets restarted servers run their first events.
         await PassAsync(PollInterval);
         await StartAsync(Servers.Where(server => !server.HasDecided(sequence)), sequence);
-        await DecidesAsync(Servers, sequence, Limits.AfterFaults, "a decision that every server knows, after the end of all faults");
+        await DecidesAsync(Rules.DecisionAfterFaults, Servers, sequence, "a decision that every server knows, after the end of all faults");
     }
 
     public override string Describe() =>

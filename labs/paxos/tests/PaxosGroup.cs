@@ -46,6 +46,19 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         return Create(node, server);
     }
 
+    /// <summary>Lets the messages from and to all other servers take seconds.</summary>
+    internal void SlowDownAllBut(IReadOnlyList<PaxosServer> quick)
+    {
+        foreach (var slow in Except(quick))
+        {
+            foreach (var other in Except(slow))
+            {
+                Network.SetLatency(slow.Node, other.Node, 3.Seconds(), 4.Seconds());
+                Network.SetLatency(other.Node, slow.Node, 3.Seconds(), 4.Seconds());
+            }
+        }
+    }
+
     /// <summary>Creates a fault injector that mixes faults of all kinds.</summary>
     /// <param name="round">The round whose random numbers decide the mix.</param>
     public FaultInjector Faults(int round = 0)

@@ -8,53 +8,55 @@ internal sealed partial class PaxosSearch
     private readonly Dictionary<PaxosServer, long> _callsAtLastPhase = [];
     private readonly List<int> _instances = [0];
     private int _instance;
-
-    // In some rounds, one server doesn't propose, but belongs to most majorities, and gets most faults.
-    private PaxosServer? _pivot;
     private int _values;
 
-    // The style of a round; see DrawStyle.
-    private (int Few, int All, int Unheard, int Switch, int Old, int Crash, int Race, int Equal, int Straggle) _percent;
+    // Draw sets them before the first step.
+    private PaxosOdds _odds = null!;
 
     private List<PaxosServer> Undecided => [.. _all.Where(server => IsOpen(server, _instance))];
 
     protected override void Draw()
     {
+        DrawStyle();
+        if (_sequence is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
+            _lengthenValues();
+        if (_sequence is not null && Scale.Drawn == Dimensions.Repetitions)
+            DrawManyInstances();
         for (var rounds = _sequence is null ? 1 : Dice.Between(2, 3); rounds > 0; rounds--)
         {
             DrawStyle();
             var server = AnyProposer();
-            if (_sequence is not null && _all.Count > 1 && Dice.Chance(15))
+            if (_sequence is not null && _all.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
                 ProposeTwice(server);
-            // Late replies need a ballot that is left half done, and a long struggle ends most of those.
-            var moves = _percent.Straggle > 0 && Dice.Chance(50) ? Dice.Between(2, 6) : Dice.Between(6, _sequence is null ? 45 : 20);
+            var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
+            var moves = isShort ? Dice.Between(2, 6) : Dice.Between(6, _sequence is null ? 45 : 20);
             for (var left = moves; left > 0 && _cluster.Decided(_instance) is null; left--)
             {
-                if (!Advance(server) || Dice.Chance(_percent.Switch))
+                if (!Advance(server) || Dice.Chance(_odds.OtherProposer))
                     server = AnyProposer();
             }
 
-            if (_sequence is null && Dice.Chance(_cluster.Decided(_instance) is null ? 60 : 10))
-                _leaveOut([.. Dice.Shuffled(_all).Take(_all.Count - _cluster.Majority)]);
-            // In a sequence, some decisions are left alone, so that servers can miss them.
-            if (_sequence is null || Dice.Chance(70))
-                Challenge();
+            if (_sequence is null || Dice.Chance(PaxosOdds.RivalInSequence))
+                TryToUndoDecision();
             if (_sequence is not null)
-                GoOn();
+                FinishInstance();
         }
 
         // A server that has missed an earlier decision may still try to get one.
         foreach (var instance in _instances.SkipLast(2))
         {
             _instance = instance;
-            Rival();
+            RunRival();
         }
+
+        if (_sequence is not null && Dice.Chance(PaxosOdds.EndingWithTimeLimits))
+            _checkTimesAtEnd();
     }
 
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        if (!Dice.Chance(_percent.Race))
+        if (!Dice.Chance(_odds.FaultAtPoint))
             return;
         if (point.Message is null)
             Crash(_all[point.Node.Id]);
@@ -65,18 +67,8 @@ internal sealed partial class PaxosSearch
     private void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.OneOf(0, 0, 0, 15, 60), Dice.OneOf(3, 8));
-        _pivot = _all.Count > 2 && Dice.Chance(35) ? Dice.Pick(_all) : null;
-        _percent = (
-            Few: Dice.OneOf(10, 50, 80),
-            All: Dice.OneOf(0, 0, 15, 50),
-            Unheard: Dice.OneOf(0, 15, 40),
-            Switch: Dice.OneOf(5, 25, 50),
-            Old: Dice.OneOf(0, 15, 50),
-            Crash: _pivot is null ? Dice.OneOf(0, 0, 10, 30) : Dice.OneOf(0, 30, 60),
-            Race: Dice.OneOf(0, 0, 0, 5),
-            Equal: Dice.OneOf(0, 0, 0, 0, 100),
-            Straggle: Dice.OneOf(0, 0, 0, 70));
+        _odds = new PaxosOdds(Dice, _all);
+        (RandomFaults.PerMille, RandomFaults.Left) = (_odds.FaultsPerMille, _odds.FaultCount);
     }
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
@@ -84,38 +76,38 @@ internal sealed partial class PaxosSearch
     // Lets a server take its next step as a proposer, and returns whether it should take another one.
     private bool Advance(PaxosServer server)
     {
-        if (Dice.Chance(_percent.Old))
+        if (Dice.Chance(_odds.OldMessage))
             DeliverOld(AnyVictim());
-        if (Dice.Chance(_percent.Crash))
+        if (Dice.Chance(_odds.Crash))
             Crash(AnyVictim());
-        Mislead(server);
+        DeliverOutdatedReplies(server);
 
         var waiting = Dice.Shuffled(_cluster.Except(server)).Where(other => LatestRequest(server, other) is { IsAwaited: true }).ToList();
-        if (Dice.Chance(80))
-            waiting = [.. waiting.OrderBy(other => other != _pivot)];
+        if (Dice.Chance(PaxosOdds.PivotFirst))
+            waiting = [.. waiting.OrderBy(other => other != _odds.Pivot)];
         var isNew = server.Node.Calls > _callsAtLastPhase.GetValueOrDefault(server);
-        if (waiting.Count > 0 && HasStarted(server) && (isNew || Dice.Chance(25)))
+        if (waiting.Count > 0 && HasStarted(server) && (isNew || Dice.Chance(PaxosOdds.PhaseAgain)))
             return Phase(server, waiting);
-        if (HasHeldReplies(server) && Dice.Chance(70 - _percent.Straggle))
+        if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForReplies - _odds.LateReplies))
         {
-            // Otherwise it stays as it is, and may learn much later that its value was chosen.
-            if (Dice.Chance(40))
+            // If the replies stay held, the proposer may learn much later that its value was chosen.
+            if (Dice.Chance(PaxosOdds.RepliesArrive))
                 Messages.DeliverReplies(server.Node);
             return !HasHeldReplies(server);
         }
 
-        Try(server, []);
+        ProposeOrRetry(server, []);
         // Replies to its earlier requests may come only now.
-        if (HasHeldReplies(server) && Dice.Chance(50))
+        if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.RepliesAfterNewBallot))
             Messages.DeliverReplies(server.Node);
         return true;
     }
 
     // A server waits for replies of some type, and gets only those to an earlier request of that type.
-    private bool Mislead(PaxosServer server)
+    private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
-        if (!Dice.Chance(_percent.Straggle) || !Messages.Held.Any(held =>
+        if (!Dice.Chance(_odds.LateReplies) || !Messages.Held.Any(held =>
             held is { IsReply: true, IsAwaited: true } && (held.To, held.Type) == (server.Node, latest?.Type) && held.Step < latest!.Step))
         {
             return false;
@@ -128,21 +120,32 @@ internal sealed partial class PaxosSearch
 
     private bool Phase(PaxosServer server, List<PaxosServer> waiting)
     {
-        // Requests of the type that came first only prepare a ballot, so it would be idle to stop them often.
-        var isOpening = LatestRequest(server, waiting[0])!.Type == Messages.All[0].Type;
-        var isFew = Dice.Chance(isOpening ? 5 : _percent.Few);
-        var count = isFew ? Dice.Between(0, _cluster.Majority - 2) : Dice.Chance(_percent.All) ? waiting.Count : _cluster.Majority - 1;
-        var isHeard = !Dice.Chance(isOpening ? _percent.Unheard / 2 : _percent.Unheard);
+        // The first message of a run is a request of the first phase.
+        var isFirstPhase = LatestRequest(server, waiting[0])!.Type == Messages.All[0].Type;
+        var isFew = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
+        var count = isFew ? Dice.Between(0, _cluster.Majority - 2)
+            : Dice.Chance(_odds.ReachesAll) ? waiting.Count
+            : _cluster.Majority - 1;
+        var isHeard = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
         _callsAtLastPhase[server] = server.Node.Calls;
         // A majority is enough, so the replies of the others can outlive their ballot.
-        var isOutlived = isOpening && count < waiting.Count && Dice.Chance(_percent.Straggle);
+        var isOutlived = isFirstPhase && count < waiting.Count && Dice.Chance(_odds.LateReplies);
         if (isOutlived)
             _tell(server, [.. waiting.Skip(count)]);
-        else if (!isOpening && !isFew && Dice.Chance(_percent.Straggle))
+        else if (!isFirstPhase && !isFew && Dice.Chance(_odds.LateReplies))
             count = waiting.Count;
         if (count > 0)
             (isHeard ? _ask : _tell)(server, [.. waiting.Take(count)]);
-        return isHeard && !isFew && !(isOutlived && Dice.Chance(50));
+        return isHeard && !isFew && !(isOutlived && Dice.Chance(PaxosOdds.StopAfterLatePromises));
+    }
+
+    // A majority decides many instances, and the other servers miss them all.
+    private void DrawManyInstances()
+    {
+        var (order, count) = (Dice.Shuffled(_all), Dice.Magnitude(6, ManyInstancesMax));
+        (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
+        _proposeMany(order[0], count, 0, order[1.._cluster.Majority]);
+        _instances.Add(_instance = count);
     }
 
     // One server proposes in two instances at once, and their messages arrive in any order.
@@ -150,107 +153,108 @@ internal sealed partial class PaxosSearch
     {
         var (first, group) = (Messages.All.Count, Nodes(server, [.. Dice.Shuffled(_cluster.Except(server)).Take(_cluster.Majority - 1)]));
         var earlier = _instance;
-        Try(server, []);
+        ProposeOrRetry(server, []);
         _instances.Add(_instance = _instances.Max() + 1);
-        Try(server, []);
+        ProposeOrRetry(server, []);
         for (var left = Dice.Between(4, 7) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
-            Messages.Deliver(Dice.Chance(50) ? held[0] : Dice.Pick(held));
+            Messages.Deliver(Dice.Chance(PaxosOdds.OldestMessageFirst) ? held[0] : Dice.Pick(held));
         _timeOut(server, []);
         var later = _instance;
         _instance = earlier;
-        Rival();
+        RunRival();
         _instance = later;
 
         List<SearchMessage> Held() =>
             [.. Messages.All.Skip(first).Where(one => one.IsHeld && group.Contains(one.From) && group.Contains(one.To))];
     }
 
-    private void Try(PaxosServer server, IReadOnlyList<PaxosServer> others)
+    private void ProposeOrRetry(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
-        if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(3))
-            _propose(server, Dice.Chance(_percent.Equal) ? Dice.OneOf("x", "") : $"v{++_values}", _instance, others);
+        if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(PaxosOdds.StartAgain))
+            _propose(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_values}", _instance, others);
         else
             _timeOut(server, others);
     }
 
     private void DeliverOld(PaxosServer server)
     {
-        if (RandomFaults.OldMessage(server.Node, Dice.OneOf(6, 20, 100)) is { } old)
+        if (RandomFaults.OldMessage(server.Node, Dice.Pick(PaxosOdds.OldMessageAges)) is { } old)
             Messages.Deliver(old);
     }
 
     private void Crash(PaxosServer server)
     {
-        if (Dice.Chance(5))
-            Faults.Jump(server.Node, Dice.OneOf(-3600, 3600));
+        if (Dice.Chance(PaxosOdds.ClockJumps))
+            Faults.Jump(server.Node, Dice.Pick(PaxosOdds.JumpSeconds));
         else
             Faults.Crash(server.Node, TimeSpan.Zero);
     }
 
     // ---- Undoing a decision --------------------------------------------------------------------------------------------------
 
-    private void Challenge()
+    private void TryToUndoDecision()
     {
-        (RandomFaults.Left, _percent.Race) = (0, 0);
+        (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
         if (_cluster.Decided(_instance) is null)
-            Rival();
-        var sleep = Dice.Chance(5) ? Dice.OneOf(2, 120) : 0;
+            RunRival();
+        // A vote that has expired by now lets the rival choose another value.
+        if (Scale.Drawn == Dimensions.Durations)
+            Scale.DrawNow();
         foreach (var server in Undecided)
         {
-            if (sleep > 0)
-                Time.Sleep(server.Node, sleep);
-            for (var left = 3; left > 0 && Dice.Chance(_percent.Old); left--)
+            for (var left = 3; left > 0 && Dice.Chance(_odds.OldMessage); left--)
                 DeliverOld(server);
-            if (Dice.Chance(_percent.Crash))
+            if (Dice.Chance(_odds.Crash))
                 Crash(server);
         }
 
         // Ballots that were left half done go on, and a new one begins.
-        var isRivalFirst = Dice.Chance(25);
+        var isRivalFirst = Dice.Chance(PaxosOdds.RivalFirst);
         if (isRivalFirst)
-            Rival();
+            RunRival();
         foreach (var server in Dice.Shuffled(Undecided).Where(HasStarted))
             Resume(server);
         if (!isRivalFirst)
-            Rival();
+            RunRival();
     }
 
     private void Resume(PaxosServer server)
     {
-        var isPatient = Dice.Chance(_percent.Straggle);
+        var isPatient = Dice.Chance(_odds.LateReplies);
         if (HasHeldReplies(server) && !isPatient)
             Messages.DeliverReplies(server.Node);
         for (var phases = 2; phases > 0 && IsOpen(server, _instance); phases--)
         {
-            var count = !Mislead(server) && isPatient ? _all.Count : _cluster.Majority - 1;
+            var count = !DeliverOutdatedReplies(server) && isPatient ? _all.Count : _cluster.Majority - 1;
             List<PaxosServer> others = [.. Outsiders().Where(other => LatestRequest(server, other) is { IsAwaited: true }).Take(count)];
             if (others.Count > 0)
                 _ask(server, others);
         }
     }
 
-    private void Rival()
+    private void RunRival()
     {
         var rivals = Outsiders().Take(_cluster.Majority).ToList();
         for (var tries = 0; tries < 3 && IsOpen(rivals[0], _instance); tries++)
-            Try(rivals[0], rivals[1..]);
+            ProposeOrRetry(rivals[0], rivals[1..]);
     }
 
     // Services say what they are done with, and the next instance follows: the next number, one after a gap, or an earlier one.
-    private void GoOn()
+    private void FinishInstance()
     {
-        var eagerness = Dice.OneOf(0, 70, 100, 100);
-        foreach (var server in Dice.Shuffled(_all).Where(server => Dice.Chance(eagerness) && server.Max >= 0))
+        var percent = Dice.Pick(PaxosOdds.ServicesDone);
+        foreach (var server in Dice.Shuffled(_all).Where(server => Dice.Chance(percent) && server.Max >= 0))
         {
-            _done(server, Math.Min(server.Max ?? 0, Dice.Chance(75) ? _instance : Dice.Pick(_instances)));
-            if (Dice.Chance(_percent.Crash))
+            _done(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
+            if (Dice.Chance(_odds.Crash))
                 Crash(server);
         }
 
-        if (Dice.Chance(30))
+        if (Dice.Chance(PaxosOdds.StartOldInstance))
             _propose(Dice.Pick(_all), $"v{++_values}", Dice.Pick(_instances), [Dice.Pick(_all)]);
         var last = _instances.Max();
-        _instances.Add(_instance = Dice.Chance(75) ? last + 1 : Dice.OneOf(last + 2, last + 1000, last + 1024, Math.Max(0, last - 1)));
+        _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Dice.OneOf(last + 2, last + 1000, last + 1024, Math.Max(0, last - 1));
+        _instances.Add(_instance);
     }
 
     // ---- Choices -------------------------------------------------------------------------------------------------------------
@@ -258,9 +262,9 @@ internal sealed partial class PaxosSearch
     // Servers that know the decision would only tell it, so they come last.
     private IEnumerable<PaxosServer> Outsiders() => Dice.Shuffled(_all).OrderBy(server => !IsOpen(server, _instance));
 
-    private PaxosServer AnyProposer() => Dice.Pick([.. _all.Where(server => server != _pivot)]);
+    private PaxosServer AnyProposer() => Dice.Pick([.. _all.Where(server => server != _odds.Pivot)]);
 
-    private PaxosServer AnyVictim() => _pivot is not null && Dice.Chance(90) ? _pivot : Dice.Pick(_all);
+    private PaxosServer AnyVictim() => _odds.Pivot is { } pivot && Dice.Chance(PaxosOdds.PivotIsVictim) ? pivot : Dice.Pick(_all);
 
     private bool HasStarted(PaxosServer server) => _started.Contains((server, server.Node.Incarnation, _instance));
 

@@ -6,6 +6,10 @@ namespace Labs.PaxosLab.Tests;
 internal sealed partial class PaxosSearch : PlanSearch
 {
     private const int InstanceMax = 100_000;
+    private const int ManyInstancesMax = 300;
+
+    // One value of this length is larger than the saved state may be.
+    private const int LongValueLetters = 2000;
 
     private readonly PaxosCluster _cluster;
     private readonly IReadOnlyList<PaxosServer> _all;
@@ -15,8 +19,13 @@ internal sealed partial class PaxosSearch : PlanSearch
     private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _ask;
     private readonly Action<PaxosServer, IReadOnlyList<PaxosServer>> _tell;
     private readonly Action<PaxosServer, int> _done = (_, _) => { };
-    private readonly Action<IReadOnlyList<PaxosServer>> _leaveOut = _ => { };
+    private readonly Action<PaxosServer, int, int, IReadOnlyList<PaxosServer>> _proposeMany = (_, _, _, _) => { };
+    private readonly Action _lengthenValues = () => { };
+    private readonly Action _checkTimesAtEnd = () => { };
+    private readonly PaxosEndings _endings;
     private IReadOnlyList<PaxosServer> _absent = [];
+    private bool _hasLongValues;
+    private bool _checksTimes;
 
     public PaxosSearch(PaxosCluster cluster)
         : base(cluster)
@@ -25,6 +34,7 @@ internal sealed partial class PaxosSearch : PlanSearch
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 500.Microseconds()) };
         StopClocks();
         Faults.Allow(Harm.Messages | Harm.Crash | Harm.Jump, _all);
+        cluster.DecisionLog.DemandSaves(_all);
 
         var (server, group, instance) = (StepWord.OneOf(_all), StepWord.ListOf(StepWord.OneOf(_all)), StepWord.Number(0, InstanceMax));
         _timeOut = Steps.Define("{} times out, and reaches {}", server, group, (one, others) => Meet(one, others, () => TimeOut(one)));
@@ -35,17 +45,30 @@ internal sealed partial class PaxosSearch : PlanSearch
             _sequence = new SequenceWatch(sequence);
             _propose = Steps.Define("{} proposes {} in instance {}, and reaches {}", server, StepWord.Text, instance, group, Propose);
             _done = Steps.Define("{} is done with instance {}", server, instance, Done);
+            _proposeMany = Steps.Define(
+                "{} proposes in {} instances from {} on, and reaches {}",
+                server,
+                StepWord.Number(1, ManyInstancesMax),
+                instance,
+                group,
+                ProposeMany);
+            _lengthenValues = Steps.Define("from now on, proposed values are long", () => _hasLongValues = true);
+            _checkTimesAtEnd = Steps.Define("at the end, the limits for slow and lossy links must hold", () => _checksTimes = true);
         }
         else
         {
             var propose = Steps.Define(
                 "{} proposes {}, and reaches {}", server, StepWord.Text, group, (one, value, others) => Propose(one, value, 0, others));
             _propose = (one, value, _, others) => propose(one, value, others);
-            _leaveOut = Steps.Define("after the repair, the others must first decide without {}", group, absent => _absent = absent);
+            // Saved plans have this step. New ones have the ending without a minority.
+            _ = Steps.Define("after the repair, the others must first decide without {}", group, absent => _absent = absent);
         }
 
         DefineStarts();
         NameSituations();
+        _endings = new PaxosEndings(cluster, _sequence);
+        _endings.Define(Endings);
+        Scale.Allow(Dimensions.All, PaxosOdds.Large);
     }
 
     protected override async Task FinishAsync()
@@ -54,12 +77,14 @@ internal sealed partial class PaxosSearch : PlanSearch
         if (_absent.Count > 0 && _cluster.Except(_absent) is var rest && rest.Count >= _cluster.Majority)
         {
             _cluster.Isolate(_absent);
-            await _cluster.PassAsync(Limits.InFlight);
+            await _cluster.PassAsync(Durations.InFlight);
             await _cluster.StartAsync(rest.Where(server => !server.HasDecided(0)));
-            await _cluster.DecidesAsync(rest, 0, Limits.AfterFaults, "a decision of the connected majority");
+            await _cluster.DecidesAsync(Rules.DecisionAfterFaults, rest, 0, "a decision of the connected majority");
         }
 
         await (_sequence?.ConcludeAsync() ?? _cluster.ConvergeAsync());
+        if (_checksTimes && _all.Count >= 3)
+            await _endings.CheckTimesAsync();
     }
 
     private static SimulatedNode[] Nodes(PaxosServer one, IReadOnlyList<PaxosServer> others) =>
@@ -89,18 +114,25 @@ internal sealed partial class PaxosSearch : PlanSearch
         Messages.All.Skip(first).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
     }
 
-    private void TimeOut(PaxosServer server) => Time.TimeOut(server.Node, Limits.AfterFaults);
+    private void TimeOut(PaxosServer server) => Time.TimeOut(server.Node, Rules.DecisionAfterFaults.Limit);
 
     private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) => Meet(server, others, () =>
     {
-        var calls = server.Node.Calls;
-        World.Tester.Start(() =>
-            _sequence is null ? server.StartAsync(instance, value) : SequenceWatch.StartAsync(server, instance, value));
+        var (calls, text) = (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLetters, '.') : value);
+        _endings.NoteStart(server, instance);
+        World.Tester.Start(() => _sequence is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
         Time.Settle();
         // In some designs, a proposer begins with a pause.
         if (server.Node.Calls == calls && IsOpen(server, instance))
             TimeOut(server);
     });
+
+    private void ProposeMany(PaxosServer server, int count, int first, IReadOnlyList<PaxosServer> others)
+    {
+        Scale.Grow(count);
+        for (var instance = first; instance < first + count; instance++)
+            Propose(server, $"m{instance}", instance, others);
+    }
 
     // A service knows only of instances that its server has heard of.
     private void Done(PaxosServer server, int instance)

@@ -51,19 +51,23 @@ public sealed class SequenceCluster : PaxosCluster
         {
             var sequence = Next();
             await StartAsync([server], sequence);
-            await DecidesAsync([server], sequence, Limits.UnreliableDecision, "a decision that the proposer knows");
+            await DecidesAsync(Rules.DecisionAfterFaults, [server], sequence, "a decision that the proposer knows");
         }
     }
 
     /// <summary>Waits until Min has this value on every server.</summary>
     public Task MinIsAsync(int min) => UntilAsync(
-        Limits.Decision, "the right Min on every server", $"{min}", () => Servers.All(server => server.Min == min), Handout.See("min"));
+        Rules.MinRises, "the right Min on every server", $"{min}", () => Servers.All(server => server.Min == min));
 
     /// <summary>Checks that no server has saved too much.</summary>
     public void CheckMemory()
     {
         foreach (var server in Servers)
-            Expect.DiskBudget(server, server.Node.PersistedSize, Limits.SavedState, "bytes of saved state after nearly all instances were forgotten");
+            Rules.SavedState.Check(
+                server.Node.World,
+                server.Node.PersistedSize,
+                "bytes of saved state after nearly all instances were forgotten",
+                $"look at the last save of {server}");
     }
 
     /// <summary>Ends all faults, starts each instance on the servers that don't know its decision, and waits until all servers know all
@@ -76,11 +80,10 @@ public sealed class SequenceCluster : PaxosCluster
         foreach (var sequence in DecisionLog.Begun.ToList())
             await StartAsync(Servers.Where(server => !Knows(server, sequence)), sequence);
         await UntilAsync(
-            Limits.AfterFaults,
+            Rules.DecisionAfterFaults,
             "decisions that every server knows, after the end of all faults",
             $"{DecisionLog.Begun.Count} instances",
-            () => DecisionLog.Begun.All(sequence => Servers.All(server => Knows(server, sequence))),
-            Handout.See("no-decision"));
+            () => DecisionLog.Begun.All(sequence => Servers.All(server => Knows(server, sequence))));
     }
 
     private static bool Knows(PaxosServer server, int sequence) => server.Status(sequence) is { Fate: not Fate.Pending };

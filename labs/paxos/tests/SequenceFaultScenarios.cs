@@ -17,7 +17,7 @@ public sealed class SequenceFaultScenarios
         foreach (var sequence in sequences)
             await cluster.StartAsync(cluster.Servers, sequence);
         foreach (var sequence in sequences)
-            await cluster.DecidesAsync(cluster.Servers, sequence, Limits.UnreliableDecision, "a decision on an unreliable network");
+            await cluster.DecidesAsync(Rules.DecisionAfterFaults, cluster.Servers, sequence, "a decision on an unreliable network");
     }
 
     /// <summary>If a proposer crashes or is cut off during an instance, later instances are still decided, and the open one is decided when
@@ -63,7 +63,7 @@ public sealed class SequenceFaultScenarios
             var sequence = cluster.Next();
             cluster.Partition([servers[0], servers[1]], [servers[2], servers[3]], [servers[4]]);
             await cluster.StartAsync([servers[0], servers[2]], sequence);
-            await cluster.StaysUndecidedAsync(Limits.NoDecision, sequence);
+            await cluster.StaysUndecidedAsync(Durations.NoDecision, sequence);
 
             cluster.Partition([servers[0]], [servers[1], servers[2], servers[3]], [servers[4]]);
             await cluster.DecidesAsync([servers[2]], sequence);

@@ -18,7 +18,7 @@ public sealed class SequenceScenarios
         random.Shuffle(sequences);
         var max = -1;
         foreach (var server in cluster.Servers)
-            Expect.Safety(server.Max == -1, $"{server} knows of no instance, but its Max is {server.Max} instead of -1; {Handout.See("max")}");
+            Rules.Max.Check(server.Max == -1, $"{server} knows of no instance, but its Max is {server.Max} instead of -1");
         foreach (var sequence in sequences)
         {
             await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence);
@@ -26,8 +26,7 @@ public sealed class SequenceScenarios
             max = Math.Max(max, sequence);
             foreach (var server in cluster.Servers)
             {
-                Expect.Safety(
-                    server.Max == max, $"Max of {server} is {server.Max}, but it knows the decision of instance {max}; {Handout.See("max")}");
+                Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but it knows the decision of instance {max}");
             }
         }
 
@@ -42,8 +41,7 @@ public sealed class SequenceScenarios
         await cluster.PassAsync(100.Milliseconds());
         foreach (var server in cluster.Servers)
         {
-            Expect.Safety(
-                server.Max == max, $"Max of {server} is {server.Max}, but {proposer[0]} proposes in instance {max}; {Handout.See("max")}");
+            Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer[0]} proposes in instance {max}");
         }
 
         await cluster.ConvergeAllAsync();
@@ -71,42 +69,6 @@ public sealed class SequenceScenarios
     public async Task An_instance_costs_few_messages(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        var random = cluster.RandomFor(0);
-        var servers = cluster.Servers.Count;
-        var before = cluster.Network.Calls;
-        for (var i = 0; i < 20; i++)
-        {
-            // A service may call Start again while it waits, which changes nothing.
-            var sequence = cluster.Next();
-            await cluster.StartAsync(Enumerable.Repeat(cluster.Servers[random.Next(servers)], 10), sequence);
-            await cluster.DecidesAsync(cluster.Servers, sequence);
-        }
-
-        await cluster.PassAsync(100.Milliseconds());
-        Expect.Budget(
-            cluster.World,
-            cluster.Network.Calls - before,
-            20 * Limits.UncontestedCalls * servers,
-            "calls for twenty instances, one after the other");
-
-        before = cluster.Network.Calls;
-        for (var decided = 0; decided < 20; decided++)
-            await cluster.StartAsync(cluster.Servers, decided);
-        await cluster.PassAsync(100.Milliseconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, Limits.IdleCalls, "calls for instances that are already decided");
-
-        before = cluster.Network.Calls;
-        for (var i = 0; i < 10; i++)
-        {
-            var sequence = cluster.Next();
-            await cluster.StartAsync(cluster.Servers, sequence);
-            await cluster.DecidesAsync(cluster.Servers, sequence);
-        }
-
-        Expect.Budget(
-            cluster.World,
-            cluster.Network.Calls - before,
-            10 * Limits.ContestedCalls * servers,
-            "calls for ten instances with three competing proposers");
+        await SequenceLimits.CheckCallsAsync(cluster);
     }
 }

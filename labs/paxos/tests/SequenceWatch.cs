@@ -1,6 +1,6 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks Max during a search in part B, and Min at its end.</summary>
+/// <summary>Checks Max during a search in part B, and Min and the saved state at its end.</summary>
 internal sealed class SequenceWatch
 {
     private readonly SequenceCluster _cluster;
@@ -34,6 +34,33 @@ internal sealed class SequenceWatch
         return server.DoneAsync(sequence);
     }
 
+    /// <summary>Whether a server's service still needs an instance. If not, the others may already have forgotten it.</summary>
+    public bool Needs(PaxosServer server, int sequence) => !_done.TryGetValue(server, out var done) || sequence > done.Sequence;
+
+    /// <summary>Lets all services be done with all instances, even with those whose decision they have missed, and checks that the servers
+    /// free them.</summary>
+    public async Task ForgetAllAsync()
+    {
+        var old = _cluster.DecisionLog.Begun.TakeLast(8).ToList();
+        // A service can only be done with instances that its server has heard of, so each server first proposes in a higher one.
+        _cluster.SkipBegun();
+        await _cluster.GossipAsync();
+        await _cluster.PassAsync(Durations.InFlight);
+        var last = _cluster.Servers.Min(server => server.Max) ?? -1;
+        foreach (var server in _cluster.Servers)
+            _done[server] = (server.Node.Incarnation, last);
+        await _cluster.ForgetAsync(last);
+        await _cluster.PassAsync(1.Seconds());
+        _cluster.CheckMemory();
+
+        await _cluster.PassAsync(Durations.CalmDown);
+        var before = _cluster.Network.Calls;
+        foreach (var sequence in old)
+            await _cluster.StartAsync(_cluster.Servers, sequence);
+        await _cluster.PassAsync(100.Milliseconds());
+        Rules.FinishedInstanceCalls.Check(_cluster.World, _cluster.Network.Calls - before, "calls for forgotten instances");
+    }
+
     /// <summary>Waits until all servers know all decisions, and have the Min that the calls of Done demand.</summary>
     public async Task ConcludeAsync()
     {
@@ -56,18 +83,18 @@ internal sealed class SequenceWatch
     }
 
     private static void ExpectMax(PaxosServer server, int least, string why) =>
-        Expect.Safety(!(server.Max < least), $"Max of {server} is {server.Max}, but {why} instance {least}; {Handout.See("max")}");
+        Rules.Max.Check(!(server.Max < least), $"Max of {server} is {server.Max}, but {why} instance {least}");
 
     private void CheckMax(PaxosServer server)
     {
         if (server.Max is not { } max || _max.GetValueOrDefault(server) is var before && before == (server.Node.Incarnation, max))
             return;
         _max[server] = (server.Node.Incarnation, max);
-        Expect.Safety(
+        Rules.Max.Check(
             before.Life != server.Node.Incarnation || max > before.Max,
-            $"Max of {server} went back from {before.Max} to {max} without a restart; {Handout.See("max")}");
-        Expect.Safety(
+            $"Max of {server} went back from {before.Max} to {max} without a restart");
+        Rules.Max.Check(
             max <= _cluster.DecisionLog.Begun.DefaultIfEmpty(-1).Max(),
-            $"Max of {server} is {max}, but no service has started such a high instance; {Handout.See("max")}");
+            $"Max of {server} is {max}, but no service has started such a high instance");
     }
 }

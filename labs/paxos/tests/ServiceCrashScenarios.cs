@@ -63,19 +63,19 @@ public sealed class ServiceCrashScenarios
             await cluster.PassAsync(200.Milliseconds());
             writer.ReachOnly();
             reader.ReachOnly();
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AnswerAfterFaults;
             if (round == 1)
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
                 // The last ones tell all servers what the others no longer need.
                 if (i == 15)
-                    await cluster.PassAsync(round == 0 ? Limits.LongFault : 300.Milliseconds());
+                    await cluster.PassAsync(round == 0 ? Durations.LongFault : 300.Milliseconds());
                 // Each comes from another client, because a server must not forget those that wait.
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}");
             }
 
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             // Without requests, a server saves only its next snapshot.
             foreach (var server in cluster.Servers)
                 server.CrashAt(EffectKind.Save, 1, Boundary.After);

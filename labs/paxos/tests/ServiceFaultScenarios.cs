@@ -17,24 +17,24 @@ public sealed class ServiceFaultScenarios
         clients[0].ReachOnly(minority);
         clients[1].ReachOnly(minority);
         clients[2].ReachOnly(majority);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Durations.InFlight);
 
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("k", "by a minority");
-        cluster.Patience = Limits.Rerouted;
+        cluster.PatienceRule = Rules.OtherServer;
         await clients[2].PutAsync("k", "by a majority");
         await clients[2].AppendAsync("k", ", and more");
         await clients[2].GetAsync("k");
-        await cluster.PassAsync(Limits.NoDecision);
+        await cluster.PassAsync(Durations.NoDecision);
         // Even a clerk that can't reach any server continues.
         clients[0].ReachOnly();
         clients[1].ReachOnly();
         // The time varies, because a pause that is much too long could end just then.
-        await cluster.PassAsync(Limits.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, Limits.LongFault));
-        Expect.Safety(
+        await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, Durations.LongFault));
+        Rules.Minority.Check(
             (!get.IsCompleted && !put.IsCompleted) || cluster.World.IsFaultSuppressed,
-            $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}; {Handout.See("minority")}");
+            $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}");
         cluster.EndFaults();
         await cluster.ReturnAsync(get, put);
         await cluster.ConcludeAsync();
@@ -49,7 +49,7 @@ public sealed class ServiceFaultScenarios
         Clients = 6,
         PauseMax = 20.Milliseconds(),
         Rounds = 4,
-        Least = 30,
+        Least = 3 * (int)Rules.WorkDuringFaults.Limit,
         Round = _ =>
         {
             cluster.Profile = cluster.Unreliable;
@@ -87,16 +87,16 @@ public sealed class ServiceFaultScenarios
             other.ReachOnly(servers[0]);
             cluster.Patience = null;
             var first = other.AppendAsync("k", $"other {round};");
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Durations.InFlight);
             var before = wanderer.Node.Calls;
             var second = wanderer.AppendAsync("k", $"wanderer {round};");
-            await cluster.PassUntilAsync(Limits.Faults, () => wanderer.Node.Calls - before > cluster.Servers.Count);
-            Expect.Safety(
+            await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - before > cluster.Servers.Count);
+            Rules.Minority.Check(
                 (!first.IsCompleted && !second.IsCompleted) || cluster.World.IsFaultSuppressed,
-                $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(other, wanderer)}; {Handout.See("minority")}");
+                $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(other, wanderer)}");
             cluster.EndFaults();
             await cluster.ReturnAsync(first, second);
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AnswerAfterFaults;
             await wanderer.GetAsync("k");
         }
 
@@ -122,7 +122,7 @@ public sealed class ServiceFaultScenarios
             cluster.Patience = null;
             var hanging = clients[0].AppendAsync("k", $"hangs {round};");
             await cluster.PassAsync(random.Between(1.Milliseconds(), 50.Milliseconds()));
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AnswerAfterFaults;
             for (var i = random.Next(3); i > 0; i--)
                 await Task.WhenAll(clients[1].AppendAsync("k", $"{round}.{i};"), clients[2].GetAsync("k"));
 
@@ -155,22 +155,14 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(3);
         await AskFarServerAsync(cluster, clients[0]);
         var quick = cluster.Draw(cluster.RandomFor(0), 3);
-        foreach (var slow in cluster.Except(quick))
-        {
-            foreach (var other in cluster.Except(slow))
-            {
-                cluster.Network.SetLatency(slow.Node, other.Node, 3.Seconds(), 4.Seconds());
-                cluster.Network.SetLatency(other.Node, slow.Node, 3.Seconds(), 4.Seconds());
-            }
-        }
-
+        cluster.SlowDownAllBut(quick);
         foreach (var client in clients)
             client.ReachOnly(quick);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Durations.InFlight);
         // A clerk may have to change to another server first.
-        cluster.Patience = Limits.Rerouted;
+        cluster.PatienceRule = Rules.OtherServer;
         await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
-        cluster.Patience = Limits.QuickOperation;
+        cluster.PatienceRule = Rules.OperationWithSlowMinority;
         for (var i = 0; i < 6; i++)
         {
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{i};")));
@@ -207,10 +199,10 @@ public sealed class ServiceFaultScenarios
         for (var round = 0; round < 4; round++)
         {
             cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), 3)]);
-            cluster.Patience = Limits.Rerouted;
+            cluster.PatienceRule = Rules.OtherServer;
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{round};")));
             cluster.EndFaults();
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AnswerAfterFaults;
             await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
         }
 

@@ -47,7 +47,7 @@ public sealed class ServiceScenarios
         await cluster.PassAsync(2.Seconds());
         cluster.CrashAll();
         cluster.RestartAll();
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
         foreach (var (key, value) in values)
             await clients[0].GetsAsync(key, value);
         await cluster.ConcludeAsync();
@@ -61,21 +61,14 @@ public sealed class ServiceScenarios
     {
         const int operations = 80;
         var clients = await cluster.StartAsync(10);
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
         var load = new KvWorkload(cluster) { Keys = 3, PauseMax = TimeSpan.Zero };
         var before = cluster.Network.Calls;
         load.Start(clients);
         await cluster.UntilAsync(
-            Limits.Throughput,
-            "the operations of clients that never pause",
-            "10 clients",
-            () => load.Done >= operations,
-            Handout.See("no-answer"));
-        Expect.Budget(
-            cluster.World,
-            (cluster.Network.Calls - before) / load.Done,
-            Limits.ContestedCallsPerOperation * cluster.Servers.Count,
-            "calls for each operation of clients that never pause");
+            Rules.Throughput, "the operations of clients that never pause", "10 clients", () => load.Done >= operations);
+        Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
+            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls for each operation of clients that never pause");
         await cluster.ConcludeAsync(load);
     }
 
@@ -85,15 +78,7 @@ public sealed class ServiceScenarios
     public async Task An_operation_takes_a_few_milliseconds(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
-        var start = cluster.World.Now;
-        for (var i = 0; i < 50; i++)
-            await clients[i % 3].AppendAsync("k", $"{i};");
-        Expect.Budget(
-            cluster.World,
-            (long)(cluster.World.Now - start).TotalMilliseconds,
-            Limits.MillisecondsFor50,
-            "ms for 50 operations, one after the other",
-            $"check what an operation waits for; {Handout.See("budget")}");
+        await ServiceLimits.CheckSpeedAsync(cluster, clients);
         await cluster.ConcludeAsync();
     }
 
@@ -103,24 +88,8 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task An_operation_costs_few_messages(KvCluster cluster)
     {
-        const int operations = 40;
         var clients = await cluster.StartAsync(3);
-        var before = cluster.Network.Calls;
-        for (var i = 0; i < operations; i++)
-        {
-            await clients[i % 3].PutAsync("k", $"{i};");
-            await cluster.PassAsync(cluster.RandomFor(i).Between(TimeSpan.Zero, 20.Milliseconds()));
-        }
-
-        Expect.Budget(
-            cluster.World,
-            cluster.Network.Calls - before,
-            operations * Limits.CallsPerOperation * cluster.Servers.Count,
-            "calls for 40 operations, one after the other");
-        await cluster.PassAsync(1.Seconds());
-        before = cluster.Network.Calls;
-        await cluster.PassAsync(1.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, Limits.IdleServiceCalls, "calls in a second without a client");
+        await ServiceLimits.CheckCallsAsync(cluster, clients);
         await cluster.ConcludeAsync();
     }
 
@@ -141,15 +110,15 @@ public sealed class ServiceScenarios
             if (round == 1)
                 await cluster.PassAsync(45.Seconds());
             // Servers that execute only one operation each time they look can't follow.
-            await PutLongAsync(client, 40, round);
-            await SettleAsync(cluster, client, asked);
-            await SettleAsync(cluster, client, cluster.Servers);
+            await ServiceLimits.PutLongAsync(client, 40, round);
+            await ServiceLimits.SettleAsync(cluster, client, asked);
+            await ServiceLimits.SettleAsync(cluster, client, cluster.Servers);
         }
 
         // Gets change nothing, but they fill instances, too.
         for (var i = 0; i < 200; i++)
             await client.GetAsync("short");
-        await SettleAsync(cluster, client, cluster.Servers, isReading: true);
+        await ServiceLimits.SettleAsync(cluster, client, cluster.Servers, isReading: true);
 
         await cluster.ConcludeAsync();
     }
@@ -172,10 +141,10 @@ public sealed class ServiceScenarios
             else
                 absent.Crash();
             client.ReachOnly(others);
-            await PutLongAsync(client, 12, round);
+            await ServiceLimits.PutLongAsync(client, 12, round);
             cluster.EndFaults();
-            await SettleAsync(cluster, client, others);
-            await SettleAsync(cluster, client, cluster.Servers);
+            await ServiceLimits.SettleAsync(cluster, client, others);
+            await ServiceLimits.SettleAsync(cluster, client, cluster.Servers);
         }
 
         await cluster.ConcludeAsync();
@@ -192,41 +161,13 @@ public sealed class ServiceScenarios
         await clients[0].GetsAsync("missing".PadRight(2000, '.'), "");
         for (var i = 0; i < 60; i++)
             await clients[i % 2].PutAsync("k", $"{i}");
-        await SettleAsync(cluster, clients[0], cluster.Servers);
+        await ServiceLimits.SettleAsync(cluster, clients[0], cluster.Servers);
         foreach (var server in cluster.Servers)
-            Expect.DiskBudget(server, server.Node.SnapshotSize, Limits.SnapshotSize, "bytes in a snapshot of three short values");
+            Rules.SnapshotSize.Check(
+                server.Node.World,
+                server.Node.SnapshotSize,
+                "bytes in a snapshot of three short values",
+                $"look at the last save of {server}");
         await cluster.ConcludeAsync();
-    }
-
-    // The values have 48,000 letters together.
-    private static async Task PutLongAsync(KvClient client, int count, int round)
-    {
-        for (var i = 0; i < count; i++)
-            await client.PutAsync($"long {i % 3}", $"{round}.{i}".PadRight(48_000 / count, '.'));
-    }
-
-    // A server that proposes learns from the replies how far the others are.
-    private static async Task SettleAsync(
-        KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
-    {
-        // The other servers may look for new operations only once a second.
-        for (var i = 0; i < 10; i++)
-        {
-            foreach (var server in asked)
-            {
-                client.ReachOnly(server);
-                if (isReading)
-                    await client.GetAsync("short");
-                else
-                    await client.PutAsync("short", $"{i}");
-                await cluster.PassAsync(300.Milliseconds());
-            }
-        }
-
-        foreach (var server in asked)
-        {
-            Expect.DiskBudget(
-                server, server.Node.PersistedSize, Limits.ServiceState, "bytes of saved state without the snapshot, after ten short operations");
-        }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class StressRun(KvCluster cluster)
     public int Rounds { get; init; } = 6;
 
     /// <summary>The number of operations that must be completed before the faults end.</summary>
-    public int Least { get; init; } = 10;
+    public int Least { get; init; } = (int)Rules.WorkDuringFaults.Limit;
 
     /// <summary>Injects the faults of one round, and returns at its end.</summary>
     public required Func<Random, Task> Round { get; init; }
@@ -36,7 +36,7 @@ internal sealed class StressRun(KvCluster cluster)
         var load = new KvWorkload(cluster) { Keys = Keys, PauseMax = PauseMax };
         load.Start(clients);
         var start = cluster.World.Now;
-        for (var round = 1; round <= Rounds || (load.Done < Least && cluster.World.Now - start < Limits.Faults); round++)
+        for (var round = 1; round <= Rounds || (load.Done < Least && cluster.World.Now - start < Durations.Faults); round++)
         {
             await Round(cluster.RandomFor(round));
             var late = cluster.World.Now - start - UsualLength;
@@ -44,8 +44,9 @@ internal sealed class StressRun(KvCluster cluster)
                 await cluster.PassAsync(late / 5);
         }
 
-        Expect.Progress(cluster.World, load.Done, Least, "operations while the faults went on", Handout.See("no-answer"));
-        cluster.World.NoteMargin("the operations that must get done before the faults end", cluster.World.Now - start, Limits.Faults);
+        var rule = Rules.WorkDuringFaults;
+        rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations while the faults went on");
+        cluster.World.NoteMargin("the operations that must get done before the faults end", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
     }
 }

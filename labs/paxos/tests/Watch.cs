@@ -48,25 +48,23 @@ internal sealed class Watch
     private void CheckMin(PaxosServer server, ServerMemory memory, int min)
     {
         var life = server.Node.Incarnation;
-        Expect.Safety(
-            min >= memory.Min,
-            $"Min of {server} went back from {memory.Min} to {min}{(memory.MinLife < life ? " after a restart" : "")}; {Handout.See("min")}");
+        Rules.Min.Check(
+            min >= memory.Min, $"Min of {server} went back from {memory.Min} to {min}{(memory.MinLife < life ? " after a restart" : "")}");
         var most = _decisions.MinMax(_servers.Count);
-        Expect.Safety(
+        Rules.Min.Check(
             min <= most || server.Node.World.IsFaultSuppressed,
-            $"Min of {server} is {min}, but by the Done calls of all servers it can be at most {most}; {Handout.See("min")}");
+            $"Min of {server} is {min}, but by the Done calls of all servers it can be at most {most}");
         (memory.Min, memory.MinLife) = (min, life);
     }
 
     private void Check(PaxosServer server, ServerMemory memory, int sequence, PaxosStatus? status, int min)
     {
-        Expect.Safety(
+        Rules.Status.Check(
             status is not null,
-            $"{server} returns null as the status of instance {sequence}; return new PaxosStatus(Fate.Pending) if it knows no decision; {Handout.See("rules")}");
+            $"{server} returns null as the status of instance {sequence}; return new PaxosStatus(Fate.Pending) if it knows no decision");
         var isForgotten = status.Fate == Fate.Forgotten;
-        Expect.Safety(
-            isForgotten == sequence < min,
-            $"{server} reports instance {sequence} as {status.Fate}, but its Min is {min}; {Handout.See("forgotten")}");
+        Rules.Forgotten.Check(
+            isForgotten == sequence < min, $"{server} reports instance {sequence} as {status.Fate}, but its Min is {min}");
         if (isForgotten)
         {
             memory.Settle(sequence);
@@ -80,8 +78,6 @@ internal sealed class Watch
             return;
         }
 
-        Expect.Safety(
-            !memory.HasDecided(sequence),
-            $"{server} knew the decision of instance {sequence}, but no longer does; {Handout.See("decision-lost")}");
+        Rules.DecisionStays.Check(!memory.HasDecided(sequence), $"{server} knew the decision of instance {sequence}, but no longer does");
     }
 }

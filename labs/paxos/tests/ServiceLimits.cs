@@ -1,0 +1,124 @@
+namespace Labs.PaxosLab.Tests;
+
+/// <summary>Checks the limits of part C in a service that has no operation under way.</summary>
+internal static class ServiceLimits
+{
+    /// <summary>Checks the time for fifty operations, which the clients do in turn.</summary>
+    public static async Task CheckSpeedAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
+    {
+        var start = cluster.World.Now;
+        for (var i = 0; i < 50; i++)
+            await clients[i % clients.Count].AppendAsync("k", $"{i};");
+        Rules.FiftyOperations.Check(
+            cluster.World,
+            (long)(cluster.World.Now - start).TotalMilliseconds,
+            "ms for 50 operations, one after the other",
+            "check what an operation waits for");
+    }
+
+    /// <summary>Checks the calls for operations that the clients do in turn, and then those of idle servers.</summary>
+    public static async Task CheckCallsAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
+    {
+        const int operations = 40;
+        var before = cluster.Network.Calls;
+        for (var i = 0; i < operations; i++)
+        {
+            await clients[i % clients.Count].PutAsync("k", $"{i};");
+            await cluster.PassAsync(cluster.RandomFor(i).Between(TimeSpan.Zero, 20.Milliseconds()));
+        }
+
+        Rules.OperationCalls.Times(operations * cluster.Servers.Count).Check(
+            cluster.World, cluster.Network.Calls - before, "calls for 40 operations, one after the other");
+        await cluster.PassAsync(1.Seconds());
+        before = cluster.Network.Calls;
+        await cluster.PassAsync(1.Seconds());
+        Rules.IdleCalls.Check(cluster.World, cluster.Network.Calls - before, "calls in a second without a client");
+    }
+
+    /// <summary>Checks that the servers free executed instances, and that operations which add no data don't enlarge a snapshot.</summary>
+    public static async Task CheckMemoryAsync(KvCluster cluster, KvClient client)
+    {
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
+        // The saved state can't hold these values, so each server takes a snapshot that has all earlier data.
+        for (var i = 0; i < 24; i++)
+            await client.PutAsync("short", $"{i}".PadRight(2000, '.'));
+        await SettleAsync(cluster, client, cluster.Servers);
+        // A snapshot that is a little old may still have one long value.
+        var data = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
+        await client.GetsAsync("missing".PadRight(8000, '.'), "");
+        await SettleAsync(cluster, client, cluster.Servers);
+        foreach (var server in cluster.Servers)
+        {
+            Rules.SnapshotSize.Check(
+                cluster.World,
+                Math.Max(0, server.Node.SnapshotSize - data),
+                "more bytes in a snapshot after operations that add no data",
+                $"look at the last save of {server}");
+        }
+    }
+
+    /// <summary>Checks the operations of a client while the last servers are cut off or slow, and while no server reaches
+    /// another.</summary>
+    public static async Task CheckMinorityAsync(KvCluster cluster, KvClient client)
+    {
+        List<PaxosServer> majority = [.. cluster.Servers.Take(cluster.Majority)];
+        cluster.ConnectOnly(majority);
+        cluster.PatienceRule = Rules.OtherServer;
+        await client.AppendAsync("k", "cut off;");
+
+        cluster.EndFaults();
+        cluster.SlowDownAllBut(majority);
+        client.ReachOnly(majority);
+        // A clerk may have to change to another server first.
+        cluster.PatienceRule = Rules.OperationWithSlowMinority.Plus(Durations.CalmDown);
+        await client.GetAsync("k");
+        cluster.PatienceRule = Rules.OperationWithSlowMinority;
+        await client.AppendAsync("k", "slow;");
+
+        cluster.ConnectOnly();
+        await cluster.PassAsync(Durations.LateMessages);
+        cluster.Patience = null;
+        var get = client.GetAsync("k");
+        await cluster.PassAsync(Durations.NoDecision);
+        Rules.Minority.Check(
+            !get.IsCompleted, $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(client)}");
+        cluster.EndFaults();
+        await cluster.ReturnAsync(get);
+    }
+
+    /// <summary>Puts values that have 48,000 letters together.</summary>
+    public static async Task PutLongAsync(KvClient client, int count, int round)
+    {
+        for (var i = 0; i < count; i++)
+            await client.PutAsync($"long {i % 3}", $"{round}.{i}".PadRight(48_000 / count, '.'));
+    }
+
+    /// <summary>Lets each of these servers answer ten short operations, and then checks its saved state.</summary>
+    /// <remarks>A server that proposes learns from the replies how far the others are.</remarks>
+    public static async Task SettleAsync(
+        KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
+    {
+        // The other servers may look for new operations only once a second.
+        for (var i = 0; i < 10; i++)
+        {
+            foreach (var server in asked)
+            {
+                client.ReachOnly(server);
+                if (isReading)
+                    await client.GetAsync("short");
+                else
+                    await client.PutAsync("short", $"{i}");
+                await cluster.PassAsync(300.Milliseconds());
+            }
+        }
+
+        foreach (var server in asked)
+        {
+            Rules.ServiceState.Check(
+                server.Node.World,
+                server.Node.PersistedSize,
+                "bytes of saved state without the snapshot, after ten short operations",
+                $"look at the last save of {server}");
+        }
+    }
+}
