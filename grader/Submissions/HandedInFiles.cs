@@ -18,11 +18,12 @@ internal sealed class HandedInFiles : IDisposable
     };
 
     private readonly IDisposable? _archive;
+    private readonly ArchiveBudget _budget;
+    private readonly Dictionary<string, Lazy<HandedInFiles>> _inner = [];
 
-    private HandedInFiles(string place, IEnumerable<SourceEntry> files, IDisposable? archive)
+    private HandedInFiles(string place, IEnumerable<SourceEntry> files, ArchiveBudget budget, IDisposable? archive = null)
     {
-        Place = place;
-        _archive = archive;
+        (Place, _budget, _archive) = (place, budget, archive);
         var listed = files.Take(FilesMax + 1).ToList();
         if (listed.Count > FilesMax)
         {
@@ -51,7 +52,7 @@ internal sealed class HandedInFiles : IDisposable
     public string Place { get; }
 
     /// <summary>Whether this is a folder on a disk.</summary>
-    public bool IsFolder => _archive is null;
+    public bool IsFolder { get; private init; }
 
     /// <summary>The C# files, sorted by path.</summary>
     public IReadOnlyList<SourceEntry> Sources { get; }
@@ -62,10 +63,13 @@ internal sealed class HandedInFiles : IDisposable
     /// <summary>The paths of symbolic links.</summary>
     public IReadOnlyList<string> Links { get; }
 
+    /// <summary>All files, including those that are not read. A folder is listed again on each use.</summary>
+    public IEnumerable<SourceEntry> All { get; private init; } = [];
+
     /// <summary>Lists the files of a folder or an archive.</summary>
     /// <exception cref="InputException">The archive is damaged, too large, or of an unknown kind.</exception>
     public static HandedInFiles Open(string path, ArchiveBudget budget) => Directory.Exists(path)
-        ? new HandedInFiles(path, ListFolder(path), archive: null)
+        ? new HandedInFiles(path, ListFolder(path), budget) { IsFolder = true, All = ListFolder(path, listsAll: true).Take(FilesMax) }
         : Open(SourceEntry.OnDisk(path), budget);
 
     /// <summary>Lists the files of an archive.</summary>
@@ -75,7 +79,7 @@ internal sealed class HandedInFiles : IDisposable
         var opened = Archive.Open(archive, budget);
         try
         {
-            return new HandedInFiles(archive.Path, opened.Files.Where(file => IsWanted(file.Path)), opened);
+            return new HandedInFiles(archive.Path, opened.Files.Where(file => IsWanted(file.Path)), budget, opened) { All = opened.Files };
         }
         catch
         {
@@ -84,8 +88,24 @@ internal sealed class HandedInFiles : IDisposable
         }
     }
 
+    /// <summary>Lists files that are in several places as if they were in one folder.</summary>
+    public static HandedInFiles Of(string name, IReadOnlyList<SourceEntry> files) =>
+        new(name, files.Where(file => IsWanted(file.Path)), new ArchiveBudget(ArchiveLimits.Submission)) { All = files };
+
+    /// <summary>Opens one of the <see cref="Archives"/>. It is unpacked only once, and is disposed with these files.</summary>
+    /// <inheritdoc cref="Open(string, ArchiveBudget)"/>
+    public HandedInFiles Inside(SourceEntry archive)
+    {
+        _inner.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _budget)));
+        return _inner[archive.Path].Value;
+    }
+
     /// <inheritdoc/>
-    public void Dispose() => _archive?.Dispose();
+    public void Dispose()
+    {
+        foreach (var inner in _inner.Values.Where(inner => inner.IsValueCreated)) inner.Value.Dispose();
+        _archive?.Dispose();
+    }
 
     // Ignores hidden files of git, editors and macOS, such as '.git', '.#Lock.cs' and '._Lock.cs'.
     private static bool IsWanted(string path) =>
@@ -96,7 +116,7 @@ internal sealed class HandedInFiles : IDisposable
 
     private static bool IsSkipped(ReadOnlySpan<char> name) => name.StartsWith('.') || name is "__MACOSX" or "node_modules";
 
-    private static FileSystemEnumerable<SourceEntry> ListFolder(string root) => new(
+    private static FileSystemEnumerable<SourceEntry> ListFolder(string root, bool listsAll = false) => new(
         root,
         (ref FileSystemEntry entry) =>
         {
@@ -111,7 +131,7 @@ internal sealed class HandedInFiles : IDisposable
     {
         ShouldIncludePredicate = (ref FileSystemEntry entry) =>
             !IsSkipped(entry.FileName)
-            && (IsLink(ref entry) || (!entry.IsDirectory && (IsSource(entry.FileName) || Archive.IsArchive(entry.FileName)))),
+            && (IsLink(ref entry) || (!entry.IsDirectory && (listsAll || IsSource(entry.FileName) || Archive.IsArchive(entry.FileName)))),
         ShouldRecursePredicate = (ref FileSystemEntry entry) => !IsLink(ref entry) && !IsSkipped(entry.FileName),
     };
 

@@ -8,13 +8,13 @@ namespace Labs.Grader.Submissions;
 /// <remarks>All commands read submissions through this class. <c>grader/SUBMISSIONS.md</c> describes the accepted forms.</remarks>
 /// <param name="catalog">The repository's labs.</param>
 /// <param name="lab">The lab whose sources to find.</param>
-internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
+/// <param name="labs">The names of the catalog's labs, if they are already known.</param>
+internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyList<string>? labs = null)
 {
     private const int PlacesMax = 100;
     private const int ShownMax = 5;
 
-    private readonly IReadOnlyList<string> _labs = catalog.Labs();
-    private readonly ArchiveBudget _budget = new(ArchiveLimits.Submission);
+    private readonly IReadOnlyList<string> _labs = labs ?? catalog.Labs();
     private int _places;
 
     // Other findings, to explain in the error message why there are no sources.
@@ -23,6 +23,9 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
 
     /// <summary>Whether the sources must be in the lab's own folder, because files outside it belong to the graded lab.</summary>
     public bool NeedsLabFolder { get; init; }
+
+    /// <summary>Whether a search has met something that it couldn't look into, such as a damaged archive.</summary>
+    public bool HasUnread => _unread.Count > 0;
 
     /// <summary>Reads the reference solution of a lab.</summary>
     /// <exception cref="InputException">There is no reference solution, as in a student's repository.</exception>
@@ -47,8 +50,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
             throw new InputException($"there is no file or folder {full}; give --submission a repository, a folder of it or an archive");
         try
         {
-            using var files = HandedInFiles.Open(full, _budget);
-            var found = Find(files, within: "", ArchiveLimits.NestingMax);
+            using var files = HandedInFiles.Open(full, new ArchiveBudget(ArchiveLimits.Submission));
+            var found = Find(files);
             if (found.Count == 0) return Beside(full) is { } beside ? Read(beside) : throw new InputException(NotFound(full));
             if (found.Count == 1) return found[0];
             string places = $"sources of {lab.Name} in {found.Count} places: {Shown(found.Select(sources => sources.Place))}";
@@ -60,6 +63,21 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
         {
             throw new InputException($"{full} can't be read: {error.Message}");
         }
+    }
+
+    /// <summary>Reads the sources that count: none, one set, or several if the choice is ambiguous.</summary>
+    /// <exception cref="InputException">The sources are too large.</exception>
+    public IReadOnlyList<SubmissionSources> Find(HandedInFiles files) => Find(files, within: "", ArchiveLimits.NestingMax);
+
+    /// <summary>Says why <see cref="Find(HandedInFiles)"/> has found no sources in a submission.</summary>
+    public string NotFound(string path)
+    {
+        string text = $"{path} has no C# files for the lab {lab.Name}";
+        string[] elsewhere = [.. _elsewhere.Distinct()];
+        if (elsewhere.Length > 0) text += $", only other files in {Shown(elsewhere.Select(folder => folder.Length == 0 ? "its top folder" : folder))}";
+        return _unread.Count > 0
+            ? $"{text}; {string.Join("; ", _unread.Distinct().Take(ShownMax))}"
+            : $"{text}; hand in the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
     }
 
     // For 'labs/kv-raft', the lower lab is in 'labs/raft'.
@@ -85,20 +103,21 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
             }),
         ];
         if (found.Count == 0) _elsewhere.AddRange(files.Sources.Select(file => within + (Path.GetDirectoryName(file.Path) ?? "")));
+        if (found.Count == 0) _unread.AddRange(files.All.Select(OtherForms.Describe).OfType<string>().Select(form => within + form));
         _unread.AddRange(files.Links.Select(link => $"{within}{link} is a symbolic link, which is not followed; hand in its target"));
         // Single files could be anything, so archives beside them are searched, too.
         if (places.Any(place => place.Form != SourceForm.Files)) return found;
-        if (nestedMax > 0) found.AddRange(files.Archives.SelectMany(archive => Find(archive, within, nestedMax - 1)));
+        if (nestedMax > 0) found.AddRange(files.Archives.SelectMany(archive => Find(files, archive, within, nestedMax - 1)));
         else _unread.AddRange(files.Archives.Select(archive => $"{within}{archive.Path} is nested in too many archives; hand it in directly"));
         return found;
     }
 
-    private List<SubmissionSources> Find(SourceEntry archive, string within, int nestedMax)
+    private List<SubmissionSources> Find(HandedInFiles outer, SourceEntry archive, string within, int nestedMax)
     {
         HandedInFiles files;
         try
         {
-            files = HandedInFiles.Open(archive, _budget);
+            files = outer.Inside(archive);
         }
         catch (InputException error)
         {
@@ -106,8 +125,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
             return [];
         }
 
-        using (files)
-            return Find(files, $"{within}{archive.Path}/", nestedMax);
+        return Find(files, $"{within}{archive.Path}/", nestedMax);
     }
 
     // The names of 'labs/raft' and 'labs/raft/src' show which lab they belong to.
@@ -135,16 +153,6 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab)
     {
         string root = Path.GetFullPath(Path.Combine([folder, .. above.Select(_ => ".."), .. place.Folder]));
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
-    }
-
-    private string NotFound(string path)
-    {
-        string text = $"{path} has no C# files for the lab {lab.Name}";
-        string[] elsewhere = [.. _elsewhere.Distinct()];
-        if (elsewhere.Length > 0) text += $", only other files in {Shown(elsewhere.Select(folder => folder.Length == 0 ? "its top folder" : folder))}";
-        return _unread.Count > 0
-            ? $"{text}; {string.Join("; ", _unread.Distinct().Take(ShownMax))}"
-            : $"{text}; hand in the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
     }
 
     private static string Shown(IEnumerable<string> places)

@@ -1,21 +1,16 @@
-using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using Labs.Grader.Files;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A zip or tar archive from a student, with the submissions of a class, or with a handout.</summary>
+/// <summary>A zip, tar, 7z or RAR archive from a student, with the submissions of a class, or with a handout.</summary>
 /// <remarks>No name in it is ever used as a path on the disk.</remarks>
 internal sealed class Archive : IDisposable
 {
-    private const int UnixTypeMask = 0xF000;
-    private const int UnixLink = 0xA000;
-    private const int TarMagicOffset = 257;
-
-    // A longer ending comes before one that it contains. The last five formats are not supported, which is reported only if there is
-    // nothing else.
-    private static readonly string[] Endings = [".zip", ".tar.gz", ".tgz", ".tar", ".7z", ".rar", ".gz", ".bz2", ".xz"];
+    // A longer ending comes before one that it contains.
+    private static readonly string[] Endings =
+        [".zip", ".tar.gz", ".tar.bz2", ".tar.xz", ".tgz", ".tbz2", ".txz", ".tar", ".7z", ".rar", ".gz", ".bz2", ".xz"];
 
     private readonly string _name;
     private readonly ArchiveBudget _budget;
@@ -25,7 +20,7 @@ internal sealed class Archive : IDisposable
     private Archive(string name, ArchiveBudget budget) => (_name, _budget) = (name, budget);
 
     /// <summary>The files, which can be read until the archive is disposed.</summary>
-    /// <remarks>Of a student's tar archive, only C# files and archives are listed.</remarks>
+    /// <remarks>Unless a student's archive is a zip archive, only its C# files and archives can be read.</remarks>
     public IEnumerable<SourceEntry> Files { get; private set; } = [];
 
     /// <summary>The names whose encoding the archive doesn't state, and the encoding that they were read with.</summary>
@@ -35,7 +30,7 @@ internal sealed class Archive : IDisposable
     /// <remarks>Its file is listed without those parts.</remarks>
     public string? NameOutside { get; private set; }
 
-    /// <summary>Whether a name is that of an archive, including formats that can't be read.</summary>
+    /// <summary>Whether a name is that of an archive.</summary>
     public static bool IsArchive(ReadOnlySpan<char> name) => EndingOf(name) is not null;
 
     /// <summary>Returns an archive's name without its extension, or the whole name of any other file.</summary>
@@ -67,7 +62,9 @@ internal sealed class Archive : IDisposable
         {
             archive.Dispose();
             if (error is InputException or UnauthorizedAccessException or (IOException and not EndOfStreamException)) throw;
-            // The readers of .NET report wrong headers with many kinds of exceptions, and even try to allocate the sizes in them.
+            if (error is SharpCompress.Common.CryptographicException)
+                throw new InputException($"{name} is encrypted; create the archive without a password");
+            // The readers report wrong headers with many kinds of exceptions, and even try to allocate the sizes in them.
             throw new InputException($"{name} is a damaged archive ({error.Message}); create it again");
         }
     }
@@ -116,19 +113,13 @@ internal sealed class Archive : IDisposable
 
     private List<SourceEntry> List(Encoding? names)
     {
-        byte[] start = new byte[TarMagicOffset + 5];
-        int count = _stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        byte[] start = new byte[PackedFile.StartBytes];
+        _ = _stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         _stream.Position = 0;
         if (start.AsSpan().StartsWith("PK"u8)) return ListZip(names);
-        if (start is [0x1F, 0x8B, ..]) return ListTar(new GZipStream(_stream, CompressionMode.Decompress));
-        if (count == start.Length && start.AsSpan(TarMagicOffset).SequenceEqual("ustar"u8)) return ListTar(_stream);
-        string kind = start switch
-        {
-            [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => "a RAR archive",
-            [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => "a 7z archive",
-            _ => "damaged, or not an archive",
-        };
-        throw new InputException($"{_name} is {kind}; hand in a zip archive");
+        return PackedFile.AllOf(start, _stream, bytes => _budget.AddUnpacked(_name, bytes)) is { } files
+            ? ListInOrder(files)
+            : throw new InputException($"{_name} is damaged, or not an archive; hand in a zip archive");
     }
 
     private List<SourceEntry> ListZip(Encoding? named)
@@ -150,50 +141,48 @@ internal sealed class Archive : IDisposable
     private SourceEntry ZipFile(ZipArchiveEntry entry, string path) => new(
         path,
         entry.Length,
-        ((entry.ExternalAttributes >> 16) & UnixTypeMask) == UnixLink,
+        PackedFile.IsUnixLink(entry.ExternalAttributes),
         () => entry.IsEncrypted
             ? throw new InputException($"{path} is encrypted; create the archive without a password")
             : new MeteredStream(entry.Open()) { Meter = bytes => _budget.AddKept(_name, bytes) });
 
-    // A tar archive has no table of contents, so its files are read on the way.
-    private List<SourceEntry> ListTar(Stream stream)
+    // The files can't be opened later, so they are read on the way.
+    private List<SourceEntry> ListInOrder(IEnumerable<PackedFile> packed)
     {
         var files = new List<SourceEntry>();
-        using var tar = new TarReader(new MeteredStream(stream) { Meter = bytes => _budget.AddUnpacked(_name, bytes) });
-        while (tar.GetNextEntry() is { } entry)
+        foreach (var entry in packed)
         {
             _budget.AddEntries(_name, 1);
             _budget.AddContents(_name, entry.Name.Length);
-            if (entry.EntryType is TarEntryType.Directory or TarEntryType.GlobalExtendedAttributes) continue;
+            if (entry.Content is not { } content) continue;
             string path = Normalize(entry.Name);
-            bool isLink = entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink;
-            var open = _budget.AllowsAllFiles ? KeepOnDisk(entry, files.Count) : KeepInMemory(entry, path);
-            if (open is not null) files.Add(new SourceEntry(path, entry.Length, isLink, open));
+            var open = _budget.AllowsAllFiles ? KeepOnDisk(entry.Name, content, files.Count) : KeepInMemory(path, content, entry.Length);
+            files.Add(new SourceEntry(path, entry.Length, entry.IsLink, open));
         }
 
         return files;
     }
 
-    // A file that doesn't fit is an error only if it is needed. Returns null for a file that is never needed.
-    private Func<Stream>? KeepInMemory(TarEntry entry, string path)
+    // A file that doesn't fit is an error only if it is needed.
+    private Func<Stream> KeepInMemory(string path, Stream stream, long length)
     {
-        if (!IsArchive(path) && !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) return null;
-        if (entry.Length > (IsArchive(path) ? ArchiveLimits.InnerBytesMax : SubmissionSources.FileBytesMax))
+        if (!IsArchive(path) && !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) return () => Stream.Null;
+        if (length > (IsArchive(path) ? ArchiveLimits.InnerBytesMax : SubmissionSources.FileBytesMax))
             return () => throw TooLargeInside(Path.GetFileName(path));
-        if (!_budget.CanKeep(entry.Length)) return () => throw _budget.TooMuchToKeep(_name);
-        _budget.AddKept(_name, entry.Length);
-        byte[] content = entry.DataStream is { } stream ? ReadAll(stream, entry.Length) : [];
+        if (!_budget.CanKeep(length)) return () => throw _budget.TooMuchToKeep(_name);
+        _budget.AddKept(_name, length);
+        byte[] content = ReadAll(stream, length);
         return () => new MemoryStream(content);
     }
 
-    private Func<Stream> KeepOnDisk(TarEntry entry, int number)
+    private Func<Stream> KeepOnDisk(string name, Stream content, int number)
     {
         // TarReader replaces the bytes of other encodings, so two students could get the same name.
-        if (entry.Name.Contains(Encodings.Invalid))
-            throw new InputException($"{_name} has names that are not UTF-8, such as {entry.Name}; pack the class as a zip archive");
+        if (name.Contains(Encodings.Invalid))
+            throw new InputException($"{_name} has names that are not UTF-8, such as {name}; pack the class as a zip archive");
         _unpacked ??= Directory.CreateTempSubdirectory("labs-class-");
         string copy = Path.Combine(_unpacked.FullName, $"{number}");
-        using (var file = File.Create(copy)) entry.DataStream?.CopyTo(file);
+        using (var file = File.Create(copy)) content.CopyTo(file);
         return () => File.OpenRead(copy);
     }
 }

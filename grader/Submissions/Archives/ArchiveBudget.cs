@@ -31,7 +31,7 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
             throw Refusal($"{archive} has too many files: their list is longer than the limit of {bytesMax / ArchiveLimits.Megabyte} MB");
     }
 
-    /// <summary>Counts bytes of a tar archive.</summary>
+    /// <summary>Counts unpacked bytes of a tar, 7z or RAR archive.</summary>
     public void AddUnpacked(string archive, int bytes)
     {
         if ((_unpackedBytes += bytes) > limits.UnpackedBytesMax)

@@ -2,7 +2,7 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The limits for an archive, together with all archives inside it.</summary>
 /// <param name="EntriesMax">The most files and folders.</param>
-/// <param name="UnpackedBytesMax">The most bytes that are unpacked from a tar archive, which has to be read as a whole.</param>
+/// <param name="UnpackedBytesMax">The most bytes that are unpacked from a tar, 7z or RAR archive, which has to be read as a whole.</param>
 /// <param name="Fix">What to do about an archive that is too large.</param>
 internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, string Fix)
 {

@@ -154,10 +154,13 @@ public sealed class SubmissionLocatorTests
     [TestCase("labs/relay/src/Relay.cs", ", only other files in labs/relay/src" + Advice, TestName = "Files_of_another_lab_are_refused")]
     [TestCase("labs/echo/tests/Mine.cs", ", only other files in labs/echo/tests" + Advice, TestName = "Suite_files_are_refused")]
     [TestCase("labs/echo/src/obj/Old.cs", ", only other files in labs/echo/src/obj" + Advice, TestName = "Build_output_is_refused")]
-    [TestCase("work.rar", "; work.rar is a RAR archive; hand in a zip archive", TestName = "A_RAR_archive_is_refused")]
+    [TestCase("work.bundle", "; work.bundle is a Git bundle; clone it", TestName = "A_Git_bundle_is_named")]
+    [TestCase("work.git/HEAD", "; work.git/HEAD belongs to a Git repository without checked-out files; clone it", TestName = "A_bare_clone_is_named")]
+    [TestCase("A.cs.txt", "; A.cs.txt is a C# file with another extension; rename it", TestName = "A_renamed_source_is_named")]
+    [TestCase("lab.lnk", "; lab.lnk is a shortcut; hand in the files themselves, or a zip archive of them", TestName = "A_shortcut_is_named")]
     public void A_submission_without_sources_is_refused_with_what_was_found(string path, string found)
     {
-        Write($"alice/{path}", "Rar!");
+        Write($"alice/{path}", "text");
 
         Assert.That(Refusal("alice"), Is.EqualTo($"{PathOf("alice")} has no C# files for the lab echo{found}"));
     }

@@ -1,0 +1,77 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using SharpCompress.Archives.SevenZip;
+using SharpCompress.Compressors.BZip2;
+using SharpCompress.Compressors.Xz;
+using SharpCompress.Readers;
+using SharpCompress.Readers.Rar;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>An entry of an archive that can only be read from start to end: tar, 7z or RAR.</summary>
+/// <param name="Name">The name, as the archive has it.</param>
+/// <param name="Length">The size that the archive states.</param>
+/// <param name="Content">The content, until the next entry is read; null for a folder.</param>
+/// <param name="IsLink">Whether it is a link.</param>
+internal sealed record PackedFile(string Name, long Length, Stream? Content, bool IsLink)
+{
+    /// <summary>The number of bytes at the start of an archive that show its format.</summary>
+    public const int StartBytes = TarMagicOffset + 5;
+
+    private const int TarMagicOffset = 257;
+
+    /// <summary>Reads the entries of an archive; returns null if it has none of these formats.</summary>
+    /// <param name="start">The first bytes.</param>
+    /// <param name="archive">The archive.</param>
+    /// <param name="meter">Gets the number of all bytes that are unpacked, including those of skipped files.</param>
+    /// <exception cref="SharpCompress.Common.CryptographicException">The archive has a password.</exception>
+    public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch
+    {
+        [0x1F, 0x8B, ..] => OfTar(new GZipStream(archive, CompressionMode.Decompress), meter),
+        [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => OfTar(new XZStream(archive), meter),
+        [(byte)'B', (byte)'Z', (byte)'h', ..] =>
+            OfTar(BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true), meter),
+        [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => Of(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
+        [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => Of(RarReader.OpenReader(archive), meter),
+        _ when start.AsSpan(TarMagicOffset).SequenceEqual("ustar"u8) => OfTar(archive, meter),
+        _ => null,
+    };
+
+    /// <summary>Whether a file's Unix attributes, in the upper 16 bits, are those of a symbolic link.</summary>
+    public static bool IsUnixLink(int attributes) => ((attributes >> 16) & 0xF000) == 0xA000;
+
+    private static IEnumerable<PackedFile> OfTar(Stream stream, Action<int> meter)
+    {
+        using var tar = new TarReader(new MeteredStream(stream) { Meter = meter });
+        while (tar.GetNextEntry() is { } entry)
+        {
+            yield return new PackedFile(
+                entry.Name,
+                entry.Length,
+                entry.EntryType is TarEntryType.Directory or TarEntryType.GlobalExtendedAttributes ? null : entry.DataStream ?? Stream.Null,
+                entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink);
+        }
+    }
+
+    private static IEnumerable<PackedFile> Of(IReader reader, Action<int> meter)
+    {
+        using (reader)
+        {
+            while (reader.MoveToNextEntry())
+            {
+                var entry = reader.Entry;
+                if (entry.IsEncrypted && entry.Size > 0) throw new SharpCompress.Common.CryptographicException("encrypted");
+                if (entry.IsSplitAfter) throw new InvalidDataException("it is only one of several parts");
+                bool isLink =
+                    entry is RarReaderEntry { IsRedir: true } || IsUnixLink((entry.Attrib ?? 0) << (entry is RarReaderEntry ? 16 : 0));
+                // The library would unpack a skipped file without counting it, and would do so too when the entry's stream is closed.
+                var content = entry.IsDirectory ? null
+                    : entry.Size == 0 ? Stream.Null
+                    : new MeteredStream(reader.OpenEntryStream()) { Meter = meter };
+                yield return new PackedFile(entry.Key ?? "", entry.Size, content, isLink);
+                content?.CopyTo(Stream.Null);
+                content?.Dispose();
+            }
+        }
+    }
+}
