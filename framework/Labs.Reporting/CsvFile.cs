@@ -17,8 +17,15 @@ public static class CsvFile
         return text.ToString();
     }
 
+    /// <summary>Writes a table in which only the cells that need quotation marks have them.</summary>
+    public static string WriteSparingly(IEnumerable<IEnumerable<string>> rows, char separator, string lineEnd) => string.Concat(
+        rows.Select(row => string.Join(separator, row.Select(cell => NeedsQuotes(cell, separator) ? Quote(cell) : cell)) + lineEnd));
+
     /// <summary>Adds an apostrophe to a cell that a spreadsheet would treat as a formula.</summary>
     public static string Plain(string cell) => cell is ['=' or '+' or '-' or '@' or '\t' or '\r' or '\n', ..] ? $"'{cell}" : cell;
+
+    /// <summary>Whether a cell can be read again only if it is quoted.</summary>
+    internal static bool NeedsQuotes(string cell, char separator) => cell.AsSpan().ContainsAny([separator, '"', '\r', '\n']);
 
     /// <summary>Puts a cell in quotation marks.</summary>
     internal static string Quote(string cell) => $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

@@ -24,7 +24,7 @@ public sealed class CsvTable
         {
             var cells = _rows[row].Cells;
             while (cells.Count <= column) cells.Add(new Cell("", ""));
-            bool isQuoted = cells[column].Raw.StartsWith('"') || value.AsSpan().ContainsAny([_separator, '"', '\r', '\n'])
+            bool isQuoted = cells[column].Raw.StartsWith('"') || CsvFile.NeedsQuotes(value, _separator)
                 // An empty line would vanish at the end of the text, or join the line ends around it.
                 || (value.Length == 0 && cells.Count == 1);
             cells[column] = new Cell(value, isQuoted ? CsvFile.Quote(value) : value);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using Labs.Grader.Classes;
+using Labs.Grader.Submissions;
 
 namespace Labs.Benchmarks;
 
@@ -41,21 +42,32 @@ internal static class ImportFigures
         long bytes;
         using (var zip = ZipFile.Open(download, ZipArchiveMode.Create))
         {
-            foreach (int i in all) zip.CreateEntry(nameOf(i));
+            foreach (int i in all) Write(zip, nameOf(i));
             add(zip);
         }
 
         using (var zip = ZipFile.OpenRead(download)) bytes = zip.Entries.Sum(entry => entry.Length);
         var before = Environment.CpuUsage.TotalTime;
-        var settings = new ImportSettings { Lab = "lab1", Roster = Roster.Read(roster) };
-        var import = ClassImport.Read(download, new ResultsFolder(Path.Combine(folder.FullName, "out")), settings);
-        int matched = new MatchingTable(import, _ => CloneState.None).Rows
+        var catalog = new LabCatalog(Installation.Folder);
+        var settings = new ImportSettings { Roster = Roster.Read(roster) }.For(
+            catalog, catalog.Labs().Select(catalog.LabOf).First(lab => lab.BuildsOn.Count == 0), withReference: []);
+        var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.FullName, "out")), settings);
+        var rules = new CourseRules(import.Authorship, deadline: null);
+        int matched = new MatchingTable(import, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]).Rows
             .Count(row => row is { Source: MatchingTable.OfRoster, Outcome: Outcome.Graded });
         double seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{title,-16} {matched,6:N0} of {students,6:N0} matched, {bytes / 1e6,4:0} MB: {seconds:0.00} s"));
         folder.Delete(recursive: true);
+    }
+
+    private static void Write(ZipArchive zip, string name)
+    {
+        using var file = zip.CreateEntry(name).Open();
+        using var inner = name.EndsWith(".zip", StringComparison.Ordinal) ? new ZipArchive(file, ZipArchiveMode.Create) : null;
+        using var source = inner?.CreateEntry("Work.cs").Open() ?? file;
+        source.Write("class Work;"u8);
     }
 
     private static void WriteMetadata(ZipArchive zip, int students, int attempts)

@@ -18,6 +18,16 @@ internal sealed partial class BatchCommand
         Description = "When the lab is due and what being late costs: '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days', or a file with this line",
     };
 
+    private readonly Option<string?> _attempts = new Option<string?>("--attempts")
+    {
+        Description = "Which of a student's attempts counts (default: the latest, but ask if it gets nothing and another gets points)",
+    }.AcceptOnlyFromAmong("latest", "best");
+
+    private readonly Option<bool> _detailedStatus = new("--detailed-status")
+    {
+        Description = "Exit with status 4 if a case is unresolved, so that status 1 means only that points were lost",
+    };
+
     private readonly Option<string?> _gradeFile = new("--grade-file", "--canvas")
     {
         HelpName = "FILE",
@@ -36,21 +46,32 @@ internal sealed partial class BatchCommand
         Description = "Write a report for each student to this folder, and an archive of comments for Canvas",
     };
 
-    private Option[] ResultOptions => [_regrade, _deadline, _gradeFile, _gradeColumn, _feedback];
+    private Option[] ResultOptions => [_regrade, _deadline, _attempts, _gradeFile, _gradeColumn, _feedback, _detailedStatus];
 
     // The platforms' grade files, which also list the students.
     private IEnumerable<UserPath> GradeFiles(ParseResult parsed) =>
         _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : [];
 
-    private CourseRules Rules(ParseResult parsed, Suite suite, Authorship authorship, IReadOnlyList<Student> students)
+    private CourseRules Rules(ParseResult parsed, Suite suite, Authorship authorship)
     {
         var adjustments = _context.PathOf(parsed.GetValue(_out)) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
         var deadline = _context.PathOf(parsed.GetValue(_deadline)) is { } rule ? Deadline.Read(rule) : null;
-        return new CourseRules(authorship, students, deadline, adjustments)
+        return new CourseRules(authorship, deadline, adjustments)
         {
             Rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments),
+            Attempts = parsed.GetValue(_attempts) switch
+            {
+                "latest" => AttemptPolicy.Latest,
+                "best" => AttemptPolicy.Best,
+                _ => AttemptPolicy.Ask,
+            },
         };
     }
+
+    private int StatusOf(ParseResult parsed, bool hasQuestions, bool hasLostPoints) =>
+        hasQuestions && parsed.GetValue(_detailedStatus) ? ExitStatus.Undecided
+        : hasQuestions || hasLostPoints ? ExitStatus.PointsLost
+        : ExitStatus.Passed;
 
     // Reports problems with the grade file now, not after hours of grading.
     private GradeFile? ReadGradeFile(ParseResult parsed, BatchRequest request) =>

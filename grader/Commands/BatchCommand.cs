@@ -88,14 +88,15 @@ internal sealed partial class BatchCommand
         if (folder is null && !parsed.GetValue(_dryRun)) throw new InputException("--out is missing; add --out DIR, the folder for the results");
         var results = new ResultsFolder(folder ?? (UserPath)Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
         var (import, request) = Read(parsed, results);
-        var matching = new ImportReport(import, request, _context.Cancel);
+        var plan = Plan(request.Shard is null || parsed.GetValue(_dryRun) ? request.Submissions : request.Share, request, results);
+        var matching = new ImportReport(import, request.Rules, plan);
         var report = new BatchReport(Screen.Open(_context), request, results.Folder.Shown, parsed.GetValue(_quiet));
         if (parsed.GetValue(_dryRun))
         {
             ReadGradeFile(parsed, request);
             if (folder is not null) matching.Write(results);
             report.PrintDryRun(matching, hasFolder: folder is not null);
-            return import.Authorship.Unresolved.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
+            return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
         var files = OpenResults(parsed, request, results);
@@ -104,58 +105,68 @@ internal sealed partial class BatchCommand
         foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown)).Concat(files.Notes()))
             report.Print(line);
         if (request.Shard is null) matching.Write(results);
-        import.Listing.Copies.Write();
-        return Grade(parsed, request, results, files, report);
+        import.Listing.Unpacker.Write();
+        return Grade(parsed, request, results, files, report, rows =>
+            new ImportReport(import, request.Rules, [.. rows.UnionBy(plan, row => row.Submission.Name)]).Write(results));
     }
 
-    private int Grade(ParseResult parsed, BatchRequest request, ResultsFolder results, ClassFiles files, BatchReport report)
+    // Applies all rules that need no trials. Reading a clone takes several processes, so that is done for many at once.
+    private GradedSubmission[] Plan(IReadOnlyList<ClassSubmission> submissions, BatchRequest request, ResultsFolder results)
+    {
+        var clones = submissions.Select(submission => submission.First.Git).OfType<Lazy<CloneState>>();
+        Threads.ForEach(clones, request.Jobs, (clone, _, _) => _ = clone.Value, _context.Cancel);
+        return [.. submissions.Select(submission => request.Rules.Apply(submission, stored: null, results.Of(submission).Find))];
+    }
+
+    private int Grade(
+        ParseResult parsed, BatchRequest request, ResultsFolder results, ClassFiles files, BatchReport report,
+            Action<IReadOnlyList<GradedSubmission>> ask)
     {
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)
             report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, _context.Cancel)));
         report.Watch(() => run.Run(report.Finished, _context.Cancel));
-        foreach (var (student, reason) in run.Failed) _context.Error.WriteLine($"labs: {student}: {PlainText.Lines(reason)}");
+        foreach (var (submission, reason) in run.Failed) _context.Error.WriteLine($"labs: {submission}: {PlainText.Lines(reason)}");
         var rows = run.Rows();
         if (request.Shard is null)
         {
             foreach (string line in files.Write(rows, run.Replaced)) report.Print(line);
+            ask(rows);
         }
 
         foreach (string line in files.Warnings(rows)) report.Write(line);
         report.PrintOutdated(run.Outdated);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;
-        var share = request.Share.Select(student => student.Name).ToHashSet();
-        return request.Rules.Authorship.Unresolved.Count == 0
-            && rows.All(row => !share.Contains(row.Student.Name) || row.Result?.Score == row.Result?.MaxScore)
-            ? ExitStatus.Passed
-            : ExitStatus.PointsLost;
+        var share = request.Share.Select(submission => submission.Name).ToHashSet();
+        bool hasLostPoints = rows.Any(row => share.Contains(row.Submission.Name) && row.Result?.Score != row.Result?.MaxScore);
+        return StatusOf(parsed, request.Rules.Questions(rows).Count > 0, hasLostPoints);
     }
 
     // A preview is pointless if the full grading is quick.
     private int? PreviewTrials(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
         if (parsed.GetValue(_preview) is { } trials) return trials;
-        bool isLong = request.Share.Count(student => !results.Has(student)) >= PreviewStudentsMin
+        bool isLong = request.Share.Count(submission => !results.Of(submission).HasResult) >= PreviewStudentsMin
             && request.Scenarios.All(scenario => (request.Trials ?? scenario.Trials) >= PreviewTrialsMin);
         return isLong && request.Shard is null && request.Only is null ? 1 : null;
     }
 
-    private IReadOnlyList<Student>? Only(ParseResult parsed, ClassImport import)
+    private IReadOnlyList<ClassSubmission>? Only(ParseResult parsed, ClassImport import)
     {
-        var students = import.Students;
+        var submissions = import.Submissions;
         if (parsed.GetValue(_only) is not { Length: > 0 } names) return null;
         if (parsed.GetValue(_shard) is not null) throw new InputException("--only and --shard can't be combined; use one of them");
         return [.. names.Select(Find).Distinct()];
 
-        Student Find(string name) =>
-            students.FirstOrDefault(student => student.Entries.Contains(name))
-            ?? students.FirstOrDefault(student => name.Equals(student.Name, StringComparison.OrdinalIgnoreCase))
+        ClassSubmission Find(string name) =>
+            submissions.FirstOrDefault(submission => submission.Entries.Contains(name))
+            ?? submissions.FirstOrDefault(submission => name.Equals(submission.Name, StringComparison.OrdinalIgnoreCase))
             ?? (import.Settings.Roster.Index.Find(Person.Called(name), isTurned: true).Rows is [var member]
-                ? students.FirstOrDefault(student => import.Authorship.Of(student).Any(author => author.Login == member.Login))
+                ? submissions.FirstOrDefault(submission => import.Authorship.Of(submission).Any(author => author.Login == member.Login))
                 : null)
-            ?? throw new InputException($"the class has no student '{name}'; {Nearest.Hint(name, students.Select(student => student.Name), "a student's name is the name of the folder")}");
+            ?? throw new InputException($"the class has no student '{name}'; {Nearest.Hint(name, submissions.Select(submission => submission.Name), "a student's name is the name of the folder")}");
     }
 
     private (ClassImport Import, BatchRequest Request) Read(ParseResult parsed, ResultsFolder results)
@@ -163,23 +174,18 @@ internal sealed partial class BatchCommand
         var catalog = LabCatalog.Find(_context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
         var lab = suite.Suite.Lab;
-        var skeleton = new SubmissionChoice(catalog, Given: null, parsed.GetValue(_withReference) ?? []);
+        var course = new SubmissionChoice(catalog, Given: null, parsed.GetValue(_withReference) ?? []);
         // Otherwise, a wrong name would cost all students their points.
-        skeleton.CheckReferences(lab);
-        string unchanged = SubmissionCheck.HashOf(skeleton, lab);
-        var settings = _classOptions.Read(parsed, _context, lab.Name, GradeFiles(parsed))
-            with { Decisions = Decisions.Read(results.Folder) };
-        var import = ClassImport.Read(_context.PathOf(parsed.GetRequiredValue(_class)), results, settings, IsUntouched);
-        return (import, Request(parsed, suite, skeleton, unchanged, import));
-
-        // Only a repository is handed in without any change.
-        bool IsUntouched(Student student) => student is { IsCopy: false, Refusal: null } && unchanged.Length > 0
-            && Directory.Exists(student.Path) && SubmissionCheck.HashOf(skeleton with { Given = student.Path }, lab) == unchanged;
+        course.CheckReferences(lab);
+        var settings = _classOptions.Read(parsed, _context, GradeFiles(parsed)).For(catalog, lab, course.WithReference);
+        var import = ClassImport.Read(
+            _context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
+        return (import, Request(parsed, suite, course, import));
     }
 
-    private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice skeleton, string unchanged, ClassImport import)
+    private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice course, ClassImport import)
     {
-        var catalog = skeleton.Catalog;
+        var catalog = course.Catalog;
         var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
         SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
         // An earlier release may have read the same file as another secret.
@@ -190,13 +196,12 @@ internal sealed partial class BatchCommand
             Suite = suite,
             Catalog = catalog,
             Scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null),
-            Students = import.Students,
+            Submissions = import.Submissions,
             Only = Only(parsed, import),
-            Rules = Rules(parsed, suite.Suite, import.Authorship, import.Students),
+            Rules = Rules(parsed, suite.Suite, import.Authorship),
             Regrade = parsed.GetValue(_regrade),
-            Standing = new Standing(unchanged),
-            WithReference = skeleton.WithReference,
-            ReferenceHash = SubmissionCheck.HashOfReferences(catalog, skeleton.WithReference),
+            WithReference = course.WithReference,
+            ReferenceHash = SubmissionCheck.HashOfReferences(catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),
             Secret = secret,
             ShowsSeeds = secret is null || parsed.GetValue(_showSeeds),

@@ -11,7 +11,7 @@ internal sealed class ClassOptions
     private readonly Option<string?> _roster = new("--roster")
     {
         HelpName = "FILE",
-        Description = "The students, as a CSV file or a workbook with a column for logins, e-mail addresses or student numbers, or as a platform's gradebook; a group's submission counts for each member who has not handed in another",
+        Description = "The students, as a CSV file or a workbook with a column for logins, e-mail addresses or student numbers, or as a platform's gradebook",
     };
 
     private readonly Option<string[]> _columns = new("--roster-column")
@@ -20,7 +20,7 @@ internal sealed class ClassOptions
         Description = "The roster's column for a field, as in login=Account; group= ignores the groups; can be repeated",
     };
 
-    private readonly Option<string?> _sheet = new("--roster-sheet") { HelpName = "NAME", Description = "The roster's sheet in a workbook (default: the first)" };
+    private readonly Option<string?> _sheet = new("--roster-sheet") { HelpName = "NAME", Description = "The roster's sheet in a workbook (default: the first with students' ids)" };
 
     private readonly Option<string?> _platform = new("--platform")
     {
@@ -34,15 +34,19 @@ internal sealed class ClassOptions
         Description = "The encoding of the roster and of the names in the download if they are not Unicode, such as gbk (default: the most likely one)",
     };
 
+    private readonly Option<string?> _teams = new Option<string?>("--teams")
+    {
+        Description = "Whether the roster's groups are teams, whose members share a submission (default: ask if they may be tutorials)",
+    }.AcceptOnlyFromAmong("yes", "no");
+
     /// <summary>The options, to add to a command.</summary>
-    public IEnumerable<Option> All => [_roster, _columns, _sheet, _platform, _encoding];
+    public IEnumerable<Option> All => [_roster, _columns, _sheet, _platform, _encoding, _teams];
 
     /// <summary>Reads the options, and the roster.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="context">The command's context.</param>
-    /// <param name="lab">The lab's name.</param>
     /// <param name="gradeFiles">The platforms' grade files, which add ids to the roster, or are the roster if there is no other.</param>
-    public ImportSettings Read(ParseResult parsed, CommandContext context, string lab, IEnumerable<UserPath> gradeFiles)
+    public ImportSettings Read(ParseResult parsed, CommandContext context, IEnumerable<UserPath> gradeFiles)
     {
         var options = new RosterOptions
         {
@@ -57,7 +61,14 @@ internal sealed class ClassOptions
         var roster = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).Aggregate(
             file is null ? Roster.None : Roster.Read(file, options),
             (known, other) => known.With(Roster.Read(other, new RosterOptions { Encoding = options.Encoding })));
-        return new ImportSettings { Lab = lab, Roster = roster, Platform = platform, Encoding = options.Encoding };
+        return new ImportSettings
+        {
+            Roster = roster,
+            Platform = platform,
+            Encoding = options.Encoding,
+            HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,
+            Cancel = context.Cancel,
+        };
     }
 
     private static Platform PlatformNamed(string name) =>

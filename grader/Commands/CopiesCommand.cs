@@ -52,13 +52,13 @@ internal sealed class CopiesCommand(CommandContext context)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
         var known = Fingerprints.AllOf(skeleton);
-        var settings = _classOptions.Read(parsed, context, name, gradeFiles: []);
+        var settings = _classOptions.Read(parsed, context, gradeFiles: []).For(catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [
             .. Read(catalog, lab, context.PathOf(parsed.GetRequiredValue(_class)), results, settings, known),
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => context.PathOf(given))
                let place = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
-               from old in Read(catalog, lab, folder, results, new ImportSettings { Encoding = settings.Encoding }, known)
+               from old in Read(catalog, lab, folder, results, settings with { Roster = Roster.None, Platform = null }, known)
                select old with { Name = $"{place}/{old.Name}", Folder = $"{place}-{old.Folder}", IsKnown = true },
         ];
         var pairs = SimilarPair.Among(submissions);
@@ -75,29 +75,30 @@ internal sealed class CopiesCommand(CommandContext context)
     private IEnumerable<ComparedSubmission> Read(
         LabCatalog catalog, Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
     {
-        var (_, listing, authorship) = ClassImport.Read(folder, results, settings);
-        listing.Copies.Write();
-        foreach (var student in listing.Students)
+        var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
+        listing.Unpacker.Write();
+        foreach (var submission in listing.Submissions)
         {
+            var work = submission.Candidates.FirstOrDefault(one => one is { Refusal: null, IsUnchanged: false }, submission.First);
             IReadOnlyList<SourceFile> files;
             try
             {
-                if (student.Refusal is { } refusal) throw new InputException(refusal);
-                files = new SubmissionChoice(catalog, student.Path, WithReference: []).Read(lab).Files;
+                if (work.Refusal is { } refusal) throw new InputException(refusal);
+                files = new SubmissionChoice(catalog, work.Path, WithReference: []).Read(lab).Files;
             }
             catch (InputException error)
             {
-                context.Error.WriteLine($"labs: {student.Name} is left out: {PlainText.Line(error.Message)}");
+                context.Error.WriteLine($"labs: {submission.Name} is left out: {PlainText.Line(error.Message)}");
                 continue;
             }
 
-            var authors = authorship.Of(student);
+            var authors = authorship.Of(submission);
             string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
             string? group = authors.Select(author => author.Group).FirstOrDefault(one => one.Length > 0);
             yield return new ComparedSubmission(
-                student.Name + names, group ?? $"{folder}/{student.Name}", files, new Fingerprints(files, known))
+                submission.Name + names, group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, known))
             {
-                Folder = student.Name,
+                Folder = submission.Name,
             };
         }
     }

@@ -120,7 +120,7 @@ internal sealed class QuizCommand
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
         foreach (string line in import.Facts().Concat(import.Warnings())) _context.Print(PlainText.Lines(line));
         ReportCases(import, results);
-        import.Listing.Copies.Write();
+        import.Listing.Unpacker.Write();
 
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
@@ -150,13 +150,10 @@ internal sealed class QuizCommand
 
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
-        string unchanged = SubmissionCheck.HashOf(course, lab);
         var settings = _classOptions.Read(
-            parsed, _context, lab.Name, _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : []);
-        return ClassImport.Read(download, results, settings with { Decisions = Decisions.Read(results.Folder) }, IsUntouched);
-
-        bool IsUntouched(Student student) => student is { IsCopy: false, Refusal: null } && unchanged.Length > 0
-            && Directory.Exists(student.Path) && SubmissionCheck.HashOf(course with { Given = student.Path }, lab) == unchanged;
+            parsed, _context, _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : []);
+        settings = settings.For(course.Catalog, lab, course.WithReference) with { Decisions = Decisions.Read(results.Folder) };
+        return ClassImport.Read(download, results.Layout, settings);
     }
 
     private void ReportCases(ClassImport import, ResultsFolder results)

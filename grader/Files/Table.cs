@@ -32,6 +32,9 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The sheet's name; null for a text file.</summary>
     public string? Sheet { get; init; }
 
+    /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
+    public IReadOnlyList<string> OtherSheets { get; init; } = [];
+
     /// <summary>Reads a table. The content determines the format, not the name.</summary>
     /// <param name="path">The file.</param>
     /// <param name="encoding">The encoding of a text file that is not Unicode; null to guess it.</param>

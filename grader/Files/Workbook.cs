@@ -63,14 +63,18 @@ internal static class Workbook
             bool isShown = reader.VisibleState is null or "visible" && reader.FieldCount > 0;
             bool isWanted = sheet is null ? isShown : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
             if (chosen is null && isWanted) chosen = (reader.Name, Rows(name, reader));
-            else if (isShown) others.Add($"'{reader.Name}'");
+            else if (isShown) others.Add(reader.Name);
         }
         while (reader.NextResult());
 
-        string rest = string.Join(", ", others);
+        string rest = string.Join(", ", others.Select(other => $"'{other}'"));
         if (chosen is not var (title, rows))
             throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {rest}");
-        return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {rest})")}") { Sheet = title };
+        return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {rest})")}")
+        {
+            Sheet = title,
+            OtherSheets = others,
+        };
     }
 
     // Formats can reach far below the last value, so blank rows at the end are dropped, and don't count.

@@ -7,18 +7,18 @@ namespace Labs.Grader.Classes;
 internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing, Authorship Authorship)
 {
     /// <summary>The submissions to grade, sorted by name.</summary>
-    public IReadOnlyList<Student> Students => Authorship.Students;
+    public IReadOnlyList<ClassSubmission> Submissions => Authorship.Submissions;
 
     /// <summary>Reads a class, without writing anything.</summary>
     /// <param name="path">The download: a folder or an archive.</param>
     /// <param name="results">The folder for the results.</param>
     /// <param name="settings">The roster, the decisions and the options.</param>
-    /// <param name="isUntouched">Whether a submission is the unchanged skeleton.</param>
     /// <exception cref="InputException">The download can't be read, or a decision names an unknown student.</exception>
-    public static ClassImport Read(UserPath path, ResultsFolder results, ImportSettings settings, Func<Student, bool>? isUntouched = null)
+    public static ClassImport Read(UserPath path, ResultsLayout results, ImportSettings settings)
     {
         var listing = ClassFolder.List(path, results, settings);
-        return new ClassImport(settings, listing, new Authorship(settings.Roster, listing.Students, settings.Decisions, isUntouched));
+        return new ClassImport(
+            settings, listing, new Authorship(settings.Roster, listing.Submissions, settings.Decisions, settings.HasTeams));
     }
 
     /// <summary>Says how the download and the rosters were read, one sentence each.</summary>
@@ -27,7 +27,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <summary>Lists what the instructor should check, apart from the unresolved cases, one sentence each.</summary>
     public IEnumerable<string> Warnings()
     {
-        var known = Listing.Students.SelectMany(student => student.Entries.Append(student.Name))
+        var known = Listing.Submissions.SelectMany(submission => submission.Names.Concat(submission.Labels))
             .Concat(Listing.LeftOut.Select(entry => entry.Name))
             .Concat(Listing.IgnoredNames);
         return

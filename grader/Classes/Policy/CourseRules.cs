@@ -3,21 +3,23 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The course's rules that turn a result into points: the authors, the scenarios' points, the deadline, and the instructor's
-/// adjustments, in this order.</summary>
+/// <summary>The course's rules that turn a result into points: the authors, the version, the scenarios' points, the deadline, and
+/// the instructor's adjustments, in this order.</summary>
 internal sealed class CourseRules
 {
     private const int LateDaysMax = 60;
 
-    private readonly IReadOnlyList<Student> _submissions;
+    private readonly bool _haveTimes;
     private readonly ILookup<string?, Recipient> _recipients;
 
     /// <summary>Makes the rules of a class.</summary>
     /// <exception cref="InputException">An adjustment fits no student.</exception>
-    public CourseRules(Authorship authorship, IReadOnlyList<Student> submissions, Deadline? deadline, AdjustmentFile? adjustments = null)
+    public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
-        (Authorship, _submissions, Deadline) = (authorship, submissions, deadline);
-        _recipients = Recipient.All(authorship, submissions, adjustments ?? AdjustmentFile.None).ToLookup(one => one.Submission?.Name);
+        (Authorship, Deadline) = (authorship, deadline);
+        _haveTimes =
+            authorship.Submissions.Count(one => one.First is { At: not null } or { Git: not null }) * 2 > authorship.Submissions.Count;
+        _recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None).ToLookup(one => one.Submission?.Name);
     }
 
     /// <summary>The authors of each submission.</summary>
@@ -29,6 +31,9 @@ internal sealed class CourseRules
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new();
 
+    /// <summary>The rule for a student with several attempts.</summary>
+    public AttemptPolicy Attempts { get; init; }
+
     /// <summary>The zone of all times that have none.</summary>
     public DateTimeZone Zone => Deadline?.Zone ?? Zones.OfMachine;
 
@@ -37,39 +42,49 @@ internal sealed class CourseRules
         ? $"{zone.Id}, from the deadline"
         : $"{Zone.Id}, from this machine; a zone in --deadline gives the same points on all machines";
 
-    /// <summary>Applies the rules to a result.</summary>
-    public GradedSubmission Apply(Student student, LabResult? stored)
-    {
-        var result = stored is null ? null : Rubric.Apply(stored);
-        var authors = Authorship.Of(student);
-        var handedIn = TimeOf(student, result);
-        int extraDays = authors.Select(author => author.ExtraDays).Append(0).Max();
-        int days = handedIn is { } at && Deadline is not null ? Deadline.DaysLate(at, extraDays) : 0;
-        bool isUnknown = result is null || (result.Score > 0 && IsLateWithoutTime(student));
-        Grade[] grades = [.. _recipients[student.Name].Select(GradeOf)];
-        return new GradedSubmission(student, result)
-        {
-            Authors = authors,
-            HandedInAt = handedIn,
-            DaysLate = days,
-            Score = ScoreWith(lateDays: 0),
-            Grades = grades,
-            Hold = Authorship.CaseOf(student)?.Problem
-                ?? (result is not null && grades.Any(grade => grade.Score is null) ? "marked as late, but the time is unknown" : null),
-        };
+    /// <summary>Chooses the version of a submission that counts.</summary>
+    /// <param name="submission">The submission.</param>
+    /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change the choice.</param>
+    public (Candidate Counted, OpenQuestion? Question) Choose(ClassSubmission submission, Func<Candidate, LabResult?> resultOf) =>
+        new VersionChoice(
+            Attempts,
+            candidate => new Lateness(candidate, Authorship.Of(submission), Deadline),
+            candidate => resultOf(candidate) is { } stored ? Rubric.Apply(stored) : null).Of(submission);
 
-        int ScoreWith(int lateDays) => handedIn is { } time && Deadline is not null
-            ? (Deadline with { FreeDays = Deadline.FreeDays + lateDays }).ScoreOf(result?.Score ?? 0, time, extraDays)
-            : result?.Score ?? 0;
+    /// <summary>Applies the rules to a submission.</summary>
+    /// <param name="submission">The submission.</param>
+    /// <param name="stored">The result that counts; null before the grading, or if the grader failed.</param>
+    /// <param name="resultOf">Returns the stored result of one of several versions, or null.</param>
+    public GradedSubmission Apply(ClassSubmission submission, LabResult? stored, Func<Candidate, LabResult?>? resultOf = null)
+    {
+        var (counted, question) = Choose(submission, one => resultOf?.Invoke(one) ?? (one.Hash == stored?.SubmissionHash ? stored : null));
+        var result = stored is null ? null : Rubric.Apply(stored);
+        var authors = Authorship.Of(submission);
+        var lateness = new Lateness(counted, authors, Deadline, result?.HandedInAt);
+        question ??= QuestionOn(submission, counted, result is { Score: 0 } || counted.IsUnchanged ? null : lateness.Doubt(_haveTimes));
+        var recipients = _recipients[submission.Name].ToList();
+        bool isSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.Adjustments.Any(one => one.IsOverride));
+        return new GradedSubmission(submission, result)
+        {
+            Counted = counted,
+            Authors = authors,
+            HandedInAt = lateness.At,
+            DaysLate = lateness.Days,
+            Score = lateness.ScoreOf(result?.Score ?? 0),
+            Grades = [.. recipients.Select(GradeOf)],
+            Hold = Authorship.CaseOf(submission) is { } open ? OpenQuestion.Of(open) : isSet ? null : question,
+        };
 
         Grade GradeOf(Recipient recipient)
         {
+            if (result is null) return new Grade(recipient, null, 0, GradeState.Failed);
             decimal?[] scores =
             [
-                .. Enumerable.Range(0, Math.Min(days, LateDaysMax) + 1)
-                    .Select(lateDays => Adjustment.Apply(isUnknown ? null : ScoreWith(lateDays), recipient.Adjustments)),
+                .. Enumerable.Range(0, Math.Min(lateness.Days, LateDaysMax) + 1)
+                    .Select(lateDays =>
+                        Adjustment.Apply(question is null ? lateness.ScoreOf(result.Score, lateDays) : null, recipient.Adjustments)),
             ];
-            return new Grade(recipient, result is null ? null : scores[0], result?.MaxScore ?? 0)
+            return new Grade(recipient, scores[0], result.MaxScore, scores[0] is null ? GradeState.Unresolved : GradeState.Graded)
             {
                 WithLateDays = [.. scores.Take(Array.IndexOf(scores, scores[^1]) + 1).Skip(1).OfType<decimal>()],
             };
@@ -80,38 +95,47 @@ internal sealed class CourseRules
     /// <param name="maxScore">The lab's maximum points.</param>
     public IReadOnlyList<Grade> Others(int maxScore) =>
     [
-        .. _recipients[null].Select(one =>
-            new Grade(one, Adjustment.Apply(one is { Case: null, Adjustments.Count: > 0 } ? 0 : null, one.Adjustments), maxScore)),
+        .. from one in _recipients[null]
+           let score = Adjustment.Apply(one is { Case: null, Adjustments.Count: > 0 } ? 0 : null, one.Adjustments)
+           let isOpen = one.Case is not null || Authorship.MayHaveWork
+           select new Grade(
+               one, score, maxScore, score is not null ? GradeState.Graded : isOpen ? GradeState.Unresolved : GradeState.NoSubmission),
     ];
 
-    /// <summary>Lists the submissions that are marked as late without the exact time; null if there are none.</summary>
-    public string? LateWithoutTime()
-    {
-        var unknown = _submissions.Where(student => IsLateWithoutTime(student)
-            && _recipients[student.Name].Any(recipient => !recipient.Adjustments.Any(one => one.IsOverride)));
-        return NameList.Of(unknown.Select(student => student.Name)) is { Length: > 0 } names
-            ? $"Marked as late, but the download doesn't say by how much: {names}. They get no points until you write their times "
-                + "in the column 'submitted' of decisions.csv or of the roster."
-            : null;
-    }
+    /// <summary>Lists all that the instructor must decide.</summary>
+    public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
+    [
+        .. Authorship.Unresolved.Select(OpenQuestion.Of),
+        .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author),
+    ];
 
-    /// <summary>Lists the submissions whose time is unknown, so that the deadline can't be applied; null if there are none.</summary>
-    public string? WithoutTime(IReadOnlyList<GradedSubmission> graded) =>
+    /// <summary>Names the students who may be the unknown author of a submission, in at most one sentence.</summary>
+    public IEnumerable<string> PossibleAuthors() => NameList.Note(
+        "These students have no submission, but an unresolved one may be theirs",
+        Authorship.MayHaveWork ? Authorship.WithoutSubmission.Select(member => member.Label) : []);
+
+    /// <summary>Lists the submissions whose time is unknown, so that the deadline can't be applied; in at most one sentence.</summary>
+    public IEnumerable<string> WithoutTime(IReadOnlyList<GradedSubmission> graded) =>
         NameList.Of(graded.Where(HasNoTime).Select(row => row.Names)) is { Length: > 0 } names
-            ? $"The deadline is not applied to submissions without a known time: {names}. "
-                + "Write the times in a column 'submitted' of the roster, and run the command again with --resume."
-            : null;
+            ? [$"The deadline is not applied to submissions without a known time: {names}. "
+                + "Write the times in a column 'submitted' of the roster, and run the command again with --resume."]
+            : [];
 
     /// <summary>Whether a submission counts as on time only because nothing is known about its time.</summary>
     public bool HasNoTime(GradedSubmission row) =>
-        Deadline is not null && row is { Result.Score: > 0, HandedInAt: null, Student.IsLate: null };
+        Deadline is not null && row is { Result: null or { Score: > 0 }, HandedInAt: null, Counted: { IsLate: null, Refusal: null } }
+        && row.Hold?.Kind != QuestionKind.Time;
 
-    private bool IsLateWithoutTime(Student student) =>
-        student.IsLate == true && Deadline?.HasPenalty == true && TimeOf(student, result: null) is null;
+    private static OpenQuestion? QuestionOn(ClassSubmission submission, Candidate counted, string? timeDoubt)
+    {
+        if (counted.Refusal is { } refusal)
+        {
+            const string Fix = $"replace its files in the download, or set its score in {AdjustmentFile.Name}";
+            return new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Fix, []);
+        }
 
-    // The instructor's word beats the platform's, and the platform's beats a commit's date, which students can set themselves.
-    private DateTimeOffset? TimeOf(Student student, LabResult? result) =>
-        Authorship.Of(student).Max(author => author.HandedInAt?.In(Zone))
-        ?? student.HandedInAt?.In(Zone)
-        ?? (student.IsLate is null ? result?.HandedInAt : null);
+        return timeDoubt is null
+            ? null
+            : new OpenQuestion(QuestionKind.Time, $"{submission.Name} {timeDoubt}", $"write its time in the column 'submitted' of {Decisions.FileName}", [submission.Name]);
+    }
 }

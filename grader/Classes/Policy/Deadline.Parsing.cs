@@ -9,11 +9,13 @@ internal sealed partial record Deadline
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const string Example = "'2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'";
+    private const string Amount = @"(?<amount>[0-9]{1,3}(\.[0-9]{1,2})?) ?((?<percent>%|percent)|points?|pts?)";
     private const int LengthMax = 10_000;
 
     private static readonly (Regex Form, Func<Deadline, Match, Deadline> Apply)[] Rules =
     [
-        (Cost(), (deadline, rule) => deadline with { Percent = AmountOf(rule), IsHourly = rule.Groups["hour"].Success }),
+        (CostRule(), (deadline, rule) => deadline with { Cost = PenaltyOf(rule), Period = PeriodOf(rule) }),
+        (CapRule(), (deadline, rule) => deadline with { Cap = PenaltyOf(rule) }),
         (Free(), (deadline, rule) => deadline with { FreeDays = (int)AmountOf(rule) }),
         (LastDay(), (deadline, rule) => deadline with { DaysMax = (int)AmountOf(rule) }),
         (Grace(), (deadline, rule) => deadline with { GraceMinutes = (int)AmountOf(rule) * (rule.Groups["hour"].Success ? 60 : 1) }),
@@ -52,7 +54,10 @@ internal sealed partial record Deadline
             if (same is [var term]) deadline = apply(deadline, form.Match(term));
         }
 
-        return deadline.Percent <= 100 ? deadline : throw new FormatException($"a penalty can't be {deadline.Percent} %; write at most 100%");
+        if (deadline is { Cap: not null, Cost.Amount: 0 }) throw new FormatException("'at most' limits a penalty; add one, such as '10% a day'");
+        return deadline.Cost is { IsPercent: true, Amount: > 100 and var percent }
+            ? throw new FormatException($"a penalty can't be {percent} %; write at most 100%")
+            : deadline;
     }
 
     private static Moment DueOf(string[] terms)
@@ -65,24 +70,34 @@ internal sealed partial record Deadline
             throw new FormatException($"'{PlainText.Line(terms[0], most: 100)}' needs a comma between the date and each rule, as in {Example}");
         if (dated == 0 || TimeOrZone().IsMatch(terms[dated])) return Moment.Parse(string.Join(", ", terms));
         throw new FormatException(
-            $"'{PlainText.Line(terms[dated], most: 100)}' is not a rule for late submissions; write '10% a day' or '1% an hour' for the penalty, "
-            + "'3 days' for the last day with points, '2 free days', or '15 minutes grace'");
+            $"'{PlainText.Line(terms[dated], most: 100)}' is not a rule for late submissions; write '10% a day', '1 point an hour' or '20%' for the penalty, "
+            + "'at most 50%' for its limit, '3 days' for the last day with points, '2 free days', or '15 minutes grace'");
     }
 
     private static decimal AmountOf(Match rule) => decimal.Parse(rule.Groups["amount"].Value, CultureInfo.InvariantCulture);
 
+    private static Penalty PenaltyOf(Match rule) => new(AmountOf(rule), rule.Groups["percent"].Success);
+
+    private static PenaltyPeriod PeriodOf(Match rule) =>
+        rule.Groups["hour"].Success ? PenaltyPeriod.Hour : rule.Groups["day"].Success ? PenaltyPeriod.Day : PenaltyPeriod.Once;
+
     // The comma of '12,5% a day', but not that of '23:59,10% a day'.
-    [GeneratedRegex(@"(?<=[,;\n] *[0-9]{1,2}),(?=[0-9]{1,2} ?%)", Options, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"(?<=[,;\n] *[0-9]{1,2}),(?=[0-9]{1,2} ?(%|p))", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex DecimalComma();
 
     [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex TimeOrZone();
 
     [GeneratedRegex(
-        @"^-?(?<amount>[0-9]{1,3}(\.[0-9]{1,2})?) ?(%|percent) ?(off )?((an?|per|each|/) ?)?(day|(?<hour>hour|h))( late)?\.?$",
+        $@"^(flat )?-?{Amount}( off)?( ?((an?|per|each|/) ?)?((?<day>day)|(?<hour>hour|h))| flat| once)?( (if )?late)?\.?$",
         Options,
         matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Cost();
+    private static partial Regex CostRule();
+
+    [GeneratedRegex(
+        $@"^((at most|up to|max\.?|maximum|cap|capped at) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options,
+            matchTimeoutMilliseconds: 1000)]
+    private static partial Regex CapRule();
 
     [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Free();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using NodaTime;
 using static Labs.Grader.Terminal.Quantity;
 
@@ -8,11 +7,17 @@ namespace Labs.Grader.Classes;
 /// <param name="Due">The last minute that is on time.</param>
 internal sealed partial record Deadline(Moment Due)
 {
-    /// <summary>The share of the points that is lost for each day or hour that has begun.</summary>
-    public decimal Percent { get; init; }
+    /// <summary>The penalty for each <see cref="Period"/> that has begun.</summary>
+    public Penalty Cost { get; init; } = new(0, IsPercent: true);
 
-    /// <summary>Whether <see cref="Percent"/> is the cost of an hour, not of a day.</summary>
-    public bool IsHourly { get; init; }
+    /// <summary>The time that <see cref="Cost"/> is for.</summary>
+    public PenaltyPeriod Period { get; init; }
+
+    /// <summary>The most that is lost; null for no limit.</summary>
+    public Penalty? Cap { get; init; }
+
+    /// <summary>The whole days of an extension.</summary>
+    public int ExtraDays { get; init; }
 
     /// <summary>The number of late days without a penalty.</summary>
     public int FreeDays { get; init; }
@@ -27,30 +32,40 @@ internal sealed partial record Deadline(Moment Due)
     public DateTimeZone Zone => Due.Zone ?? Zones.OfMachine;
 
     /// <summary>Whether a late submission can lose points.</summary>
-    public bool HasPenalty => Percent > 0 || DaysMax is not null;
+    public bool HasPenalty => Cost.Amount > 0 || DaysMax is not null;
+
+    /// <summary>Returns the deadline of students with extensions, of which the longest counts.</summary>
+    public Deadline With(IEnumerable<Extension> extensions) => extensions
+        .Select(extension => extension.Until is { } until ? this with { Due = Moment.Of(until.In(Zone), Zone) }
+            : extension.Duration == TimeSpan.FromDays(extension.Duration.Days) ? this with { ExtraDays = extension.Duration.Days }
+            : this with { Due = Moment.Of(Due.In(Zone) + extension.Duration, Zone) })
+        .Prepend(this)
+        .MaxBy(deadline => deadline.EndOfDay(deadline.ExtraDays))!;
 
     /// <summary>Counts the late days of a submission, including the day that has begun.</summary>
-    /// <param name="handedIn">The time of the submission.</param>
-    /// <param name="extraDays">The extension of this submission's authors, in days.</param>
-    public int DaysLate(DateTimeOffset handedIn, int extraDays)
+    public int DaysLate(DateTimeOffset handedIn)
     {
         var counted = Counted(handedIn);
-        int days = Math.Max(extraDays, (counted - EndOfDay(0)).Days - 1);
+        int days = Math.Max(ExtraDays, (counted - EndOfDay(0)).Days - 1);
         while (counted > EndOfDay(days)) days++;
-        return days - extraDays;
+        return days - ExtraDays;
     }
 
-    /// <summary>Subtracts the penalty from a score, and rounds up.</summary>
+    /// <summary>Subtracts the penalty from a score. A penalty in percent is rounded down to whole points.</summary>
     /// <param name="score">The points of the scenarios.</param>
     /// <param name="handedIn">The time of the submission.</param>
-    /// <param name="extraDays">The extension of this submission's authors, in days.</param>
-    public int ScoreOf(int score, DateTimeOffset handedIn, int extraDays)
+    public decimal ScoreOf(int score, DateTimeOffset handedIn)
     {
-        int days = DaysLate(handedIn, extraDays);
+        int days = DaysLate(handedIn);
         if (days > DaysMax) return 0;
         if (days <= FreeDays) return score;
-        decimal units = IsHourly ? (decimal)Math.Ceiling((Counted(handedIn) - EndOfDay(extraDays + FreeDays)).TotalHours) : days - FreeDays;
-        return (int)Math.Ceiling(score * Math.Max(0, 100 - (Percent * units)) / 100);
+        decimal periods = Period switch
+        {
+            PenaltyPeriod.Hour => (decimal)Math.Ceiling((Counted(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours),
+            PenaltyPeriod.Day => days - FreeDays,
+            _ => 1,
+        };
+        return score - Math.Min(Math.Min(score, Cost.Of(score, periods)), Cap?.Of(score, 1) ?? score);
     }
 
     /// <summary>Describes the deadline to students.</summary>
@@ -58,9 +73,9 @@ internal sealed partial record Deadline(Moment Due)
     {
         string grace = GraceMinutes == 0 ? "" : $", with {Count(GraceMinutes, "minute")} of grace";
         string free = FreeDays == 0 ? "" : $" after the first {Count(FreeDays, "day")}";
-        string cost = Percent == 0
-            ? "Late submissions keep their points"
-            : $"Each {(IsHourly ? "hour" : "day")} late costs {Percent.ToString("0.##", CultureInfo.InvariantCulture)} % of the points{free}";
+        string what = Period switch { PenaltyPeriod.Hour => "Each hour late", PenaltyPeriod.Day => "Each day late", _ => "Being late" };
+        string cap = Cap is null ? "" : $", but at most {Cap} in all";
+        string cost = Cost.Amount == 0 ? "Late submissions keep their points" : $"{what} costs {Cost}{free}{cap}";
         string end = DaysMax is { } max ? $"; after {Count(max, "day")} no points are left" : "";
         return $"The lab was due {Moment.Write(EndOfDay(0))}{grace}. {(DaysMax == 0 ? "Late submissions get no points" : cost + end)}.";
     }
@@ -76,4 +91,24 @@ internal sealed partial record Deadline(Moment Due)
         var byHours = Due.In(Zone).AddDays(day);
         return byClock > byHours ? byClock : byHours;
     }
+}
+
+/// <summary>An amount that a late submission loses.</summary>
+/// <param name="Amount">The points, or the share of the score.</param>
+/// <param name="IsPercent">Whether it is a share.</param>
+internal sealed record Penalty(decimal Amount, bool IsPercent)
+{
+    /// <summary>Returns the points that a score loses if the penalty applies several times.</summary>
+    public decimal Of(int score, decimal times) => IsPercent ? Math.Floor(score * Amount * times / 100) : Amount * times;
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{PointsText.Write(Amount)} {(IsPercent ? "% of the points" : Amount == 1 ? "point" : "points")}";
+}
+
+/// <summary>The times for which a penalty applies.</summary>
+internal enum PenaltyPeriod
+{
+    Day,
+    Hour,
+    Once,
 }

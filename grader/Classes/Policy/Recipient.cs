@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Person">The name and all known ids.</param>
 /// <param name="Member">The student's row of the roster; null if there is no roster.</param>
 /// <param name="Submission">The submission that counts for the student; null if none does.</param>
-internal sealed record Recipient(Person Person, Member? Member, Student? Submission)
+internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubmission? Submission)
 {
     /// <summary>The case that must be decided before a submission can count; null if there is none.</summary>
     public UnresolvedCase? Case { get; init; }
@@ -17,8 +17,9 @@ internal sealed record Recipient(Person Person, Member? Member, Student? Submiss
 
     /// <summary>Lists all students of a class, each with the instructor's changes.</summary>
     /// <exception cref="InputException">A change fits no student or several, or contradicts another.</exception>
-    public static IReadOnlyList<Recipient> All(Authorship authorship, IReadOnlyList<Student> submissions, AdjustmentFile adjustments)
+    public static IReadOnlyList<Recipient> All(Authorship authorship, AdjustmentFile adjustments)
     {
+        var submissions = authorship.Submissions;
         Recipient[] all =
         [
             .. submissions.Where(submission => authorship.CaseOf(submission) is null).SelectMany(submission => Of(authorship, submission)),
@@ -52,7 +53,7 @@ internal sealed record Recipient(Person Person, Member? Member, Student? Submiss
         }
     }
 
-    private static IEnumerable<Recipient> Of(Authorship authorship, Student submission)
+    private static IEnumerable<Recipient> Of(Authorship authorship, ClassSubmission submission)
     {
         var members = authorship.Of(submission);
         var people = authorship.PeopleOf(submission);

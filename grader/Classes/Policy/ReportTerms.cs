@@ -17,9 +17,11 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
     /// <summary>Explains everything that affects the points except the trials, one sentence each.</summary>
     public IEnumerable<string> Sentences()
     {
-        if (graded.Authors.Count > 1) yield return $"This result counts for {graded.Names}.";
-        if (rules.Authorship.CaseOf(graded.Student) is not null)
-            yield return $"The scenarios give {result.Score} of {result.MaxScore} points. They count once the instructor has confirmed whose submission this is.";
+        if (graded.Authors.Count > 0) yield return $"This result counts for {graded.Names}.";
+        if (graded.Hold is { Kind: not QuestionKind.Content })
+            yield return $"The scenarios give {result.Score} of {result.MaxScore} points. They count once the instructor has confirmed {Open()}.";
+        if (graded.Submission.Candidates.Count > 1) yield return $"The version that was graded is {PlainText.Line(graded.Counted.Label)}.";
+        foreach (string sentence in NameList.Note("These C# files were not graded", graded.Counted.Ignored)) yield return sentence;
         foreach (string sentence in Time().Concat(rules.Rubric.Explain(result))) yield return sentence;
         var adjustments = graded.Grades
             .SelectMany(grade => grade.Recipient.Adjustments, (grade, one) => (grade.Recipient.Name, Adjustment: one));
@@ -31,17 +33,26 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
 
     private string Points(decimal? score) => score is { } known ? $"{PointsText.Write(known)} of {result.MaxScore} points" : "no final score yet";
 
+    private string Open() => graded.Hold?.Kind switch
+    {
+        QuestionKind.Author => "whose submission this is",
+        QuestionKind.Version => "which version counts",
+        _ => "how late it is",
+    };
+
     private IEnumerable<string> Time()
     {
         string commit = result.Commit is { } id ? $" as commit {id[..Math.Min(12, id.Length)]}" : "";
         if (graded.HandedInAt is { } at) yield return $"Handed in {Moment.Write(at)}{commit}{Late()}.";
         else if (commit.Length > 0) yield return $"Handed in{commit}.";
         if (rules.Deadline is null) yield break;
-        if (graded is { HandedInAt: null, Student.IsLate: true })
+        if (graded is { HandedInAt: null, Counted.IsLate: true })
             yield return $"This was late, but it is not known by how much. Before any penalty, it has {result.Score} of {result.MaxScore} points.";
-        else if (graded is { HandedInAt: null, Student.IsLate: null }) yield return "It is not known when this was handed in, so it counts as on time.";
-        else if (graded.Score != result.Score) yield return $"For being late, {graded.Score} of the {result.Score} points count.";
+        else if (graded is { HandedInAt: null, Hold: null, Counted.IsLate: null }) yield return "It is not known when this was handed in, so it counts as on time.";
+        else if (graded.Score != result.Score) yield return $"For being late, {PointsText.Write(graded.Score)} of the {result.Score} points count.";
         yield return rules.Deadline.ToString();
+        if (graded.Authors.SelectMany(author => author.Extensions).Distinct().ToArray() is [_, ..] extensions)
+            yield return $"This submission has an extension {string.Join(" and one ", extensions)}.";
     }
 
     private string Late() => graded.DaysLate switch

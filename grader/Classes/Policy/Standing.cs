@@ -1,54 +1,58 @@
 using Labs.Grader.Grading;
 using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>Describes unusual submissions in a few words, such as one without any changes.</summary>
-/// <param name="skeleton">The hash of the original skeleton.</param>
-internal sealed class Standing(string skeleton)
+internal static class Standing
 {
-    /// <summary>The note on a student who handed in nothing.</summary>
-    public const string NoSubmission = "no submission";
-
-    /// <summary>The first word of the note on points that wait for the instructor.</summary>
-    public const string Unresolved = "unresolved";
-
-    /// <summary>Describes everything unusual about a result; empty for most.</summary>
-    /// <param name="result">The result; null if the grader failed.</param>
-    public string Of(LabResult? result) => Joined(StateOf(result), NotesOn(result));
-
-    /// <summary>Describes everything unusual about a submission, including its time.</summary>
-    public string Of(GradedSubmission graded, CourseRules rules) => Joined(HoldOf(graded), StateOf(graded.Result), NotesOn(graded, rules));
+    /// <summary>Describes everything unusual about a submission, including its time; empty for most.</summary>
+    public static string Of(GradedSubmission graded, CourseRules rules) =>
+        Joined(HoldOf(graded), graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words, NotesOn(graded, rules));
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
-    public static string Of(Recipient recipient) => recipient.Case is { } open ? $"{Unresolved}: {open.Problem}" : NoSubmission;
+    public static string Of(Recipient recipient) => recipient.Case is { } open ? $"unresolved: {open.Problem}" : "no submission";
 
     /// <summary>Says why a submission's points don't count yet; empty if they do.</summary>
-    public static string HoldOf(GradedSubmission graded) => graded.Hold is null ? "" : $"{Unresolved}: {graded.Hold}";
+    public static string HoldOf(GradedSubmission graded) => graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}";
 
     /// <summary>Describes how a submission was read, and whether it was late; empty for most.</summary>
-    public static string NotesOn(GradedSubmission graded, CourseRules rules) => Joined(NotesOn(graded.Result), graded switch
-    {
-        { DaysLate: > 0, Result: { } result } => $"{(graded.DaysLate == 1 ? "1 day" : $"{graded.DaysLate} days")} late, {result.Score} points before",
-        { HandedInAt: null, Hold: null, Student.IsLate: true } => "marked as late by Canvas",
-        _ when rules.HasNoTime(graded) => "time unknown, so counted as on time",
-        _ => "",
-    });
+    public static string NotesOn(GradedSubmission graded, CourseRules rules) => Joined(
+        PlainText.Line(string.Join(' ', graded.Result?.Notes ?? [])),
+        graded.Counted.Ignored.Count == 0 || graded.Hold?.Kind == QuestionKind.Version ? "" : $"not graded: {NameList.Of(graded.Counted.Ignored, ", ")}",
+        graded switch
+        {
+            { DaysLate: > 0, Result: { } result } => $"{Count(graded.DaysLate, "day")} late, {result.Score} points before",
+            { HandedInAt: null, Hold: null, Counted.IsLate: true } => "marked as late by Canvas",
+            { Result: not null } when rules.HasNoTime(graded) => "time unknown, so counted as on time",
+            _ => "",
+        });
 
-    /// <summary>Explains the result as a whole, for example that the student has not started; empty for most.</summary>
-    /// <remarks>The words before the first colon are the same for all submissions in this state.</remarks>
-    public string StateOf(LabResult? result) => result switch
+    /// <summary>Explains the result as a whole, for example that the student has not started.</summary>
+    /// <returns>A name that all submissions in this state share, and the explanation; both are empty for most.</returns>
+    public static (string Name, string Words) StateOf(GradedSubmission graded) => graded.Result switch
     {
-        null => "the grader failed",
+        null => ("the grader failed", "the grader failed"),
         // If the first line is only a heading, the next one has the reason.
-        { Refusal: { } refusal } => PlainText.Line(string.Join(' ', refusal.Split('\n').Take(2)).Trim()),
-        _ when result.SubmissionHash == skeleton => "not started: the files are unchanged",
-        _ when result.Tests.All(IsUnwritten) => "not started: no part is written yet",
-        _ when result.Tests.All(test => test.Failures.Count > 0) && Causes(result) is [var cause] => InWords(cause),
-        _ => "",
+        { Refusal: { } refusal } => (
+            graded.Counted.Refusal is null ? "doesn't compile, or breaks a rule" : "can't be opened",
+            PlainText.Line(string.Join(' ', refusal.Split('\n').Take(2)).Trim())),
+        { Score: 0 } when graded.Counted.IsUnchanged => ("not started", "not started: the files are unchanged"),
+        var result when result.Tests.All(IsUnwritten) => ("not started", "not started: no part is written yet"),
+        var result when result.Tests.All(test => test.Failures.Count > 0) && Causes(result) is [var cause]
+            && InWords(cause) is { Length: > 0 } words =>
+            ("fails in every scenario", words),
+        _ => ("", ""),
     };
 
-    private static string NotesOn(LabResult? result) => PlainText.Line(string.Join(' ', result?.Notes ?? []));
+    /// <summary>Names the cause of a final score that is 0 or missing; null for any other.</summary>
+    public static string? CauseOf(Grade grade, GradedSubmission? graded) => grade.Score > 0 ? null
+        : grade.Score is not null && grade.Recipient.Adjustments.Count > 0 ? "0 points, after an adjustment"
+        : graded is null ? grade.Recipient.Case is null ? "No submission" : "No final score, unresolved"
+        : grade.Score is null ? $"No final score, {(graded.Hold is { Kind: not QuestionKind.Content } ? "unresolved" : StateOf(graded).Name)}"
+        : graded.Result?.Score > 0 ? "0 points, too late"
+        : $"0 points, {(StateOf(graded).Name is { Length: > 0 } name ? name : "fails in every scenario")}";
 
     private static bool IsUnwritten(TestResult test) => test.Failures.Count > 0 && test.Failures.All(failure => failure.IsUnwritten);
 

@@ -1,6 +1,4 @@
-using System.Text;
 using System.Text.RegularExpressions;
-using Labs.Grader.Grading;
 
 namespace Labs.Grader.Classes;
 
@@ -22,23 +20,6 @@ internal sealed partial record BatchSettings(
 
     // Release 1.0.0 wrote no hash after the names.
     private string ReferenceLabs => ReferenceHash().Replace(References, "").Trim(',');
-
-    /// <summary>Returns the settings of a batch that is about to run.</summary>
-    public static BatchSettings Of(BatchRequest request)
-    {
-        var lab = request.Suite.Suite.Lab;
-        var rules = request.Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}").Concat(lab.BuildsOn);
-        return new BatchSettings(
-            lab.Name,
-            request.Suite.SourceHash,
-            Testing.Release.Current,
-            $"{(request.Secret is null ? "seed" : "secret seed set")} {Testing.Seeds.Format(request.BaseSeed)}",
-            request.Trials is { } trials ? $"{trials}" : "own",
-            $"{request.Scenarios.Count} {Shard.HashOf(request.Scenarios, request.Trials)}",
-            string.Join(',', request.WithReference.Append(request.ReferenceHash)),
-            $"{request.Limits.Time.TotalSeconds}",
-            SourceHash.Of([new SourceFile(request.Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', rules)))])[..16]);
-    }
 
     /// <summary>Parses a line of any release; returns null if it has another form.</summary>
     public static BatchSettings? Parse(string line)

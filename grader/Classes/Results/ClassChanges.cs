@@ -15,18 +15,18 @@ internal static class ClassChanges
     {
         var before = gradebook is null ? null : Read(gradebook);
         if (gradebook is not null && before is null)
-            yield return $"{ResultsFolder.GradebookName} was changed by another program, so the changes since the last run are unknown.";
+            yield return $"{ResultsLayout.GradebookName} was changed by another program, so the changes since the last run are unknown.";
         foreach (var row in rows)
         {
-            var (student, result) = row;
+            var (submission, result) = row;
             Entry? last = null;
-            var old = replaced.GetValueOrDefault(student.Name);
-            if (before?.Remove(CsvFile.Plain(student.Name), out last) != true && old is not null)
+            var old = replaced.GetValueOrDefault(submission.Name);
+            if (before?.Remove(CsvFile.Plain(submission.Name), out last) != true && old is not null)
                 last = new Entry(old.Score, old.SubmissionHash, Release: old.Framework);
-            if (last is not null && Change(last, result) is { } change) yield return $"{student.Name} {change}{Losses(old, result)}{Late(row)}.";
-            else if (last is null && before is not null) yield return $"{student.Name} is new: {Points(result)}.";
+            if (last is not null && Change(last, result) is { } change) yield return $"{submission.Name} {change}{Losses(old, result)}{Late(row)}.";
+            else if (last is null && before is not null) yield return $"{submission.Name} is new: {Points(result)}.";
             else if (last?.FinalScore is { } final && result is not null && !row.Grades.Any(grade => grade.Score == final))
-                yield return $"{student.Name} has {Final(row)} instead of {PointsText.Write(final)}, because the deadline, the roster or an adjustment has changed.";
+                yield return $"{submission.Name} has {Final(row)} instead of {PointsText.Write(final)}, because the deadline, the roster or an adjustment has changed.";
         }
 
         foreach (var (name, last) in before ?? [])
@@ -62,7 +62,7 @@ internal static class ClassChanges
 
     // A late submission may replace one that was on time.
     private static string Late(GradedSubmission row) =>
-        row is { DaysLate: > 0, Result: { } result } && row.Score < result.Score ? $"; it is late, so the final score is {PointsText.Write(row.FinalScore ?? row.Score)}" : "";
+        row is { DaysLate: > 0, Hold: null, Result: { } result } && row.Score < result.Score ? $"; it is late, so the final score is {PointsText.Write(row.FinalScore ?? row.Score)}" : "";
 
     private static string Points(LabResult? result) => result is null ? "could not be graded" : $"{result.Score} of {result.MaxScore} points";
 

@@ -20,8 +20,8 @@ internal sealed class FeedbackFolder(UserPath folder)
     /// <returns>The number of submissions with a report in the archive for Canvas.</returns>
     /// <exception cref="InputException">A file can't be written, or the folder contains something else.</exception>
     public int Write(
-        IEnumerable<(Student Student, StudentReport Report)> reports,
-        Func<Student, LabResult, IReadOnlyDictionary<string, string>> pictures)
+        IEnumerable<(ClassSubmission ClassSubmission, StudentReport Report)> reports,
+        Func<ClassSubmission, LabResult, IReadOnlyDictionary<string, string>> pictures)
     {
         try
         {
@@ -30,11 +30,11 @@ internal sealed class FeedbackFolder(UserPath folder)
             using var comments = new MemoryStream();
             using (var zip = new ZipArchive(comments, ZipArchiveMode.Create, leaveOpen: true))
             {
-                foreach (var (student, report) in reports)
+                foreach (var (submission, report) in reports)
                 {
-                    var found = report.ShowsSeeds ? pictures(student, report.Result) : new Dictionary<string, string>();
-                    var files = Write(student, report, found);
-                    if (student.Downloads.Where(file => file.Number > 0).MinBy(RankOf) is not { } download) continue;
+                    var found = report.ShowsSeeds ? pictures(submission, report.Result) : new Dictionary<string, string>();
+                    var files = Write(submission, report, found);
+                    if (submission.First.Downloads.Where(file => file.Number > 0).MinBy(RankOf) is not { } download) continue;
                     Add(zip, download.Name, CommentOf(download, files));
                     count++;
                 }
@@ -49,9 +49,9 @@ internal sealed class FeedbackFolder(UserPath folder)
         }
     }
 
-    private List<string> Write(Student student, StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
-        var own = folder.Combine(student.Name);
+        var own = folder.Combine(submission.Name);
         if (Directory.Exists(own)) DeleteOld(own);
         Directory.CreateDirectory(own);
         var named = report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };

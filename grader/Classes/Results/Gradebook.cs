@@ -9,21 +9,20 @@ internal static class Gradebook
     /// <param name="graded">The submissions with their results.</param>
     /// <param name="others">The students for whom no submission counts.</param>
     /// <param name="rules">The course's rules.</param>
-    /// <param name="standing">Describes the state of a submission in a few words.</param>
-    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<Grade> others, CourseRules rules, Standing standing)
+    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<Grade> others, CourseRules rules)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
         // Scripts depend on the names and the order, so a new column goes to the end.
         (string Name, Func<Line, object?> Cell)[] columns =
         [
-            ("student", line => line.Row?.Student.Name),
+            ("student", line => line.Row?.Submission.Name),
             ("score", line => line.Result?.Score),
             ("max_score", line => line.Grade is { Score: not null } grade ? grade.MaxScore : line.Result?.MaxScore),
             .. parts.Select(part => ($"part_{part}", (Func<Line, object?>)(line =>
                 line.Result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)))),
             ("trials", line => line.Result?.Tests.Sum(test => test.Trials)),
             ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.IsOpen) : null),
-            ("note", line => line.Row is null ? Standing.Of(line.Grade!.Recipient) : standing.Of(line.Row, rules)),
+            ("note", line => line.Row is null ? Standing.Of(line.Grade!.Recipient) : Standing.Of(line.Row, rules)),
             ("submission_hash", line => line.Result?.SubmissionHash),
             ("seed_set", line => line.Result is null ? null : Hex.Format(line.Result.BaseSeed)),
             ("suite_hash", line => line.Result?.SuiteHash),
@@ -36,13 +35,14 @@ internal static class Gradebook
                 ? number
                 : line.Person?.IdOf(IdKind.Number) ?? line.Person?.IdOf(IdKind.Canvas)),
             ("login", line => line.Member?.Login ?? line.Person?.IdOf(IdKind.Login)),
-            ("name", line => line.Member?.Name ?? (line.Person?.Name == line.Row?.Student.Name ? null : line.Person?.Name)),
+            ("name", line => line.Member?.Name ?? (line.Person?.Name == line.Row?.Submission.Name ? null : line.Person?.Name)),
             ("email", line => line.Person?.IdOf(IdKind.Email)),
             ("section", line => line.Member?.Section),
             ("group", line => line.Member?.Group),
             ("adjustments", line => string.Join("; ", line.Grade?.Recipient.Adjustments ?? [])),
             ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Write) ?? [])),
             ("course_release", line => line.Result?.CourseRelease),
+            ("state", line => line.Grade?.State ?? GradeState.Unresolved),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));
@@ -56,7 +56,7 @@ internal static class Gradebook
     {
         public LabResult? Result => Row?.Result;
 
-        public Member? Member => Grade?.Recipient.Member;
+        public RosterStudent? Member => Grade?.Recipient.Member;
 
         public Person? Person => Grade?.Recipient.Person;
     }

@@ -64,8 +64,8 @@ internal sealed class ClassQuiz
     private Sheet? Make(Compiler compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
-        var choice = Course with { Given = submission.Path };
-        string sources = submission.Refusal is null ? compiler.HashOf(choice, Suite.Suite.Lab.Name, cancel) : "";
+        var choice = Course with { Given = submission.First.Path };
+        string sources = submission.First.Refusal is null ? compiler.HashOf(choice, Suite.Suite.Lab.Name, cancel) : "";
         // No scenario has a line break in its name, so these seeds reveal none of a grade.
         string made = $"sheet\n{student.Login}\n{sources}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
         string id = $"{Secret.SeedOf(made, 0):x16}"[..8];
@@ -74,14 +74,14 @@ internal sealed class ClassQuiz
         folder.Delete(student.FileName);
         try
         {
-            if (submission.Refusal is { } refusal) throw new InputException(refusal);
+            if (submission.First.Refusal is { } refusal) throw new InputException(refusal);
             var code = new StudentCode(compiler, Suite, choice, RequiredSandbox, cancel);
             using var runner = new Runner(code, cancel);
             sheet = sheet with { Code = code, Questions = Quiz.Make(runner, Scenarios, Secret.SeedOf($"quiz\n{student.Login}", 0)) };
         }
         catch (InputException error)
         {
-            string reason = error.Message.Replace(Path.GetFullPath(submission.Path), submission.Name, StringComparison.Ordinal);
+            string reason = error.Message.Replace(Path.GetFullPath(submission.First.Path), submission.Name, StringComparison.Ordinal);
             sheet = sheet with { Problem = PlainText.Line(string.Join(' ', reason.Split('\n').Take(2)).TrimEnd('.'), ProblemMax) };
         }
 

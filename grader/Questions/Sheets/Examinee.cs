@@ -7,13 +7,13 @@ namespace Labs.Grader.Questions;
 /// <param name="Label">The name on the sheet.</param>
 /// <param name="Submission">The submission that counts for the student.</param>
 /// <param name="FileName">The name of the sheet's file and of the key's folder, without an extension.</param>
-internal sealed record Examinee(string Login, string Label, Student Submission, string FileName)
+internal sealed record Examinee(string Login, string Label, ClassSubmission Submission, string FileName)
 {
     /// <summary>Lists the students for whom a submission counts in the gradebook, by login.</summary>
     public static IReadOnlyList<Examinee> All(ClassImport import)
     {
         var taken = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        var recipients = Recipient.All(import.Authorship, import.Students, AdjustmentFile.None).Where(one => one.Submission is not null);
+        var recipients = Recipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null);
         return
         [
             .. recipients.GroupBy(one => one.Submission!.Name)

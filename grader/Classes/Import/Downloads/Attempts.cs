@@ -1,38 +1,125 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Chooses the uploads that are graded, among all that one student or group has handed in.</summary>
-internal static class Attempts
+/// <summary>Turns the uploads of a student or group into the candidates that may count.</summary>
+/// <param name="settings">The decisions, and the inspector.</param>
+/// <param name="unpacker">Gets the files that need a copy.</param>
+/// <param name="leftOut">Gets the uploads that are part of no candidate.</param>
+internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<LeftOut> leftOut)
 {
-    /// <summary>Returns the uploads of the latest attempt with code; none if the instructor has left them out.</summary>
-    /// <param name="uploads">All uploads of the student or group.</param>
-    /// <param name="decisions">The instructor's decisions.</param>
-    /// <param name="leftOut">Gets all other uploads.</param>
-    public static IReadOnlyList<Upload> Choose(IReadOnlyList<Upload> uploads, Decisions decisions, List<LeftOut> leftOut)
+    private const string LinkRefusal = "the submission is a symbolic link; hand in the folder itself";
+
+    private Decisions Decisions => settings.Decisions;
+
+    /// <summary>Groups the uploads by attempt, the latest first; none if the instructor has left them all out.</summary>
+    public IReadOnlyList<Upload[]> Of(IReadOnlyList<Upload> uploads)
     {
-        var wanted = uploads.Where(upload => decisions.Ignoring(upload.Entry.Name) is null).ToList();
-        var names = wanted.Select(upload => upload.Entry.Name).ToHashSet();
-        var work = wanted.Where(upload => upload.Aside is null && !names.Contains(upload.ReplacedBy ?? "")).ToList();
+        var wanted = uploads.Where(upload => Decisions.Ignoring(upload.Entry.Name) is null).ToList();
+        var work = wanted.FindAll(upload => upload.Aside is null);
         // A student who has handed in only a text gets a report that says so.
-        var attempts = (work.Count == 0 && wanted.Count == uploads.Count ? wanted : work)
-            .GroupBy(upload => upload.At?.SortKey)
-            .OrderByDescending(attempt => attempt.Key)
-            .ToList();
-        if (attempts.Count > 1 && attempts.Find(attempt => attempt.Any(HasCode)) is { } latest) attempts = [latest];
-        List<Upload> chosen = [.. attempts.Take(1).SelectMany(attempt => attempt)];
-        leftOut.AddRange(uploads.Except(chosen).Select(upload => WhyNot(upload, chosen, decisions)));
-        return chosen;
+        if (work.Count == 0 && wanted.Count == uploads.Count) work = wanted;
+        leftOut.AddRange(uploads.Except(work).Select(upload =>
+            new LeftOut(upload.Entry.Name, Decisions.Ignoring(upload.Entry.Name) ?? $"it is {upload.Aside}") { IsRoutine = true }));
+        return
+        [
+            .. work.GroupBy(upload => (Age: work.Count(later => upload.ReplacedBy.Contains(later.Entry.Name)), upload.At?.SortKey))
+                .OrderBy(attempt => attempt.Key.Age).ThenByDescending(attempt => attempt.Key.SortKey)
+                .Select(attempt => attempt.ToArray()),
+        ];
     }
 
-    private static bool HasCode(Upload upload) => upload.Entry.Code().Count > 0;
-
-    private static LeftOut WhyNot(Upload upload, List<Upload> chosen, Decisions decisions)
+    /// <summary>Opens the attempts of a submission, and plans the copies of those that may count.</summary>
+    public ClassSubmission Open(string name, IReadOnlyList<Upload[]> attempts)
     {
-        string name = upload.Entry.Name;
-        if (decisions.Ignoring(name) is { } decision) return new LeftOut(name, decision) { IsRoutine = true };
-        if (upload.Aside is { } aside) return new LeftOut(name, $"it is {aside}") { IsRoutine = true };
-        if (upload.ReplacedBy is { } later) return new LeftOut(name, $"{later} is a later version", Outcome.Replaced);
-        return upload.At?.SortKey > chosen[0].At?.SortKey
-            ? new LeftOut(name, "this attempt has no code, so an earlier one counts")
-            : new LeftOut(name, $"the attempt of {chosen[0].At} counts", Outcome.Replaced) { IsRoutine = true };
+        var all = attempts.Index().SelectMany(attempt => Open(name, attempt.Item, attempt.Index)).ToList();
+        var kept = Unless(all, one => one.Version.IsEmpty);
+        kept = Unless(kept, one => Decisions.Ignoring(one.Label) is not null);
+        var decided = kept.FindAll(one => Decisions.Chooses(one.Label) && one.Label != name && !one.Entries.Contains(one.Label));
+        if (decided.Count == 0) decided = kept.FindAll(one => one.Entries.Any(Decisions.Chooses));
+        if (decided.Count > 0) kept = decided;
+        if (kept[0].Version.IsEmpty) kept = [kept[0]];
+
+        foreach (var other in all.ExceptBy(kept.Select(one => one.Age), one => one.Age))
+        {
+            leftOut.AddRange(other.Entries.Select(entry => other.Version.IsEmpty && other.Age < kept[0].Age
+                ? new LeftOut(entry, "this attempt has no sources of the lab, so an earlier one counts")
+                : new LeftOut(entry, $"{kept[0].Label} counts", Outcome.Replaced) { IsRoutine = true }));
+        }
+
+        var paths = kept.Select(one => one.Age).Distinct().Index()
+            .ToDictionary(age => age.Item, age => age.Index == 0 ? name : $"{name}~{age.Item + 1}");
+        var uploads = attempts[kept[0].Age];
+        return new ClassSubmission(name, [.. kept.Select(one => CandidateOf(one, paths[one.Age], one.Age == kept[0].Age ? name : null))])
+        {
+            Authors = uploads[0].Authors,
+            Doubt = uploads.Select(upload => upload.Doubt).FirstOrDefault(doubt => doubt is not null),
+            Labels = [.. all.Select(one => one.Label)],
+        };
+    }
+
+    private static List<Found> Unless(List<Found> all, Predicate<Found> isLeftOut) =>
+        all.TrueForAll(isLeftOut) ? all : all.FindAll(one => !isLeftOut(one));
+
+    private static bool IsOnDisk(Upload[] uploads) => uploads is [{ Entry: { Files: null, IsContainer: true } }];
+
+    private IEnumerable<Found> Open(string name, Upload[] uploads, int age)
+    {
+        var versions = VersionsOf(name, uploads);
+        string entry =
+            (uploads.FirstOrDefault(upload => upload.Entry.IsContainer || ClassEntry.IsCode(upload.Entry.Name)) ?? uploads[0]).Entry.Name;
+        return versions.Select((version, number) => new Found(LabelOf(version, number), uploads, age, version, number));
+
+        // The same folder may be a version with its subfolders, and another without them.
+        string LabelOf(SourceVersion version, int number) => versions.Count == 1 ? entry
+            : versions.Take(number).Any(other => other.Place == version.Place) ? $"{entry}/{version.Place} ({number + 1})"
+            : $"{entry}/{version.Place}";
+    }
+
+    private IReadOnlyList<SourceVersion> VersionsOf(string name, Upload[] uploads)
+    {
+        string? refusal = uploads.All(upload => upload.Aside is not null) ? $"the submission has only {uploads[0].Aside}; hand in a zip archive"
+            : uploads.All(upload => upload.Entry.IsLink) ? LinkRefusal
+            : null;
+        var files = refusal is not null || IsOnDisk(uploads) ? null : Unpacker.FilesOf(uploads);
+        if ((refusal ?? Unpacker.RefusalOf(name, files ?? [])) is { } reason) return [new("") { Refusal = reason }];
+        if (settings.Inspector is not { } inspector)
+            return [new("") { IsUsual = true, IsEmpty = files?.Any(file => ClassEntry.IsCode(file.Entry.Path)) == false }];
+        return inspector.Inspect(
+            name, files is null ? uploads[0].Entry.OpenOnDisk : () => Unpacker.Open(name, files, IsOneArchive(uploads)));
+    }
+
+    // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
+    private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
+
+    private Candidate CandidateOf(Found found, string copy, string? submission)
+    {
+        var (label, uploads, age, version, number) = found;
+        var path = version is { IsUsual: false, Refusal: null } ? unpacker.Plan($"{copy}~folder-{number + 1}", version.Files)
+            : IsOnDisk(uploads) ? uploads[0].Entry.Path
+            : unpacker.Plan(copy, uploads, IsOneArchive(uploads));
+        var folder = uploads[0].Entry;
+        string[] places = version.IsUsual ? [] : [version.Place];
+        return new Candidate(label, path)
+        {
+            Age = age,
+            Entries = found.Entries,
+            Downloads = [.. uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>()],
+            At = uploads[0].At,
+            UnreadTime = uploads[0].UnreadTime,
+            DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
+                .FirstOrDefault(at => at is not null),
+            Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))
+                ? new(() => Clone.HeadOf(folder.Path, [.. places, .. settings.Labs.Select(lab => $"labs/{lab}/src")]))
+                : null,
+            Refusal = version.Refusal,
+            Hash = version.Hash,
+            IsUnchanged = version.IsUnchanged,
+            IsTied = version.IsTied,
+            Ignored = version.Ignored,
+        };
+    }
+
+    private sealed record Found(string Label, Upload[] Uploads, int Age, SourceVersion Version, int Number)
+    {
+        public string[] Entries { get; } = [.. Uploads.Select(upload => upload.Entry.Name)];
     }
 }

@@ -24,14 +24,15 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
     /// <summary>Whether the grader reads a file of this name.</summary>
     public static bool IsCode(string name) => name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) || Archive.IsArchive(name);
 
-    /// <summary>Lists the entry's C# files and archives. Their paths begin with the entry's path.</summary>
-    public IReadOnlyList<SourceEntry> Code()
+    /// <summary>Lists the entry's files, without links. Their paths begin with the entry's path.</summary>
+    public IReadOnlyList<SourceEntry> Contents()
     {
         if (IsLink) return [];
-        if (Files is not null) return [.. Files.Where(file => !file.IsLink && IsCode(file.Path))];
-        if (!IsFolder) return IsCode(Name) ? [File] : [];
+        if (Files is not null) return [.. Files.Where(file => !file.IsLink)];
+        if (!IsFolder) return [File];
         using var folder = OpenOnDisk();
-        return [.. folder.Sources.Concat(folder.Archives).Select(file => file with { Path = $"{Path}/{file.Path}" })];
+        var others = folder.All.Where(file => !file.IsLink && !IsCode(file.Path));
+        return [.. folder.Sources.Concat(folder.Archives).Concat(others).Select(file => file with { Path = $"{Path.Full}/{file.Path}" })];
     }
 
     /// <summary>Lists the content of a folder or an archive that is on the disk.</summary>

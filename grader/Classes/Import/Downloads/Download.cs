@@ -9,11 +9,11 @@ internal sealed class Download : IDisposable
     private const string Hidden = "it is a hidden file or folder";
 
     private readonly List<LeftOut> _leftOut = [];
-    private readonly ResultsFolder _results;
+    private readonly ResultsLayout _results;
     private readonly ImportSettings _settings;
     private Archive? _archive;
 
-    private Download(ResultsFolder results, ImportSettings settings) => (_results, _settings) = (results, settings);
+    private Download(ResultsLayout results, ImportSettings settings) => (_results, _settings) = (results, settings);
 
     /// <summary>The path of the archive that contains the entries; null if they are on the disk.</summary>
     public string? ArchivePath { get; private set; }
@@ -29,7 +29,7 @@ internal sealed class Download : IDisposable
 
     /// <summary>Lists a download. A folder around an export is skipped.</summary>
     /// <exception cref="InputException">It does not exist or is damaged, or the results would be inside a submission.</exception>
-    public static Download Open(UserPath path, ResultsFolder results, ImportSettings settings)
+    public static Download Open(UserPath path, ResultsLayout results, ImportSettings settings)
     {
         if (!Path.Exists(path))
             throw new InputException($"there is no folder {Path.GetFullPath(path)}; name a folder that contains one submission for each student");
@@ -42,16 +42,24 @@ internal sealed class Download : IDisposable
     /// <summary>Opens the archive of a whole class.</summary>
     public static Archive OpenArchive(string path, Encoding? names) => Archive.Open(SourceEntry.OnDisk(path), ArchiveLimits.Class, names);
 
+    /// <summary>Whether an entry is itself a download, or a folder with the work of several students.</summary>
+    public bool HasClassIn(ClassEntry entry)
+    {
+        if (entry is not { IsContainer: true, IsLink: false } || _settings.Roster.Knows(entry.Stem)) return false;
+        using var inner = Inside(entry);
+        return inner is not null && (inner.IsExport(submittersMin: 2) || inner.KnownAuthors() > 1);
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _archive?.Dispose();
 
     private static bool IsHidden(string name) => name.StartsWith('.') || name == "__MACOSX";
 
     // A single submission has sources at the top, or the folders of the course's repository.
-    private static bool LooksLikeClass(IReadOnlyList<ClassEntry> entries) =>
+    private bool LooksLikeClass(IReadOnlyList<ClassEntry> entries) =>
         entries.Count(entry => entry.IsContainer) > 1
         && !entries.Any(entry => entry.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
-        && !entries.Any(entry => entry is { IsFolder: true, Name: "labs" or "src" or "framework" });
+        && !entries.Any(entry => entry is { IsFolder: true, Name: "labs" or "src" or "framework" } || entry.Name == _settings.Lab);
 
     private void ListFolder(UserPath folder)
     {
@@ -117,7 +125,8 @@ internal sealed class Download : IDisposable
     {
         if (Entries.Where(entry => entry.IsContainer).ToArray() is not [{ IsLink: false } only] || IsExport(submittersMin: 1)) return this;
         if (Inside(only) is not { } inner) return this;
-        bool isClass = only.Files is not null && !_settings.Roster.Knows(only.Name) && LooksLikeClass(inner.Entries);
+        bool isClass = !_settings.Roster.Knows(only.Stem) && (inner.KnownAuthors() > 0
+            || (LooksLikeClass(inner.Entries) && (only.Files is not null || (only.IsFolder && _settings.Roster.Members.Count == 0))));
         if (!isClass && !inner.IsExport(submittersMin: 2))
         {
             inner.Dispose();
@@ -136,7 +145,7 @@ internal sealed class Download : IDisposable
         var inner = new Download(_results, _settings);
         try
         {
-            if (entry is { IsFolder: true, Files: { } files }) inner.ListFiles(files, $"{entry.Path}/");
+            if (entry is { IsFolder: true, Files: { } files }) inner.ListFiles(files, $"{entry.Path.Full}/");
             else if (entry.Files is not null) return null;
             else if (entry.IsFolder) inner.ListFolder(entry.Path);
             else inner.ListArchive(entry.Path);
@@ -149,6 +158,12 @@ internal sealed class Download : IDisposable
             return null;
         }
     }
+
+    private int KnownAuthors() => _settings.Roster.Members.Count == 0 ? 0 : Platform.Of(Entries, _settings).Read(Entries, _settings)
+        .Where(upload => upload.Entry.IsContainer && upload.Authors.Any(
+            author => _settings.Roster.Index.Find(author).IsCertain || _settings.Roster.Group(author.Label).Count > 0))
+        .DistinctBy(upload => upload.Key)
+        .Count();
 
     // One name in Canvas's form proves little, because a student's own file can have it.
     private bool IsExport(int submittersMin) => Platform.Of(Entries, _settings) switch

@@ -10,19 +10,19 @@ internal static class SubmissionNames
     private const int LengthMax = 80;
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
-    /// <param name="submissions">The uploads of each submission.</param>
+    /// <param name="submissions">The attempts of each submission.</param>
     /// <param name="results">The folder for the results.</param>
-    public static IEnumerable<(string Name, IReadOnlyList<Upload> Uploads)> Of(
-        IEnumerable<IReadOnlyList<Upload>> submissions, ResultsFolder results)
+    public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Of(
+        IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {
-        var groups = submissions.Select(uploads => (Name: NameOf(uploads, results), Uploads: uploads))
+        var groups = submissions.Select(attempts => (Name: NameOf(attempts[0], results), Attempts: attempts))
             .GroupBy(one => one.Name, StringComparer.OrdinalIgnoreCase)
             .ToList();
         var taken = groups.Select(same => same.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
         // A folder and an archive may have the same name, and names may differ only in case.
         return groups
             .SelectMany(same =>
-                same.Count() == 1 ? same : same.Select((one, i) => (Free($"{one.Name} ({i + 1} of {same.Count()})"), one.Uploads)))
+                same.Count() == 1 ? same : same.Select((one, i) => (Free($"{one.Name} ({i + 1} of {same.Count()})"), one.Attempts)))
             .OrderBy(one => one.Item1, StringComparer.OrdinalIgnoreCase)
             .ThenBy(one => one.Item1, StringComparer.Ordinal);
 
@@ -30,9 +30,9 @@ internal static class SubmissionNames
     }
 
     // A batch that was begun with the entries read as plain folders keeps its results.
-    private static string NameOf(IReadOnlyList<Upload> uploads, ResultsFolder results) =>
+    private static string NameOf(Upload[] uploads, ResultsLayout results) =>
         uploads is [{ Entry.IsContainer: true } only] && only.Entry.Stem != only.Submission && Safe(only.Entry.Stem) is var plain
-            && results.Has(new Student(plain, only.Entry.Path))
+            && results.HasResult(plain)
             ? plain
             : Safe(uploads[0].Submission);
 
@@ -40,7 +40,7 @@ internal static class SubmissionNames
     private static string Safe(string name)
     {
         string safe = string.Concat(name.Take(LengthMax).Select(letter => IsPlain(letter) ? letter : '_')).Trim();
-        if (safe.All(letter => letter == '.') || ResultsFolder.IsReserved(safe)) safe += "_";
+        if (safe.All(letter => letter == '.') || ResultsLayout.IsReserved(safe)) safe += "_";
         return safe == name ? name : $"{safe}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..8]}";
     }
 

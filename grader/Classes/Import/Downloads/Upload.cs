@@ -15,13 +15,16 @@ internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList
     /// <summary>The time, which is the same for all uploads of one attempt; null if the download has none.</summary>
     public Moment? At { get; init; }
 
+    /// <inheritdoc cref="Candidate.UnreadTime"/>
+    public string? UnreadTime { get; init; }
+
     /// <summary>The kind of entry, if it isn't the student's work, such as "a receipt"; otherwise null.</summary>
     public string? Aside { get; init; }
 
-    /// <summary>The name of an entry that is a later version of this one; null if the platform's names show none.</summary>
-    public string? ReplacedBy { get; init; }
+    /// <summary>The names of the entries that are later versions of this one, if the platform's names have no time.</summary>
+    public IReadOnlyList<string> ReplacedBy { get; init; } = [];
 
-    /// <inheritdoc cref="Student.Doubt"/>
+    /// <inheritdoc cref="ClassSubmission.Doubt"/>
     public string? Doubt { get; init; }
 
     /// <summary>The entry's name as Canvas wrote it; null for other platforms.</summary>

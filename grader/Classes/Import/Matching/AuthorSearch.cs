@@ -4,47 +4,65 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Finds the students of the roster that a submission names.</summary>
 /// <param name="roster">The roster.</param>
-/// <param name="students">All submissions, which show the order of the words in their names.</param>
+/// <param name="submissions">All submissions, which show the order of the words in their names.</param>
 /// <param name="decisions">The instructor's decisions.</param>
-internal sealed class AuthorSearch(Roster roster, IReadOnlyList<Student> students, Decisions decisions)
+internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions)
 {
-    private readonly bool _areTurned = roster.Index.AreTurned(students.SelectMany(student => student.Authors));
+    private static readonly string[] Fillers =
+        "lab labs assignment project hw homework submission solution final version new copy code src abgabe aufgabe 实验 作业 實驗 作業".Split(' ');
+
+    // The words that many names have, such as the course's or the lab's.
+    private readonly Lazy<HashSet<string>> _common = new(() =>
+    [
+        .. submissions.SelectMany(submission => Names.Words(submission.Name).Distinct()).CountBy(word => word)
+            .Where(word => word.Value > 1 && word.Value * 2 > submissions.Count).Select(word => word.Key),
+    ]);
+
+    private readonly bool _areTurned = roster.Index.AreTurned(submissions.SelectMany(submission => submission.Authors));
 
     /// <summary>Lists the students that a submission names, or may name.</summary>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
-    public IReadOnlyList<Claim> ClaimsOf(Student student)
+    public IReadOnlyList<Claim> ClaimsOf(ClassSubmission submission)
     {
-        if (decisions.Of(student) is { Students.Length: > 0 } decision)
-            return [.. Decided(decision).Select(member => new Claim(student, member, ClaimKind.Decided, Decisions.FileName))];
-        var claims = student.Authors.SelectMany(author => ClaimsOf(student, author));
-        return student.Doubt is { } doubt
-            ? [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, By = $"{student.Name} {doubt}" })]
+        if (decisions.Of(submission) is { } decision)
+            return [.. Decided(decision).Select(member => new Claim(submission, member, ClaimKind.Decided, Decisions.FileName))];
+        var claims = submission.Authors.SelectMany(author => ClaimsOf(submission, author));
+        return submission.Doubt is { } doubt
+            ? [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, By = $"{submission.Name} {doubt}" })]
             : [.. claims];
     }
 
-    private IEnumerable<Claim> ClaimsOf(Student student, Person author)
+    private IEnumerable<Claim> ClaimsOf(ClassSubmission submission, Person author)
     {
-        var match = roster.Index.Find(author, _areTurned);
         var group = roster.Group(author.Label);
-        if (match.Rows.Count == 0 && group.Count > 0) return group.Select(member => new Claim(student, member, ClaimKind.Shared, "group"));
+        // A platform may write a group's name beside the id of the member who handed in.
+        bool isGroups = group.Count > 0 && author.IdOf(IdKind.Any) is null && roster.Index.Find(author with { Ids = [] }).Rows.Count == 0;
+        var match = roster.Index.Find(isGroups ? author with { Name = "" } : author, _areTurned);
+        if (isGroups && match.IsCertain && !group.Contains(match.Rows[0]))
+            return Guesses(submission, author, [.. match.Rows, .. group], $"the {match.By} is that of a student who is not in this group");
+        if (isGroups) match = new([], "");
+        if (match.Rows.Count == 0 && group.Count > 0) return group.Select(member => new Claim(submission, member, ClaimKind.Shared, "group"));
         // A folder '7' may be that of a group, or of a student with this id.
         if (match.IsCertain && group.Count > 0 && !group.Contains(match.Rows[0]) && author.IdOf(IdKind.Any) is not null)
-            return Guesses(student, author, [.. match.Rows, .. group], "a student and a group have this name");
+            return Guesses(submission, author, [.. match.Rows, .. group], "a student and a group have this name");
         if (match.Rows.Count == 0) match = InParts(author);
-        var kind = student.Authors.Count == 1 ? ClaimKind.Own : ClaimKind.Shared;
+        if (match.Rows.Count == 0) match = new(roster.Index.Similar(author.Name), "") { Doubt = "the name is only similar" };
+        if (match is { IsCertain: true, Rows: [{ Twin: var (login, doubt) }] })
+            return Guesses(submission, author, [.. match.Rows, .. roster.Members.Where(member => member.Login == login)], doubt);
+        var kind = submission.Authors.Count == 1 ? ClaimKind.Own : ClaimKind.Shared;
         return match.IsCertain
-            ? [new Claim(student, match.Rows[0], kind, match.By) { Author = author }]
-            : Guesses(student, author, match.Rows, match.Doubt ?? $"they have the same {match.By}");
+            ? [new Claim(submission, match.Rows[0], kind, match.By) { Author = author }]
+            : Guesses(submission, author, match.Rows, match.Doubt ?? $"they have the same {match.By}");
     }
 
-    private static IEnumerable<Claim> Guesses(Student student, Person author, IReadOnlyList<Member> members, string why)
+    private static IEnumerable<Claim> Guesses(ClassSubmission submission, Person author, IReadOnlyList<RosterStudent> members, string why)
     {
-        string problem = $"{student.Name} may be from {NameList.Of(members.Select(member => member.Label), " or ")}: {why}";
-        return members.Select(member => new Claim(student, member, ClaimKind.Guess, problem) { Author = author });
+        string problem = $"{submission.Name} may be from {NameList.Of(members.Select(member => member.Label), " or ")}: {why}";
+        return members.Select(member => new Claim(submission, member, ClaimKind.Guess, problem) { Author = author });
     }
 
     // A name such as '4006831_Ana Rivera_final' identifies a student by a long number, or by two parts that agree.
-    private PersonMatch<Member> InParts(Person author)
+    private PersonMatch<RosterStudent> InParts(Person author)
     {
         string name = author.Label;
         var parts = (
@@ -52,25 +70,51 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<Student> student
             let text = name[place]
             where Names.IsTelling(text) && roster.Knows(text)
             let match = roster.Index.Find(Person.Called(text), isTurned: true)
-            select new Part(place, text, match.Rows, roster.Group(text), match is { By: PersonIndex<Member>.ByName, Rows.Count: > 0 })
+            select new Part(
+                place, text, match.Rows, roster.Group(text), match is { By: PersonIndex<RosterStudent>.ByName, Rows.Count: > 0 })
         ).ToList();
         parts = [.. parts.Where(part => !parts.Exists(other => !other.Place.Equals(part.Place) && Contains(other.Place, part.Place)))];
-        Member[] named = [.. parts.SelectMany(part => part.Rows).Distinct()];
-        Member[] inAll = [.. named.Where(member => parts.TrueForAll(part => part.Rows.Contains(member) || part.Group.Contains(member)))];
+        RosterStudent[] named = [.. parts.SelectMany(part => part.Rows).Distinct()];
+        RosterStudent[] inAll =
+            [.. named.Where(member => parts.TrueForAll(part => part.Rows.Contains(member) || part.Group.Contains(member)))];
         bool isEnough = parts.Exists(part => part.Text.All(char.IsAsciiDigit) || parts.Exists(part.Confirms));
         // Students add words to a folder's name, but a platform adds none.
         isEnough &= author.IdOf(IdKind.Any) is not null
             || string.Concat(parts.Select(part => Names.Letters(part.Text))) == Names.Letters(name);
         // If the roster has the platform's ids, they would have matched.
         if (inAll is [var only] && isEnough && !author.Ids.Any(id => id.IsOfPlatform && only.Person.IdOf(id.Kind) is not null))
-            return new PersonMatch<Member>(inAll, parts.Count > 1 ? "id and name" : "student number");
-        Member[] possible = [.. named.Union(parts.SelectMany(part => part.Group))];
-        return new PersonMatch<Member>(possible, "") { Doubt = "only a part of its name fits" };
+        {
+            return new PersonMatch<RosterStudent>(inAll, parts.Count > 1 ? "id and name" : "student number")
+            {
+                Doubt = !parts.Exists(part => part.IsName) && HasOtherName(name, only)
+                    ? "the student number fits, but the name differs"
+                    : null,
+            };
+        }
+
+        RosterStudent[] possible = [.. named.Union(parts.SelectMany(part => part.Group))];
+        return new PersonMatch<RosterStudent>(possible, "") { Doubt = "only a part of its name fits" };
+    }
+
+    // A wrong digit leads to another student, so the words beside a number must not be another student's name.
+    private bool HasOtherName(string text, RosterStudent member)
+    {
+        string[] words =
+        [
+            .. Names.Words(text).Where(word => !word.Any(char.IsDigit)
+                && !Fillers.Any(filler => word == filler || (!char.IsAscii(filler[0]) && word.Contains(filler, StringComparison.Ordinal)))
+                && !member.Person.Ids.Any(id => id.Value.Equals(word, StringComparison.OrdinalIgnoreCase))
+                && (!_common.Value.Contains(word) || roster.Index.HasWord(word))),
+        ];
+        var likeness = Names.Compare(string.Join(' ', words), member.Person.Name);
+        return words is [var only]
+            ? likeness == Likeness.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only))
+            : likeness is Likeness.Different or Likeness.Partly;
     }
 
     private static bool Contains(Range outer, Range inner) => outer.Start.Value <= inner.Start.Value && inner.End.Value <= outer.End.Value;
 
-    private IEnumerable<Member> Decided(Decision decision)
+    private IEnumerable<RosterStudent> Decided(Decision decision)
     {
         char[] separators = decision.Students.Contains(';') ? [';'] : [',', ' '];
         string[] names = roster.Knows(decision.Students)
@@ -79,9 +123,11 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<Student> student
         return names.SelectMany(name => Decided(decision, name)).Distinct();
     }
 
-    private IReadOnlyList<Member> Decided(Decision decision, string name)
+    private IReadOnlyList<RosterStudent> Decided(Decision decision, string name)
     {
-        if (roster.Members.Count == 0) return [new Member(name, name, "", "", "")];
+        if (roster.Members.Count == 0) return [new RosterStudent(name, name, "", "", "")];
+        if (roster.Index.Find(new Person("", [new(IdKind.Any, name)])).Rows is [_] byId) return byId;
+        if (roster.Members.FirstOrDefault(member => member.Login == name) is { } byLogin) return [byLogin];
         var found = roster.Index.Find(Person.Called(name)).Rows;
         if (found.Count == 1) return found;
         if (found.Count == 0 && roster.Group(name) is { Count: > 0 } group) return group;
@@ -92,7 +138,7 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<Student> student
     }
 
     // Some words of a name, and the students and the group that they fit.
-    private sealed record Part(Range Place, string Text, IReadOnlyList<Member> Rows, IReadOnlyList<Member> Group, bool IsName)
+    private sealed record Part(Range Place, string Text, IReadOnlyList<RosterStudent> Rows, IReadOnlyList<RosterStudent> Group, bool IsName)
     {
         public bool Confirms(Part later) =>
             Place.End.Value <= later.Place.Start.Value && IsName != later.IsName && Names.Letters(Text) != Names.Letters(later.Text);

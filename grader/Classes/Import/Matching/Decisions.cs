@@ -17,6 +17,7 @@ internal sealed class Decisions
     private readonly TableRow[] _rows;
     private readonly char _separator;
     private readonly int[] _columns;
+    private TableRow[] _titles = [];
 
     private Decisions(TableRow[] rows, char separator)
     {
@@ -36,7 +37,9 @@ internal sealed class Decisions
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
         var table = Table.Read(path);
         if (table.Rows.Where(row => !row.IsBlank).ToArray() is not [_, ..] rows) return None;
-        var decisions = new Decisions(rows, table.Separator);
+        int header = Math.Max(0, Array.FindIndex(rows, row => row.Cells.Select(Names.Letters).Intersect(Header[..2]).Count() == 2));
+        var decisions = new Decisions(rows[header..], table.Separator) { _titles = rows[..header] };
+        rows = rows[header..];
         if (decisions._columns is [-1, ..] or [_, -1, ..])
             throw new InputException($"{path}, line {rows[0].Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
         var order = Moment.OrderOf(rows.Skip(1).Select(row => decisions.Cell(row, 2)));
@@ -44,11 +47,16 @@ internal sealed class Decisions
         return decisions;
     }
 
-    /// <summary>Returns the decision about a submission's students or time; null if there is none.</summary>
-    public Decision? Of(Student student) => _decisions.Count == 0
+    /// <summary>Returns the decision about a submission's students; null if there is none.</summary>
+    public Decision? Of(ClassSubmission submission) => _decisions.Count == 0
         ? null
-        : student.Entries.Prepend(student.Name).Select(name => _decisions.GetValueOrDefault(name.Trim()))
-            .FirstOrDefault(one => one is { Ignores: false });
+        : submission.Names.Select(name => _decisions.GetValueOrDefault(name.Trim())).FirstOrDefault(one => one is { NamesStudents: true });
+
+    /// <summary>Whether a decision says that a submission, an entry or a folder counts.</summary>
+    public bool Chooses(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false, Students.Length: > 0 };
+
+    /// <summary>Returns the time that a decision gives a submission, an entry or a folder; null if there is none.</summary>
+    public Moment? TimeOf(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false } decision ? decision.At : null;
 
     /// <summary>Returns the reason why a submission or an entry is not graded; null if no decision says so.</summary>
     public string? Ignoring(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: true } ? $"{FileName} says so" : null;
@@ -71,7 +79,7 @@ internal sealed class Decisions
         // The byte order mark tells Excel the encoding.
         return this != None && text == CsvFile.Write(_rows.Select(row => row.Cells), _separator)
             ? null
-            : Encoding.UTF8.GetBytes("\uFEFF" + text);
+            : Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(_titles.Select(row => row.Cells), _separator) + text);
     }
 
     private bool IsFilledIn(TableRow row) =>
@@ -86,13 +94,13 @@ internal sealed class Decisions
 
     private void Add(string path, TableRow row, DateOrder order)
     {
-        var (submission, students, time) = (Cell(row, 0), Cell(row, 1), Cell(row, 2));
-        if (students.Length + time.Length == 0) return;
+        var (submission, submissions, time) = (Cell(row, 0), Cell(row, 1), Cell(row, 2));
+        if (submissions.Length + time.Length == 0) return;
         string place = $"{path}, line {row.Line}";
         Decision decision;
         try
         {
-            decision = new Decision(place, submission, students, time.Length == 0 ? null : Moment.Parse(time, order));
+            decision = new Decision(place, submission, submissions, time.Length == 0 ? null : Moment.Parse(time, order));
         }
         catch (FormatException error)
         {
@@ -102,4 +110,18 @@ internal sealed class Decisions
         if (!_decisions.TryAdd(submission, decision) && _decisions[submission] with { Place = place } != decision)
             throw new InputException($"{_decisions[submission].Place} and line {row.Line} both decide '{PlainText.Line(submission)}'; keep one line");
     }
+}
+
+/// <summary>A row that the instructor has filled in, in the file of decisions.</summary>
+/// <param name="Place">The file and the line, for messages.</param>
+/// <param name="Submission">The name of a submission, or of an entry of the download.</param>
+/// <param name="Students">The students or the group that it counts for, 'counts' or 'ignore'; empty to keep what was matched.</param>
+/// <param name="At">The time of the submission; null to keep it.</param>
+internal sealed record Decision(string Place, string Submission, string Students, Moment? At)
+{
+    /// <summary>Whether the submission or the entry is not graded.</summary>
+    public bool Ignores => Students.ToLowerInvariant() is "ignore" or "ignored";
+
+    /// <summary>Whether the decision says whose submission it is, and not only which of its versions counts.</summary>
+    public bool NamesStudents => !Ignores && Students.ToLowerInvariant() is not ("" or "counts");
 }

@@ -8,7 +8,6 @@ internal sealed partial class BlackboardPlatform()
     : Platform("blackboard", "a download from Blackboard", "Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip")
 {
     private const int ReceiptBytesMax = 64 * 1024;
-    private const int ReceiptsMax = 5;
 
     private static readonly string[] AttemptWords = ["attempt", "versuch", "poging", "intento", "tentative", "tentativa", "尝试", "嘗試"];
 
@@ -17,17 +16,19 @@ internal sealed partial class BlackboardPlatform()
     {
         var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups)).Where(name => name.Groups[0].Success).ToList();
         if (names.Count == 0) yield break;
-        var receipts = names.Where(name => !name.Groups["file"].Success && name.Entry is { IsFolder: false, IsLink: false })
-            .Take(ReceiptsMax);
+        var receipts = names.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
+            .DistinctBy(name => name.Groups["head"].Value)
+            .ToDictionary(name => name.Groups["head"].Value, name => AuthorIn(name.Entry, name.Groups["head"].Value));
         string title = TitleOf(
             [.. names.Select(name => name.Groups["head"].Value).Distinct()],
-            receipts.Select(name => TitleIn(name.Entry, name.Groups["head"].Value)),
+            receipts.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
             settings.Roster);
         foreach (var (entry, parts) in names)
         {
             string user = parts["head"].Value[title.Length..];
+            string author = receipts.GetValueOrDefault(parts["head"].Value)?.Name ?? "";
             bool hasFile = parts["file"].Success;
-            yield return new Upload(entry, user, [new Person("", [new(IdKind.Login, user)])])
+            yield return new Upload(entry, user, [new Person(author, [new(IdKind.Login, user)])])
             {
                 FileName = hasFile ? parts["file"].Value : null,
                 At = Moment.TryParse(parts["time"].Value),
@@ -60,15 +61,16 @@ internal sealed partial class BlackboardPlatform()
     }
 
     // A receipt begins with a line such as 'Name: Ana Rivera (arivera)'.
-    private static string? TitleIn(ClassEntry receipt, string head)
+    private static (string Name, string User)? AuthorIn(ClassEntry receipt, string head)
     {
         string line = TextDecoder.Decode(receipt.File.Read(ReceiptBytesMax) ?? []).Text.Split('\n')[0].TrimEnd();
         string user = line.EndsWith(')') ? line[(line.LastIndexOf('(') + 1)..^1] : "";
-        return user.Length > 0 && head.EndsWith($"_{user}", StringComparison.Ordinal) ? head[..^user.Length] : null;
+        if (user.Length == 0 || !head.EndsWith($"_{user}", StringComparison.Ordinal)) return null;
+        return (line[..^(user.Length + 1)].TrimEnd('(').Split([':', '：'], 2)[^1].Trim(), user);
     }
 
     [GeneratedRegex(
-        @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z.]+)?$",
+        @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex Form();

@@ -31,6 +31,7 @@ internal sealed partial class BrightspacePlatform()
                 Key = $"{id}-{parts["assignment"].Value}{(at is null ? time : "")}",
                 FileName = hasFile ? parts["file"].Value : null,
                 At = at,
+                UnreadTime = at is null ? time : null,
             };
         }
     }

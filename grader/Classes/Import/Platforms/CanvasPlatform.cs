@@ -16,8 +16,10 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
         var certain = files.Where(file => file.Readings.Count == 1).Select(file => file.Readings[0].Submission).ToHashSet();
         return files.Select(file => UploadOf(file.Entry, file.Readings, certain, settings.Roster))
             .GroupBy(upload => upload.Key)
-            .SelectMany(own =>
-                own.Select(upload => upload with { ReplacedBy = own.FirstOrDefault(later => Replaces(later, upload))?.Entry.Name }));
+            .SelectMany(own => own.Select(upload => upload with
+            {
+                ReplacedBy = [.. own.Where(later => Replaces(later, upload)).Select(later => later.Entry.Name)],
+            }));
     }
 
     /// <inheritdoc/>

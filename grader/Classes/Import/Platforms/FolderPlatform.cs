@@ -9,9 +9,20 @@ internal sealed class FolderPlatform(string name, string title, string example) 
     {
         ClassEntry[] containers = [.. entries.Where(entry => entry.IsContainer)];
         var patterns = new NamePatterns([.. containers.Select(entry => entry.Stem)], settings.Roster, settings.Lab);
+        var uploads = containers.Select(entry => UploadOf(entry, entry.Stem, patterns.AuthorIn(entry.Stem))).ToList();
+        if (containers.Length == entries.Count) return uploads;
+
+        // A single file such as 'alice.bundle' may be all that a student has handed in.
+        var authors = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Rows).ToHashSet();
+        return uploads.Concat(
+            from entry in entries
+            let stem = Path.GetFileNameWithoutExtension(entry.Name)
+            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(stem)).Rows is [var known] && !authors.Contains(known)
+            select UploadOf(entry, stem, stem));
+
         // No platform's key has a slash, so each entry is a separate submission.
-        return containers.Select(entry =>
-            new Upload(entry, entry.Stem, [Person.Called(patterns.AuthorIn(entry.Stem))]) { Key = entry.Path + "/" + entry.IsFolder });
+        static Upload UploadOf(ClassEntry entry, string name, string author) =>
+            new(entry, name, [Person.Called(author)]) { Key = entry.Path + "/" + entry.IsFolder };
     }
 
     /// <inheritdoc/>

@@ -10,10 +10,14 @@ internal static class FailuresPage
     public const string Name = "failures.html";
 
     /// <summary>Writes the page.</summary>
-    /// <param name="result">The result.</param>
+    /// <param name="report">The student's report, whose points the page repeats.</param>
     /// <param name="pictures">The pictures of failed runs, as file names by scenario.</param>
-    public static string Write(LabResult result, IReadOnlyDictionary<string, string> pictures) =>
-        HtmlPage.Write($"{result.Submission}: {result.Score} of {result.MaxScore} points", "failures", new
+    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    {
+        var result = report.Result;
+        var first = result.Tests.Index().SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))
+            .DistinctBy(one => one.Reason).ToDictionary(one => one.Reason, one => one.Index);
+        return HtmlPage.Write($"{result.Submission}: {report.FinalPoints}", "failures", new
         {
             Release = result.Framework,
             IsOfOtherRelease = result.Framework != Release.Current,
@@ -25,9 +29,16 @@ internal static class FailuresPage
                 Title = test.Item.Name.Replace('_', ' '),
                 Test = test.Item,
                 Picture = Path.GetFileName(pictures.GetValueOrDefault(test.Item.Name, "")),
-                Failures = test.Item.Failures.DistinctBy(failure => failure.Kind),
+                Failures = test.Item.Failures.DistinctBy(failure => failure.Kind).Select(failure => new
+                {
+                    failure.Kind,
+                    failure.Reason,
+                    failure.Replay,
+                    Earlier = first[failure.Reason] == test.Index ? "" : Anchor(first[failure.Reason]),
+                }),
             }),
         });
+    }
 
     /// <summary>Returns the URL of a failed scenario, from the page of the class.</summary>
     /// <param name="student">The submission's name.</param>

@@ -9,9 +9,7 @@ namespace Labs.Grader.Classes;
 /// <param name="rows">The submissions with their results.</param>
 /// <param name="others">The students for whom no submission counts.</param>
 /// <param name="rules">The course's rules.</param>
-/// <param name="standing">Describes the state of a submission in a few words.</param>
-internal sealed class OverviewPage(
-    Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, CourseRules rules, Standing standing)
+internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, CourseRules rules)
 {
     private const int AlikeMax = 50;
     private const int NamesMax = 80;
@@ -19,7 +17,8 @@ internal sealed class OverviewPage(
 
     private readonly GradedSubmission[] _graded = [.. rows.Where(row => row.Result is not null)];
     private readonly LabResult[] _run = [.. rows.Select(row => row.Result).OfType<LabResult>().Where(result => result.Refusal is null)];
-    private readonly Dictionary<string, string> _names = rows.ToDictionary(row => row.Student.Name, row => row.Names);
+    private readonly Grade[] _final = [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
+    private readonly Dictionary<string, string> _names = rows.ToDictionary(row => row.Submission.Name, row => row.Names);
 
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
@@ -34,8 +33,11 @@ internal sealed class OverviewPage(
         var alike = FailureGroup.Among(_run);
         var model = new
         {
-            Unresolved = rules.Authorship.Unresolved.Select(open => $"{open.Problem}. {open.Fix}.")
-                .Concat(new[] { rules.LateWithoutTime() }.OfType<string>()).Concat(Problems).ToArray(),
+            Unresolved = rules.Questions(rows).Select(open => $"{open.Problem}. To decide, {open.Fix}.").Concat(Problems).ToArray(),
+            PossibleAuthors = rules.PossibleAuthors().ToArray(),
+            Zeros = Zeros().ToArray(),
+            Ignored = rows.Where(row => row.Counted.Ignored.Count > 0).Select(row => new { Name = row.Names, Files = row.Counted.Ignored })
+                .ToArray(),
             Notices,
             Submissions = rows.Count,
             Run = _run.Length,
@@ -45,14 +47,29 @@ internal sealed class OverviewPage(
             Parts = Parts(scenarios).ToArray(),
             Histogram = Histogram(),
             Scenarios = scenarios,
-            Students = new StudentTable(rows, others, scenarios, rules, standing).Model(),
+            Students = new StudentTable(rows, others, scenarios, rules).Model(),
             Alike = alike.Take(AlikeMax).Select(Alike).ToArray(),
             AlikeLeftOut = alike.Count - AlikeMax,
             Identical = _run.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
-                .Select(same => string.Join(", ", same.Select(result => _names[result.Submission]))).ToArray(),
+                .Select(same => same.Select(result => _names[result.Submission]).ToArray()).ToArray(),
         };
         return HtmlPage.Write(lab.Title, "overview", model, "class.js");
     }
+
+    private IEnumerable<object> Zeros() => rows.SelectMany(row => row.Grades, (row, grade) => (Row: (GradedSubmission?)row, Grade: grade))
+        .Concat(others.Select(grade => (Row: (GradedSubmission?)null, Grade: grade)))
+        .GroupBy(one => Standing.CauseOf(one.Grade, one.Row))
+        .Where(same => same.Key is not null)
+        .OrderBy(same => same.Key, StringComparer.Ordinal)
+        .Select(same => new
+        {
+            Cause = same.Key,
+            Students = same.Select(one => new
+            {
+                one.Grade.Recipient.Name,
+                Link = one.Row?.Result is null ? "" : HtmlPage.Link(one.Row.Submission.Name, "report.txt"),
+            }).ToArray(),
+        });
 
     private IEnumerable<object> Parts(IReadOnlyList<ScenarioColumn> scenarios)
     {
@@ -65,7 +82,7 @@ internal sealed class OverviewPage(
                 [.. tests.Select(own => ((decimal)own.Sum(test => test.Score), own.Sum(test => test.Points)))]);
         }
 
-        yield return Statistics("All", [.. _graded.Select(row => (row.FinalScore ?? row.Score, row.Result!.MaxScore))]);
+        if (_final.Length > 0) yield return Statistics("Final scores", [.. _final.Select(grade => (grade.Score ?? 0, grade.MaxScore))]);
     }
 
     private static object Statistics(string title, (decimal Score, int Max)[] scores) => new
@@ -81,7 +98,7 @@ internal sealed class OverviewPage(
     private IEnumerable<object> Histogram()
     {
         int[] counts = new int[StudentTable.Shares + 1];
-        foreach (var row in _graded) counts[StudentTable.ShareOf(row)]++;
+        foreach (var grade in _final) counts[StudentTable.ShareOf(grade)]++;
         return counts.Select((count, share) => new
         {
             Title = share == StudentTable.Shares ? "all" : $"{share * 100 / StudentTable.Shares} %",

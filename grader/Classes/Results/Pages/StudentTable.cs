@@ -7,13 +7,11 @@ namespace Labs.Grader.Classes;
 /// <param name="others">The students for whom no submission counts.</param>
 /// <param name="scenarios">The columns of the map.</param>
 /// <param name="rules">The course's rules.</param>
-/// <param name="standing">Describes the state of a submission in a few words.</param>
 internal sealed class StudentTable(
     IReadOnlyList<GradedSubmission> rows,
     IReadOnlyList<Grade> others,
     IReadOnlyList<ScenarioColumn> scenarios,
-    CourseRules rules,
-    Standing standing)
+    CourseRules rules)
 {
     /// <summary>The number of bars in the histogram.</summary>
     /// <remarks>The last one is for submissions with all points.</remarks>
@@ -23,9 +21,8 @@ internal sealed class StudentTable(
 
     private readonly string[] _parts = [.. scenarios.Select(scenario => scenario.Test.Part).Distinct()];
 
-    /// <summary>Returns the index of a submission's bar in the histogram.</summary>
-    public static int ShareOf(GradedSubmission row) =>
-        row.Result is { MaxScore: > 0 } result ? (int)Math.Min(Shares, (row.FinalScore ?? row.Score) * Shares / result.MaxScore) : 0;
+    /// <summary>Returns the index of a final score's bar in the histogram.</summary>
+    public static int ShareOf(Grade grade) => grade.MaxScore > 0 ? (int)Math.Min(Shares, (grade.Score ?? 0) * Shares / grade.MaxScore) : 0;
 
     /// <summary>Returns what the template shows.</summary>
     public object Model()
@@ -47,7 +44,8 @@ internal sealed class StudentTable(
 
     private Row RowOf(Grade other) => new(other.Recipient.Name, other.Recipient.Member?.Section ?? "", [.. _parts.Select(_ => "")])
     {
-        State = Standing.Of(other.Recipient).Split(':')[0],
+        State = other.Recipient.Case is null ? GradeState.NoSubmission : GradeState.Unresolved,
+        Share = other.Score is null ? "" : $"{ShareOf(other)}",
         Words = Standing.Of(other.Recipient),
         Points = other.Score is { } score ? PointsText.Write(score) : "",
         Notes = string.Join("; ", other.Recipient.Adjustments),
@@ -55,15 +53,17 @@ internal sealed class StudentTable(
 
     private Row RowOf(GradedSubmission graded)
     {
-        var (student, result) = graded;
-        string words = standing.StateOf(result);
+        var (submission, result) = graded;
+        var (state, words) = Standing.StateOf(graded);
+        var teammates = NameList.Note(
+            "As teammates", rules.Authorship.ClaimsOf(submission).Where(claim => claim.Kind == ClaimKind.Teammate)
+                .Select(claim => claim.Member.Name));
         var adjustments = graded.Grades.SelectMany(grade => grade.Recipient.Adjustments).Distinct().Select(one => one.ToString());
-        string[] notes = [Standing.HoldOf(graded), Standing.NotesOn(graded, rules), .. adjustments];
+        string[] notes = [Standing.HoldOf(graded), Standing.NotesOn(graded, rules), .. adjustments, .. teammates];
         string[] parts = [.. _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}")];
         var row = new Row(graded.Names, graded.Authors.Count > 0 ? graded.Authors[0].Section : "", parts)
         {
-            // The words before the first colon are the same for all submissions in this state.
-            State = graded.Hold is null ? words.Split(':')[0] : Standing.Unresolved,
+            State = graded.Hold is null ? state : GradeState.Unresolved,
             Words = words,
             DaysLate = graded.DaysLate,
             Notes = string.Join("; ", notes.Where(note => note.Length > 0)),
@@ -75,24 +75,25 @@ internal sealed class StudentTable(
             .Select(one => one.Index)];
         return row with
         {
-            Report = HtmlPage.Link(student.Name, "report.txt"),
-            Failures = HtmlPage.Link(student.Name, FailuresPage.Name),
+            Report = HtmlPage.Link(submission.Name, "report.txt"),
+            Failures = HtmlPage.Link(submission.Name, FailuresPage.Name),
             Points = graded.FinalScore is { } score ? PointsText.Write(score) : "",
-            Share = $"{ShareOf(graded)}",
+            Share = string.Join(' ', graded.Grades.Where(grade => grade.Score is not null).Select(ShareOf).Distinct()),
             Release = result.Framework,
             Fails = fails,
-            Cells = [.. scenarios.Select(scenario => CellOf(student, scenario, tests[scenario.Test.Name].FirstOrDefault()))],
+            Cells = [.. scenarios.Select(scenario => CellOf(submission, scenario, tests[scenario.Test.Name].FirstOrDefault()))],
         };
     }
 
-    private static Cell CellOf(Student student, ScenarioColumn scenario, (int Index, TestResult? Test) found) => found.Test switch
+    private static Cell CellOf(ClassSubmission submission, ScenarioColumn scenario, (int Index, TestResult? Test) found) =>
+        found.Test switch
     {
         null => new(scenario, "missing", ""),
         { Verdict: TestVerdict.Passed } => new(scenario, "passed", ""),
         var test => new(
             scenario,
             test.Verdict == TestVerdict.Inconclusive ? "inconclusive" : test.Failures.All(failure => failure.IsUnwritten) ? "not written yet" : "failed",
-            FailuresPage.Link(student.Name, found.Index)),
+            FailuresPage.Link(submission.Name, found.Index)),
     };
 
     private sealed record Cell(ScenarioColumn Scenario, string Outcome, string Link);

@@ -14,7 +14,7 @@ const filters = {
   text: (row, value) => texts.get(row).includes(value),
   section: (row, value) => row.dataset.section === value,
   state: (row, value) => row.dataset.state === value,
-  share: (row, value) => row.dataset.share === value,
+  share: (row, value) => row.dataset.share.split(' ').includes(value),
   scenario: (row, value) => row.dataset.fails?.split(' ').includes(value),
 };
 

@@ -24,7 +24,7 @@ public sealed class AccountingTests
             Assert.That(
                 rows.SelectMany(same => same).Where(row => row.Outcome is not (Outcome.Graded or Outcome.Missing) && row.Note.Length == 0),
                 Is.Empty);
-            foreach (var student in import.Students)
+            foreach (var student in import.Submissions)
             {
                 var owner = student.Entries.Select(entry => owners[entry]).Distinct().Single()!;
                 Assert.That(import.Authorship.Of(student).Select(member => member.Login), Is.SubsetOf(new[] { owner.Login }), student.Name);
@@ -33,7 +33,7 @@ public sealed class AccountingTests
             }
 
             var handedIn = generated.Students.Where(pupil => pupil.Files.Length > 0).ToList();
-            Assert.That(import.Students, Has.Count.EqualTo(handedIn.Count));
+            Assert.That(import.Submissions, Has.Count.EqualTo(handedIn.Count));
             Assert.That(
                 import.Authorship.WithoutSubmission.Select(member => member.Login).Intersect(handedIn.Select(pupil => pupil.Login)),
                 Is.Empty);

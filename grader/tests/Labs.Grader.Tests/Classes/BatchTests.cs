@@ -38,12 +38,12 @@ public sealed partial class BatchTests
         Assert.That(lines, Has.One.StartsWith("carol: 0 of 5 points; the submission breaks the rules, so no trial is run: labs/echo/src/Theirs.cs:6:61"));
         Assert.That(page, Does.Contain("<a href=\"carol/failures.html\">the submission breaks the rules, so no trial is run: labs/echo/src/Theirs.cs:6:61: "));
         Assert.That(lines, Has.One.StartsWith("dave: 0 of 5 points; the submission does not compile: the compiler crashed"));
-        Assert.That(lines, Has.One.StartsWith("erin: 0 of 5 points; erin has no C# files for the lab echo"));
-        Assert.That(lines, Does.Contain("frank: 0 of 5 points; frank.zip is damaged, or not an archive; hand in a zip archive"));
+        Assert.That(lines, Has.One.StartsWith("erin: no final score yet; unresolved: erin can't be opened: erin has no C# files for the lab echo"));
+        Assert.That(lines, Does.Contain("frank: no final score yet; unresolved: frank can't be opened: frank.zip is damaged, or not an archive; hand in a zip archive"));
         Assert.That(lines, Does.Contain("grace: 0 of 5 points; is stuck in a loop in every scenario"));
         Assert.That(lines, Does.Contain("notes.txt is skipped: it is neither a folder nor an archive."));
         Assert.That(lines, Does.Contain("heidi.cs is skipped: to grade it, move it into a folder with the student's name."));
-        Assert.That(lines[^4], Does.StartWith("echo: 7 submissions, 1 with all points, 4 not run; in "));
+        Assert.That(lines[^5], Does.StartWith("echo: 7 submissions, 1 with all points, 4 not run; in "));
         Assert.That(_class.Files("out").Keys.Where(file => file.StartsWith("bob", StringComparison.Ordinal)), Is.EqualTo(
             new[] { "bob/failures.html", "bob/log.txt", "bob/picture-1.html", "bob/picture-2.html", "bob/report.txt", "bob/result.json" }));
         Assert.That(_class.Read("out/grace/report.txt"), Does.Contain("busy-loop: "));
@@ -178,7 +178,7 @@ public sealed partial class BatchTests
         var outcome = _class.Grade("out", "--resume");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(_class.Read("out/index.html"), Does.Contain("<li>alice, carol"), "identical files");
+        Assert.That(_class.Read("out/index.html"), Does.Contain("<li>2 submissions: alice · carol"), "identical files");
     }
 
     [Test]
@@ -190,7 +190,7 @@ public sealed partial class BatchTests
 
         var outcome = _class.Grade("out", "--only", "alice");
 
-        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(outcome.Output, Does.Not.Contain("Handed in again"));
     }
 
@@ -217,12 +217,13 @@ public sealed partial class BatchTests
 
         var outcome = _class.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 23:59 Z, 20% a day");
 
-        Assert.That(outcome.Output, Does.Contain("\nNo submission from: Cleo.\nGrading 1 submission for echo"), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain("\nNo submission from: Cleo.\nLate: Ana and Bo by 2 days.\nGrading 1 submission for echo"),
+            outcome.Error);
         string report = _class.Read("out/team-7/report.txt");
         Assert.That(report, Does.StartWith("echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nHanded in 2026-10-17 08:00 +02:00 as commit "));
         Assert.That(report, Does.Contain(", 2 days late.\nFor being late, 3 of the 5 points count.\nThe lab was due 2026-10-15 23:59 +00:00. "));
         string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");
-        Assert.That(gradebook.Skip(1).Take(3).Select(line => line.Split(',')[^8]), Is.EqualTo(new[] { "\"ana\"", "\"bo\"", "\"cleo\"" }));
+        Assert.That(gradebook.Skip(1).Take(3).Select(line => line.Split(',')[^9]), Is.EqualTo(new[] { "\"ana\"", "\"bo\"", "\"cleo\"" }));
         Assert.That(gradebook[2], Does.Contain("\"3\",\"2\",\"2026-10-17 08:00 +02:00\",\""));
     }
 

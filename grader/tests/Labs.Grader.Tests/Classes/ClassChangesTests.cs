@@ -13,7 +13,7 @@ public sealed class ClassChangesTests
     public void A_changed_result_is_summarized_with_the_reason_for_lost_points(string before, string now, string change)
     {
         var old = Result(before);
-        var rows = new[] { new GradedSubmission(new Student("s", ""), Result(now)) };
+        var rows = new[] { Row("s", Result(now)) };
 
         var changes = ClassChanges.Since(gradebook: null, new Dictionary<string, LabResult> { ["s"] = old }, rows);
 
@@ -23,7 +23,7 @@ public sealed class ClassChangesTests
     [Test]
     public void A_change_that_is_late_is_listed_with_the_final_score()
     {
-        var row = new GradedSubmission(new Student("s", ""), Result("a b c")) { DaysLate = 4, Score = 0 };
+        var row = Row("s", Result("a b c")) with { DaysLate = 4, Score = 0 };
 
         var changes = ClassChanges.Since(gradebook: null, new Dictionary<string, LabResult> { ["s"] = Result("a b") }, [row]);
 
@@ -34,7 +34,7 @@ public sealed class ClassChangesTests
     public void Another_final_score_for_the_same_sources_is_listed()
     {
         const string Gradebook = "student,score,submission_hash,final_score\ns,3,a b c,2\n";
-        var row = new GradedSubmission(new Student("s", ""), Result("a b c")) { Grades = [new(new(new("", []), null, null), 3, 3)] };
+        var row = Row("s", Result("a b c")) with { Grades = [new(new(new("", []), null, null), 3, 3, GradeState.Graded)] };
 
         var changes = ClassChanges.Since(Gradebook, new Dictionary<string, LabResult>(), [row]);
 
@@ -45,10 +45,12 @@ public sealed class ClassChangesTests
     public void A_student_for_whom_the_grader_fails_again_has_not_changed()
     {
         const string Gradebook = "student,score,submission_hash\nfailed-again,,\nnot-graded-again,,\n";
-        var rows = new[] { new GradedSubmission(new Student("failed-again", ""), Result: null) };
+        var rows = new[] { Row("failed-again", result: null) };
 
         Assert.That(ClassChanges.Since(Gradebook, new Dictionary<string, LabResult>(), rows), Is.Empty);
     }
 
     private static LabResult Result(string passed) => SampleResult.Of(passed);
+
+    private static GradedSubmission Row(string name, LabResult? result) => new(new ClassSubmission(name, ""), result) { Counted = new(name, "") };
 }

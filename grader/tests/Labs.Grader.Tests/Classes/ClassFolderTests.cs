@@ -44,7 +44,7 @@ public sealed class ClassFolderTests
     {
         new ResultsFolder(At("class/old")).Open("echo suite 1 framework 1", resume: false);
 
-        var (students, ignored) = ClassFolder.List(At("class"), new ResultsFolder(At("new")));
+        var (students, ignored) = ClassFolder.List(At("class"), new ResultsFolder(At("new")).Layout);
 
         Assert.That(students.Select(student => student.Name), Is.EqualTo(new[] { "alice" }));
         Assert.That(ignored, Is.EqualTo(new[] { new LeftOut("old", "it contains the results of another batch") }));
@@ -86,17 +86,17 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("canvas"));
         foreach (string file in files) _folder.Write($"canvas/{file}", file);
 
-        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")));
-        listing.Copies.Write();
+        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.Write();
 
-        var found = listing.Students.Select(student => $"{student.Name} {Path.GetRelativePath(_folder.Path, student.Path)}");
+        var found = listing.Submissions.Select(student => $"{student.Name} {Path.GetRelativePath(_folder.Path, student.First.Path)}");
         Assert.That(found, Is.EqualTo(new[]
         {
             "anon_x1Yz canvas/LATE_anon_x1Yz_2213_lab.zip", "lo_van_12 out/submissions/lo_van_12", "rivera_13 out/submissions/rivera_13",
             "öbergbo_11 canvas/öbergbo_11_2310_lab-1.zip",
         }));
         Assert.That(_folder.Read("out/submissions/lo_van_12/Theirs.cs"), Is.EqualTo("lo_van_LATE_12_2211_Theirs.cs"));
-        Assert.That(listing.Students[2].Refusal, Is.EqualTo("the submission has only a text or a link; hand in a zip archive"));
+        Assert.That(listing.Submissions[2].First.Refusal, Is.EqualTo("the submission has only a text or a link; hand in a zip archive"));
     }
 
     [Test]
@@ -105,9 +105,9 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("canvas"));
         foreach (string member in (string[])["arivera_11", "bo_12"]) _folder.Write($"canvas/{member}_2210_lab.zip", "");
 
-        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")));
+        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
     }
 
     [Test]
@@ -117,9 +117,9 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("mail"));
         foreach (string name in names) _folder.Write($"mail/{name}.zip", "");
 
-        var listing = ClassFolder.List(At("mail"), new ResultsFolder(At("out")));
+        var listing = ClassFolder.List(At("mail"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EquivalentTo(names));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EquivalentTo(names));
     }
 
     [Test]
@@ -130,7 +130,7 @@ public sealed class ClassFolderTests
             File.Delete(At("export.zip"));
             using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create))
                 foreach (string name in (string[])[$"arivera_11_2210_{file}", "bo_12_2211_lab.zip"]) zip.CreateEntry(name);
-            ClassFolder.List(At("export.zip"), new ResultsFolder(At("out"))).Copies.Write();
+            ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.Write();
         }
 
         string[] copies = Directory.GetFiles(At("out/submissions"), "*", SearchOption.AllDirectories);
@@ -150,9 +150,9 @@ public sealed class ClassFolderTests
 
         _folder.Write("download/roster.csv", "login,name\n");
 
-        var listing = ClassFolder.List(At("download"), results);
+        var listing = ClassFolder.List(At("download"), results.Layout);
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
     }
 
     [TestCase("submissions/arivera_11_2210_Theirs.cs", "submissions/bo_12_2211_Theirs.cs")]
@@ -163,7 +163,7 @@ public sealed class ClassFolderTests
         using (var zip = ZipFile.Open(At("download/export.zip"), ZipArchiveMode.Create))
             foreach (string name in (string[])[first, second]) zip.CreateEntry(name);
 
-        Assert.That(ClassFolder.List(At("download"), new ResultsFolder(At("out"))).Students, Has.Exactly(2).Items);
+        Assert.That(ClassFolder.List(At("download"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
     }
 
     [Test]
@@ -172,7 +172,7 @@ public sealed class ClassFolderTests
         foreach (string name in (string[])["submission_7", "submission_8"]) Directory.CreateDirectory(At($"export/export/{name}"));
         _folder.Write("export/export/submission_metadata.yml", "");
 
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("out"))).Students, Has.Exactly(2).Items);
+        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
     }
 
     [Test]
@@ -181,10 +181,10 @@ public sealed class ClassFolderTests
         using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create))
             foreach (string name in (string[])["ana/report.pdf", "bo.zip"]) zip.CreateEntry(name);
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")));
-        listing.Copies.Write();
+        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.Write();
 
-        Assert.That(listing.Students.Select(student => Path.Exists(student.Path)), Is.EqualTo(new[] { true, true }));
+        Assert.That(listing.Submissions.Select(student => Path.Exists(student.First.Path)), Is.EqualTo(new[] { true, true }));
     }
 
     [Test]
@@ -202,9 +202,9 @@ public sealed class ClassFolderTests
         byte[] bytes = File.ReadAllBytes(At("export.zip"));
         bytes[bytes.AsSpan().LastIndexOf("PK\u0003\u0004"u8)] = 0;
         File.WriteAllBytes(At("export.zip"), bytes);
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")));
+        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(() => listing.Copies.Write(), Throws.TypeOf<InputException>().With.Message.StartsWith("bo/Theirs.cs "));
+        Assert.That(() => listing.Unpacker.Write(), Throws.TypeOf<InputException>().With.Message.StartsWith("bo/Theirs.cs "));
     }
 
     [Test]
@@ -218,7 +218,7 @@ public sealed class ClassFolderTests
             large.Write(new byte[Bytes]);
         }
 
-        ClassFolder.List(At("export.zip"), new ResultsFolder(At("out"))).Copies.Write();
+        ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.Write();
 
         Assert.That(new FileInfo(At("out/submissions/arivera_11/lab.zip")).Length, Is.EqualTo(Bytes));
     }
@@ -229,9 +229,9 @@ public sealed class ClassFolderTests
         string[] folders = ["Ana_7_assignsubmission_file", "Ana_7_assignsubmission_onlinetext", "Bo_8_assignsubmission_onlinetext"];
         foreach (string folder in folders) Directory.CreateDirectory(At($"moodle/{folder}"));
 
-        var listing = ClassFolder.List(At("moodle"), new ResultsFolder(At("out")));
+        var listing = ClassFolder.List(At("moodle"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EqualTo(new[] { folders[0], folders[2] }));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { folders[0], folders[2] }));
     }
 
     [TestCase("")]
@@ -265,13 +265,13 @@ public sealed class ClassFolderTests
             }
         }
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")));
-        listing.Copies.Write();
+        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.Write();
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EqualTo(new[] { "arivera", "submission_8" }));
-        Assert.That(listing.Students[0].Authors.Select(author => author.IdOf(IdKind.Email)), Is.EqualTo(new[] { "arivera@example.org", "bo@example.org" }));
-        Assert.That(listing.Students[0].HandedInAt!.ToString(), Is.EqualTo("2026-10-15 23:59 -07:00"));
-        Assert.That(File.ReadAllText(Path.Combine(listing.Students[1].Path, "src/Theirs.cs")), Is.EqualTo("others"));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera", "submission_8" }));
+        Assert.That(listing.Submissions[0].Authors.Select(author => author.IdOf(IdKind.Email)), Is.EqualTo(new[] { "arivera@example.org", "bo@example.org" }));
+        Assert.That(listing.Submissions[0].First.At!.ToString(), Is.EqualTo("2026-10-15 23:59 -07:00"));
+        Assert.That(File.ReadAllText(Path.Combine(listing.Submissions[1].First.Path, "src/Theirs.cs")), Is.EqualTo("others"));
     }
 
     [Test]
@@ -284,10 +284,10 @@ public sealed class ClassFolderTests
         BitConverter.TryWriteBytes(bytes.AsSpan(bytes.AsSpan().IndexOf("PK\u0001\u0002"u8) + 24), 500 * 1024 * 1024);
         File.WriteAllBytes(At("export.zip"), bytes);
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")));
-        listing.Copies.Write();
+        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.Write();
 
-        Assert.That(listing.Students.Select(student => student.Refusal), Is.EqualTo(
+        Assert.That(listing.Submissions.Select(student => student.First.Refusal), Is.EqualTo(
             new[] { "the submission has 500 MB, but the limit is 256 MB; hand in only the lab's sources", null }));
         Assert.That(
             Directory.GetFiles(At("out"), "*", SearchOption.AllDirectories), Is.EqualTo(new[] { At("out/submissions/bo/Theirs.cs") }));
@@ -300,10 +300,10 @@ public sealed class ClassFolderTests
         using var imported = new ImportedClass();
 
         var import = imported.Read(["ana/A.cs", name.Replace("LONG", new string('长', 100), StringComparison.Ordinal), "bo/A.cs"]);
-        import.Listing.Copies.Write();
+        import.Listing.Unpacker.Write();
 
-        Assert.That(import.Students[0].Refusal, Does.EndWith(refusal));
-        Assert.That(File.Exists(Path.Combine(import.Students[1].Path, "A.cs")));
+        Assert.That(import.Submissions[0].First.Refusal, Does.EndWith(refusal));
+        Assert.That(File.Exists(Path.Combine(import.Submissions[1].First.Path, "A.cs")));
     }
 
     [Test]
@@ -313,9 +313,9 @@ public sealed class ClassFolderTests
         using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create, Encodings.Named("gbk")))
             foreach (string name in names) zip.CreateEntry($"{name}.zip");
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")));
+        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(listing.Students.Select(student => student.Name), Is.EquivalentTo(names));
+        Assert.That(listing.Submissions.Select(student => student.Name), Is.EquivalentTo(names));
         Assert.That(listing.Fact, Does.Contain(", with names in GBK"));
     }
 
@@ -328,12 +328,12 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At($"old/{stem}"));
         _folder.Write($"old/{stem}/result.json", "{}");
 
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("old"))).Students.Single().Name, Is.EqualTo(stem));
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("new"))).Students.Single().Name, Is.EqualTo(name));
+        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("old")).Layout).Submissions.Single().Name, Is.EqualTo(stem));
+        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("new")).Layout).Submissions.Single().Name, Is.EqualTo(name));
     }
 
     private string At(string path) => Path.Combine(_folder.Path, path);
 
     private IEnumerable<string> Students(ResultsFolder results) =>
-        ClassFolder.List(At("class"), results).Students.Select(student => student.Name);
+        ClassFolder.List(At("class"), results.Layout).Submissions.Select(student => student.Name);
 }

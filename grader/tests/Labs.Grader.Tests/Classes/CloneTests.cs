@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using CsCheck;
 using Labs.Grader.Classes;
 
 namespace Labs.Grader.Tests;
@@ -17,16 +16,6 @@ public sealed class CloneTests
         done
         """;
 
-    // Git 2.56 wrote these tables. The first has the branches main, old and older at one commit; the second deletes old.
-    private const string FirstTable =
-        "UkVGVAEAEAAAAAAAAAAAAQAAAAAAAAAEcgAAlAAjSEVBRAAPcmVmcy9oZWFkcy9tYWluAHlyZWZzL2hlYWRzL21haW4BNCJ4ULkOjwPCrdeMuweWRXDx2Z4L"
-        + "GW9sZAI0InhQuQ6PA8Kt14y7B5ZFcPHZng4RZXIDNCJ4ULkOjwPCrdeMuweWRXDx2Z4AABwAADMAAlJFRlQBABAAAAAAAAAAAAEAAAAAAAAABAAAAAAAAAAA"
-        + "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABIFCkt";
-
-    private const string SecondTable =
-        "UkVGVAEAEAAAAAAAAAAABQAAAAAAAAAFcgAAMgBwcmVmcy9oZWFkcy9vbGQAAAAcAAFSRUZUAQAQAAAAAAAAAAAFAAAAAAAAAAUAAAAAAAAAAAAAAAAAAAAA"
-        + "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA8PAPAw==";
-
     [TestCase("first", "2026-10-01 08:00 +02:00")]
     [TestCase("second", "2026-10-02 08:00 +02:00")]
     [TestCase("elsewhere", "2026-10-02 08:00 +02:00")]
@@ -35,7 +24,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, Path.Combine(folder.Path, "scratch"), [lab]);
+        var (_, at) = Clone.HeadOf(folder.Path, [$"labs/{lab}/src"]);
 
         Assert.That(Moment.Write(at!.Value), Is.EqualTo(time));
     }
@@ -53,40 +42,36 @@ public sealed class CloneTests
             git update-ref refs/remotes/origin/master HEAD && git checkout --quiet main && git pack-refs --all
             """);
 
-        var state = Clone.HeadOf(folder.Path, Path.Combine(folder.Path, "scratch"), [day == "01" ? "second" : "first"]);
+        var state = Clone.HeadOf(folder.Path, [day == "01" ? "labs/second/src" : "labs/first/src"]);
 
         Assert.That(state.Note, Is.EqualTo(note));
     }
 
-    [Test]
-    public void A_clone_with_reftable_has_a_commit_and_a_time()
+    [TestCase("git clone --quiet --separate-git-dir elsewhere . other")]
+    [TestCase("git worktree add --quiet other")]
+    [TestCase("git clone --quiet --depth 1 \"file://$PWD\" other")]
+    public void A_submodule_a_worktree_and_a_shallow_clone_have_a_time(string command)
     {
         using var folder = new ScratchFolder();
-        Run(folder, """
-            export GIT_AUTHOR_DATE=2026-10-01T08:00:00+02:00 GIT_COMMITTER_DATE=2026-10-01T08:00:00+02:00
-            git init --quiet && git -c user.name=Ana -c user.email=a commit --quiet --allow-empty --message first
-            rm -rf .git/refs/heads .git/reftable && mkdir .git/reftable && touch .git/refs/heads
-            echo 'ref: refs/heads/.invalid' > .git/HEAD && printf '1.ref\n2.ref\n' > .git/reftable/tables.list
-            """);
-        File.WriteAllBytes(Path.Combine(folder.Path, ".git/reftable/1.ref"), Convert.FromBase64String(FirstTable));
-        File.WriteAllBytes(Path.Combine(folder.Path, ".git/reftable/2.ref"), Convert.FromBase64String(SecondTable));
+        Run(folder, $"{Commits}\n{command}");
 
-        var (commit, at) = Clone.HeadOf(folder.Path, Path.Combine(folder.Path, "scratch"), ["first"]);
+        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), ["labs/second/src"]);
 
-        Assert.That((commit, Moment.Write(at!.Value)), Is.EqualTo(("34227850b90e8f03c2add78cbb07964570f1d99e", "2026-10-01 08:00 +02:00")));
-        Assert.That(new GitReferences(Path.Combine(folder.Path, ".git")).Branches.Select(branch => branch.Name), Is.EqualTo(new[] { "main", "older" }));
+        Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
     }
 
-    [Test]
-    public void A_damaged_reftable_never_ends_the_batch() => Seeded.Check(
-        Gen.Select(Gen.Int[0, 160], Gen.Byte).Array[1, 4].Select(Gen.Int[100, 300]),
-        damage =>
-        {
-            byte[] table = Convert.FromBase64String(FirstTable);
-            foreach (var (at, value) in damage.Item1) table[at] = value;
+    [TestCase("git init --quiet")]
+    [TestCase("echo 'gitdir: ../gone' > .git")]
+    public void A_clone_that_Git_cannot_read_has_a_note_and_no_time(string command)
+    {
+        using var folder = new ScratchFolder();
+        Run(folder, command);
 
-            Assert.That(() => Reftable.Read(table[..Math.Min(table.Length, damage.Item2)]), Throws.Nothing);
-        });
+        var state = Clone.HeadOf(folder.Path, ["labs/first/src"]);
+
+        Assert.That(state.At, Is.Null);
+        Assert.That(state.Note, Does.EndWith("so its time is unknown."));
+    }
 
     private static void Run(ScratchFolder folder, string script)
     {

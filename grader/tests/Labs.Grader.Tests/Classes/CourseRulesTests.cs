@@ -11,7 +11,7 @@ public sealed class CourseRulesTests
 {
     private const string Due = "2026-10-15 23:59 +08:00, 10% a day, 3 days";
 
-    private static readonly Student Ana = new("ana", "");
+    private static readonly ClassSubmission Ana = new("ana", "");
     private static readonly Lab AnyLab = new("any", "Any", "", [], [], [new LabPart("A", "All")], []);
 
     [TestCase("2026-10-15 22:10", "30 of 30 points")]
@@ -45,14 +45,18 @@ public sealed class CourseRulesTests
     public void Late_work_without_a_time_gets_no_score_until_the_instructor_decides(
         string deadline, string submitted, string adjustment, string score)
     {
-        var late = Ana with { Downloads = [new CanvasDownload("ana_LATE_11_2210_lab.zip", "ana", "11", 2210, IsLate: true, "lab.zip")] };
+        var late = Ana with
+        {
+            Candidates = [Ana.First with { Downloads = [new("ana_LATE_11_2210_lab.zip", "ana", "11", 2210, IsLate: true, "lab.zip")] }],
+        };
 
         var sample = new SampleGradebook([Member("ana", submitted)], [late], deadline, adjustment);
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { score }));
         Assert.That(sample.Report(0)[0], Is.EqualTo(score.Length == 0 ? "no final score yet" : $"{score} of 30 points"));
         Assert.That(
-            sample.Column("note")[0].StartsWith("unresolved: marked as late", StringComparison.Ordinal), Is.EqualTo(score.Length == 0));
+            sample.Column("note")[0].StartsWith("unresolved: ana is marked as late", StringComparison.Ordinal),
+                Is.EqualTo(score.Length == 0));
         Assert.That(Page(sample).Contains("<h2>Unresolved: 1</h2>", StringComparison.Ordinal), Is.EqualTo(score.Length == 0));
     }
 
@@ -73,7 +77,7 @@ public sealed class CourseRulesTests
     [Test]
     public void An_adjustment_can_be_for_a_group_for_one_member_or_for_a_student_without_a_submission()
     {
-        Member[] members = [Member("ana", group: "Reds"), Member("ben", group: "Reds"), Member("cy"), Member("di")];
+        RosterStudent[] members = [Member("ana", group: "Reds"), Member("ben", group: "Reds"), Member("cy"), Member("di")];
 
         var sample = new SampleGradebook(members, [new("reds", "")], adjustments: "Reds,-2,,Both.\nben,-8,,One.\ncy,,12,By mail.");
 
@@ -114,13 +118,13 @@ public sealed class CourseRulesTests
         var old = SampleResult.Of("b", points: 7);
         old = old with { Submission = "ben", Framework = "1.0.0", Tests = [old.Tests[1], old.Tests[0] with { Name = "gone" }] };
 
-        string page = Page(sample, [sample.Rows[0], sample.Rules.Apply(sample.Rows[1].Student, old)]);
+        string page = Page(sample, [sample.Rows[0], sample.Rules.Apply(sample.Rows[1].Submission, old)]);
 
         Assert.That(page, Does.Contain("<td class=\"map\"><i></i><i></i><i></i><i class=\"x\"></i>"));
         Assert.That(page, Does.Match("<td>1.0.0<td class=\"map\"><i class=\"x\"></i><i></i><i class=\"x\"></i><a [^>]*href=\"ben/failures.html#s2\""));
-        Assert.That(page, Does.Contain("<td>All<td class=\"n\">14 or 30"));
+        Assert.That(page, Does.Contain("<td>Final scores<td class=\"n\">14 or 30"));
     }
 
     private static string Page(SampleGradebook sample, IReadOnlyList<GradedSubmission>? rows = null) =>
-        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.Others(maxScore: 30), sample.Rules, new Standing(skeleton: "")).Write();
+        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.Others(maxScore: 30), sample.Rules).Write();
 }

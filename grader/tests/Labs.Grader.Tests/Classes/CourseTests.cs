@@ -41,13 +41,39 @@ public sealed class CourseTests
     public void A_student_with_an_unresolved_lab_has_no_total()
     {
         AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana ben")));
-        AddLab("two", new([Member("ana"), Member("ben")], [.. Submissions("ana ben"), new Student("ana", "") with { Name = "two-ana" }]));
+        AddLab("two",
+            new([Member("ana"), Member("ben")], [.. Submissions("ana ben"), new ClassSubmission("ana", "") with { Name = "two-ana" }]));
         _folder.Write("course.csv", "results\none\ntwo\n");
 
         var outcome = Run();
 
         Assert.That(Totals("total"), Is.EqualTo(new[] { "", "60" }));
         Assert.That(outcome.Output, Does.Contain("No total, because a lab has no final score: ANA."));
+    }
+
+    [TestCase("\"no submission\",\"\"", "\"nothing came\",\"\"", TestName = "A_reworded_note_changes_no_total")]
+    [TestCase("\"state\"", "\"other\"", TestName = "A_gradebook_without_states_is_read_by_its_notes")]
+    public void A_student_without_a_submission_has_0_points(string text, string other)
+    {
+        AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana")));
+        Assert.That(_folder.Read("one/gradebook.csv"), Does.Contain(text));
+        _folder.Write("one/gradebook.csv", _folder.Read("one/gradebook.csv").Replace(text, other, StringComparison.Ordinal));
+        _folder.Write("course.csv", "results,Remarks\none,The first lab\n");
+
+        Run();
+
+        Assert.That(Totals("total"), Is.EqualTo(new[] { "30", "0" }));
+    }
+
+    [Test]
+    public void A_student_who_may_be_the_author_of_an_unknown_submission_has_no_total()
+    {
+        AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana bne")));
+        _folder.Write("course.csv", "results\none\n");
+
+        Run();
+
+        Assert.That(Totals("total"), Is.EqualTo(new[] { "30", "" }));
     }
 
     [Test]
@@ -75,7 +101,7 @@ public sealed class CourseTests
 
     [TestCase("results,weight\none,", "course.csv, line 2: the weight '' is not one number; ")]
     [TestCase("results,weight\none,12,5", "course.csv, line 2: the weight '12' is not one number; ")]
-    [TestCase("results,wieght\none,1", "course.csv has the column 'wieght'; ")]
+    [TestCase("results,wieght\none,1", "course.csv has numbers in the column 'wieght'; ")]
     [TestCase("results\none\none", "course.csv, line 3: one is listed twice; ")]
     [TestCase("results\nnowhere", "course.csv, line 2: 'nowhere' has no results; ")]
     public void A_wrong_course_file_is_refused_with_its_line(string course, string message)
@@ -102,7 +128,7 @@ public sealed class CourseTests
             Assert.That(labs.Zip(spent, (lab, used) => lab[used]).Sum(), Is.EqualTo(totals.Max()));
         });
 
-    private static Student[] Submissions(string names) => [.. names.Split(' ').Select(name => new Student(name, ""))];
+    private static ClassSubmission[] Submissions(string names) => [.. names.Split(' ').Select(name => new ClassSubmission(name, ""))];
 
     private void AddLab(string name, SampleGradebook gradebook)
     {

@@ -22,13 +22,17 @@ public sealed class DeadlineTests
     [TestCase(", 10% a day, 15 minutes grace", "2026-10-16 00:14:59", 0, 0, 85)]
     [TestCase(", 10% a day, grace period of 15 min", "2026-10-16 00:15", 0, 1, 77)]
     [TestCase(", 60% a day", "2026-10-18 00:00 +02:00", 0, 3, 0)]
+    [TestCase(", 10 points a day", "2026-10-17 12:00", 0, 2, 65)]
+    [TestCase(", 20%", "2026-10-19 12:00", 0, 4, 68)]
+    [TestCase(", 30% a day, at most 50%", "2026-10-19 12:00", 0, 4, 43)]
+    [TestCase(", 1 point an hour, at most 5 points", "2026-10-19 12:00", 0, 4, 80)]
     public void Each_started_day_counts_as_a_full_day_late(string terms, string handedIn, int extraDays, int days, int score)
     {
-        var deadline = Deadline.Read(Due + terms);
+        var deadline = Deadline.Read(Due + terms) with { ExtraDays = extraDays };
 
         var at = Moment.Parse(handedIn).In(deadline.Zone);
 
-        Assert.That((deadline.DaysLate(at, extraDays), deadline.ScoreOf(85, at, extraDays)), Is.EqualTo((days, score)));
+        Assert.That((deadline.DaysLate(at), deadline.ScoreOf(85, at)), Is.EqualTo((days, (decimal)score)));
     }
 
     [TestCase("2026-10-24 23:59 Europe/Berlin", "2026-10-25 23:59 +01:00", 1)]
@@ -36,7 +40,7 @@ public sealed class DeadlineTests
     [TestCase("2026-10-24 23:59 +02:00", "2026-10-25 23:59 +01:00", 2)]
     [TestCase("2026-03-28 23:59 Europe/Berlin", "2026-03-30 00:59 +02:00", 1)]
     public void A_late_day_follows_the_clocks_of_a_named_zone_but_never_has_less_than_24_hours(string due, string handedIn, int days) =>
-        Assert.That(Deadline.Read(due).DaysLate(Moment.Parse(handedIn).In(DateTimeZone.Utc), extraDays: 0), Is.EqualTo(days));
+        Assert.That(Deadline.Read(due).DaysLate(Moment.Parse(handedIn).In(DateTimeZone.Utc)), Is.EqualTo(days));
 
     [TestCase("2026-10-15, 18:00, 10% a day", "2026-10-15 18:00", 10)]
     [TestCase("Oct 15, 2026 11:59pm, 12.5% a day", "2026-10-15 23:59", 12.5)]
@@ -45,7 +49,18 @@ public sealed class DeadlineTests
     [TestCase("2026-10-15 23:59，10％ a day", "2026-10-15 23:59", 10)]
     [TestCase("2026-10-15 23:59, 10% a day, Asia/Shanghai", "2026-10-15 23:59 +08:00", 10)]
     public void Commas_may_be_part_of_the_date_or_of_a_number(string text, string due, double percent) =>
-        Assert.That((Deadline.Read(text).Due.ToString(), (double)Deadline.Read(text).Percent), Is.EqualTo((due, percent)));
+        Assert.That((Deadline.Read(text).Due.ToString(), (double)Deadline.Read(text).Cost.Amount), Is.EqualTo((due, percent)));
+
+    [TestCase("36h", "2026-10-17 11:59", 0)]
+    [TestCase("1.5", "2026-10-17 12:00", 1)]
+    [TestCase("2026-10-18", "2026-10-19 08:00", 1)]
+    [TestCase("2026-10-01", "2026-10-15 23:59", 0)]
+    public void An_extension_moves_the_deadline_but_never_to_an_earlier_time(string extension, string handedIn, int days)
+    {
+        var deadline = Deadline.Read(Due).With([Extension.Parse(extension)]);
+
+        Assert.That(deadline.DaysLate(Moment.Parse(handedIn).In(deadline.Zone)), Is.EqualTo(days));
+    }
 
     [Test]
     public void The_deadline_is_explained_to_students_in_full_sentences() => Assert.That(
@@ -57,7 +72,7 @@ public sealed class DeadlineTests
     {
         var rules = Gen.Select(
             Gen.OneOf("2026-10-24 23:59 Europe/Berlin", "2026-03-28 02:30 Europe/Berlin", "2026-10-03 12:00 Australia/Lord_Howe", Due),
-            Gen.OneOf("", ", 10% a day", ", 12.5% a day", ", 100% a day", ", 0.75% an hour"),
+            Gen.OneOf("", ", 10% a day", ", 12.5% a day", ", 100% a day", ", 0.75% an hour", ", 2.5 points a day, at most 50%", ", 20%"),
             Gen.OneOf("", ", 2 free days"),
             Gen.OneOf("", ", 0 days", ", 1 day", ", 4 days"),
             Gen.OneOf("", ", 15 minutes grace", ", 36 hours grace"),
@@ -65,9 +80,9 @@ public sealed class DeadlineTests
         Seeded.Check(Gen.Select(rules, Gen.Int[0, 200], Gen.Int[0, 3], Gen.Int[1, 4000]), sample =>
         {
             var (rule, score, extraDays, seconds) = sample;
-            var deadline = Deadline.Read(rule);
+            var deadline = Deadline.Read(rule) with { ExtraDays = extraDays };
             var first = deadline.Due.In(deadline.Zone).AddDays(extraDays).AddSeconds(-seconds);
-            int[] scores = [.. Enumerable.Range(0, 300).Select(step => deadline.ScoreOf(score, first.AddMinutes(step * 37), extraDays))];
+            decimal[] scores = [.. Enumerable.Range(0, 300).Select(step => deadline.ScoreOf(score, first.AddMinutes(step * 37)))];
             Assert.That(scores.Zip(scores.Skip(1)).All(pair => pair.Second <= pair.First && pair.Second >= 0), Is.True, rule);
             Assert.That(scores[0], Is.EqualTo(score), rule);
         });
@@ -97,10 +112,12 @@ public sealed class DeadlineTests
 
     [TestCase("10/11/2026", "'10/11/2026' may begin with the day or with the month; ")]
     [TestCase("2026-10-15, 25:00", "'25:00' is not a time of day; ")]
-    [TestCase(Due + ", half", "'half' is not a rule for late submissions; write '10% a day' or ")]
+    [TestCase(Due + ", half", "'half' is not a rule for late submissions; write '10% a day', ")]
     [TestCase(Due + ", 10% a day, 1% an hour", "'10% a day' and '1% an hour' are rules for the same thing; ")]
     [TestCase(Due + " 10% a day", $"'{Due} 10% a day' needs a comma between the date and each rule")]
     [TestCase(Due + ", 110% a day", "a penalty can't be 110 %; ")]
+    [TestCase(Due + ", at most 50%", "'at most' limits a penalty; ")]
+    [TestCase("2026年10月15日 晚上12点 Asia/Shanghai", "'晚上12点' may be in the night before or after that day; ")]
     public void An_ambiguous_date_or_rule_is_refused(string rule, string message) =>
         Assert.That(() => Deadline.Read(rule), Throws.TypeOf<InputException>().With.Message.StartsWith($"--deadline: {message}"));
 }

@@ -57,8 +57,7 @@ internal sealed partial class EchoClass : IDisposable
             Suite = suite,
             Catalog = catalog,
             Scenarios = suite.Suite.Scenarios,
-            Students = [],
-            Standing = new Standing(skeleton: ""),
+            Submissions = [],
             WithReference = [],
             BaseSeed = 1,
             ShowsSeeds = true,
@@ -66,8 +65,8 @@ internal sealed partial class EchoClass : IDisposable
             Jobs = 1,
             Limits = WorkerLimits.Default,
         };
-        var grading = new StudentGrading(request, new ResultsFolder(PathOf(results)), compiler);
-        return grading.Run(new Student(name, PathOf($"class/{name}")), CancellationToken.None).Result;
+        var grading = new SubmissionGrading(request, new ResultsFolder(PathOf(results)), compiler);
+        return grading.Run(new ClassSubmission(name, PathOf($"class/{name}")), CancellationToken.None).Result;
     }
 
     /// <summary>Returns the text of all result files, without the times that they contain.</summary>

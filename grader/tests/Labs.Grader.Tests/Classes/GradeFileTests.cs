@@ -85,6 +85,13 @@ public sealed class GradeFileTests
         Assert.That((file.Name, text), Is.EqualTo(("blackboard.csv", $"\uFEFF{people},{lab}\r\nÅlpha,Ana,s01,900001,54\r\n")));
     }
 
+    [TestCase("Total Pts: 1,000 Score", "900")]
+    [TestCase("Total Pts: 1,499 Score", "1349.1")]
+    [TestCase("Gesamtpunktzahl: 1.000 Punktzahl", "900")]
+    public void Blackboards_heading_may_have_thousands(string points, string score) => Assert.That(
+        Fill($"Last Name,First Name,Username,Student ID,\"Lab [{points}] |7\"\nAlpha,Ana,s01,901,\n", Graded("s01", 27)).Text,
+        Does.EndWith($",901,{score}\n"));
+
     [Test]
     public void The_file_for_Brightspace_has_only_the_ids_the_points_and_the_end_of_each_line()
     {

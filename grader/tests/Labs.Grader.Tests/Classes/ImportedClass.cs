@@ -23,14 +23,15 @@ internal sealed class ImportedClass : IDisposable
     /// <summary>The platform to read the download as; null to decide by its names.</summary>
     public string? Platform { get; init; }
 
-    /// <summary>The names of the submissions that are the unchanged skeleton.</summary>
-    public string[] Untouched { get; init; } = [];
-
     /// <summary>The folder for the results.</summary>
     public ResultsFolder Results => new(PathOf("out"));
 
-    /// <summary>Makes the table of a class without clones.</summary>
-    public static MatchingTable TableOf(ClassImport import) => new(import, _ => CloneState.None);
+    /// <summary>Makes the table of a class that is not graded yet.</summary>
+    public static MatchingTable TableOf(ClassImport import)
+    {
+        var rules = new CourseRules(import.Authorship, deadline: null);
+        return new(import, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]);
+    }
 
     /// <summary>Says for each student which submission counts and when it was handed in, or why none does.</summary>
     public static string Outcomes(ClassImport import) => string.Join(" | ", TableOf(import).Rows
@@ -56,7 +57,7 @@ internal sealed class ImportedClass : IDisposable
             Decisions = Classes.Decisions.Read(PathOf("out")),
             Platform = Classes.Platform.All.SingleOrDefault(platform => platform.Name == Platform),
         };
-        return ClassImport.Read(download, Results, settings, student => Untouched.Contains(student.Name));
+        return ClassImport.Read(download, Results.Layout, settings);
     }
 
     /// <inheritdoc/>

@@ -39,12 +39,13 @@ public sealed class MatchingTests
 
         var import = imported.Read([$"{folder}.zip"]);
 
-        Assert.That(string.Join(' ', import.Authorship.Of(import.Students[0]).Select(member => member.Login)), Is.EqualTo(logins));
+        Assert.That(string.Join(' ', import.Authorship.Of(import.Submissions[0]).Select(member => member.Login)), Is.EqualTo(logins));
     }
 
     [TestCase("raft-li-wei", "raft-li-wei may be from 王伟 (wei): only a part of its name fits")]
     [TestCase("raft-arivera-1", "raft-arivera-1 may be from Rivera, Ana (arivera): only a part of its name fits")]
     [TestCase("4006831_Dan Bo", "4006831_Dan Bo may be from Rivera, Ana (arivera) or Dan Bo (d-bo): only a part of its name fits")]
+    [TestCase("4006831_Eve Rivera", "4006831_Eve Rivera may be from Rivera, Ana (arivera): the student number fits, but the name differs")]
     [TestCase("Bo Dan", "Bo Dan may be from Dan Bo (d-bo): the name fits only in another order")]
     [TestCase("ana@other.example", "ana@other.example may be from Rivera, Ana (arivera): the e-mail address differs")]
     [TestCase("zoe", "zoe is not on the roster")]
@@ -54,8 +55,8 @@ public sealed class MatchingTests
 
         var import = imported.Read([$"{folder}.zip"]);
 
-        Assert.That(import.Authorship.PeopleOf(import.Students.Single()), Is.Empty);
-        Assert.That(import.Authorship.CaseOf(import.Students[0])?.Problem, Is.EqualTo(problem));
+        Assert.That(import.Authorship.PeopleOf(import.Submissions.Single()), Is.Empty);
+        Assert.That(import.Authorship.CaseOf(import.Submissions[0])?.Problem, Is.EqualTo(problem));
     }
 
     [TestCase("hw3-ana hw3-wei hw3-li-wei", "ana: hw3-ana | wei: hw3-wei | bo: no submission")]
@@ -80,13 +81,12 @@ public sealed class MatchingTests
         Assert.That(ImportedClass.Outcomes(imported.Read([$"{first}.zip", $"{second}.zip"])), Is.EqualTo(outcomes));
     }
 
-    [TestCase("bo cleo", "", "bo: bo | cleo: cleo | dan: unresolved")]
-    [TestCase("bo raft-team-7", "", "bo: bo | cleo: raft-team-7 | dan: raft-team-7")]
-    [TestCase("bo raft-team-7", "bo", "bo: unresolved | cleo: raft-team-7 | dan: raft-team-7")]
-    [TestCase("raft-bo raft-bo-1", "", "bo: unresolved | cleo: unresolved | dan: unresolved")]
-    public void A_groups_submission_counts_for_each_member_without_a_separate_one(string folders, string untouched, string outcomes)
+    [TestCase("bo cleo", "bo: bo | cleo: cleo | dan: unresolved")]
+    [TestCase("bo raft-team-7", "bo: bo | cleo: raft-team-7 | dan: raft-team-7")]
+    [TestCase("raft-bo raft-bo-1", "bo: unresolved | cleo: unresolved | dan: unresolved")]
+    public void A_groups_submission_counts_for_each_member_without_a_separate_one(string folders, string outcomes)
     {
-        using var imported = new ImportedClass { Roster = "login,group\nbo,Team 7\ncleo,team ７\ndan,Team 7\n", Untouched = [untouched] };
+        using var imported = new ImportedClass { Roster = "login,group\nbo,Team 7\ncleo,team ７\ndan,Team 7\n" };
 
         Assert.That(ImportedClass.Outcomes(imported.Read(Archives(folders))), Is.EqualTo(outcomes));
     }
@@ -99,30 +99,42 @@ public sealed class MatchingTests
         var import = imported.Read(["s1.zip"]);
 
         Assert.That(import.Authorship.WithoutSubmission, Has.Exactly(8).Items);
-        Assert.That(import.Warnings(), Has.One.StartsWith("These groups have more than 8 students"));
+        Assert.That(import.Warnings(), Has.One.StartsWith("These groups are not teams, "));
     }
 
     [Test]
-    public void A_group_name_that_several_sections_use_is_reported()
+    public void A_group_name_that_several_sections_use_is_a_question()
     {
         using var imported = new ImportedClass { Roster = "login,section,group\nana,Mo,1\ncleo,Tu,1\ndan,Tu,-\neve,Tu,-\n" };
 
         var import = imported.Read(Archives("ana dan"));
 
-        Assert.That(import.Warnings(), Has.One.StartsWith("Each of these groups has students of several sections, "));
+        Assert.That(import.Authorship.Unresolved.Single().Problem, Does.EndWith("1 is a team: it has students of several sections"));
         Assert.That(ImportedClass.Outcomes(import), Does.EndWith("dan: dan | eve: no submission"), "a dash is not a group");
     }
 
     [Test]
     public void Without_a_roster_submissions_of_several_authors_are_reported()
     {
-        Student[] students = [new("ana", "") { Authors = [Person.Called("ana"), Person.Called("bo")] }, new("cleo", "")];
+        ClassSubmission[] students = [new("ana", "") { Authors = [Person.Called("ana"), Person.Called("bo")] }, new("cleo", "")];
 
         var authorship = new Authorship(Roster.None, students);
 
         Assert.That(authorship.Notes.Single(), Does.EndWith(" adds the others: ana."));
         Assert.That(authorship.Unresolved, Is.Empty);
     }
+
+    [TestCase("Li Wei", "kleinjulia", Likeness.Different)]
+    [TestCase("Li Wei", "liuyang", Likeness.Different)]
+    [TestCase("An He", "Anna Herz", Likeness.Different)]
+    [TestCase("Ana Rivera", "riveracarlos", Likeness.Partly)]
+    [TestCase("Bob Smith", "Smith, Robert", Likeness.Partly)]
+    [TestCase("Ana María Rivera", "riveraana", Likeness.Within)]
+    [TestCase("Jürgen Müller", "MUELLER, Juergen", Likeness.Same)]
+    [TestCase("Li Wei", "weili", Likeness.Same)]
+    [TestCase("李伟", "liwei", Likeness.OtherScript)]
+    public void Names_agree_by_whole_words(string one, string other, object likeness) =>
+        Assert.That(new[] { Names.Compare(one, other), Names.Compare(other, one) }, Is.All.EqualTo(likeness));
 
     [Test]
     public void Ids_that_contradict_each_other_or_the_name_give_no_points()
@@ -132,7 +144,8 @@ public sealed class MatchingTests
 
         Assert.That(index.Find(new("", [new(IdKind.Email, "a@x"), new(IdKind.Number, "2")])).Doubt, Is.EqualTo("the ids are those of different students"));
         Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "3")])).Doubt, Is.EqualTo("the name fits, but the student number differs"));
-        Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "1")])).Rows.Single().Name, Is.EqualTo("Ana Alpha"), "ids match before names");
+        Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "1")])).Doubt, Does.EndWith("but the name is that of another"));
+        Assert.That(index.Find(new("Cy Gamma", [new(IdKind.Number, "1")])).Doubt, Is.EqualTo("the student number fits, but the name differs"));
     }
 
     [TestCase("raft-ana-1,ana,", "ana: raft-ana-1 | bo: no submission", 1)]

@@ -40,7 +40,7 @@ public sealed class PlatformTests
 
         var import = imported.Read([first, second]);
 
-        Assert.That((import.Listing.Platform.Name, import.Students.Count), Is.EqualTo((platform, 2)));
+        Assert.That((import.Listing.Platform.Name, import.Submissions.Count), Is.EqualTo((platform, 2)));
     }
 
     [Test]
@@ -49,7 +49,7 @@ public sealed class PlatformTests
         string[] files = ["ana_11_500_a.zip", "ana_11_501_b.zip"];
         using ImportedClass folders = new() { Platform = "folders" }, moodle = new() { Platform = "moodle" };
 
-        Assert.That(folders.Read(files).Students, Has.Exactly(2).Items);
+        Assert.That(folders.Read(files).Submissions, Has.Exactly(2).Items);
         Assert.That(() => moodle.Read(files), Throws.TypeOf<InputException>().With.Message.Contains(" has no name in the form of a download from Moodle"));
     }
 
@@ -68,7 +68,8 @@ public sealed class PlatformTests
 
         var import = imported.Read(["team_1_123_456_lab.zip"]);
 
-        Assert.That(import.Authorship.PeopleOf(import.Students[0]).Select(person => person.IdOf(IdKind.Canvas)), Is.EqualTo(new[] { "11", "123" }));
+        Assert.That(import.Authorship.PeopleOf(import.Submissions[0])
+            .Select(person => person.IdOf(IdKind.Canvas)), Is.EqualTo(new[] { "11", "123" }));
     }
 
     [Test]
@@ -96,9 +97,8 @@ public sealed class PlatformTests
             import = imported.Read([]);
         }
 
-        Assert.That(import.Students.Single().Entries, Has.Exactly(graded).Items);
-        Assert.That(import.Warnings(), Is.EqualTo(
-            new[] { "ana_11_100_src.zip is skipped: ana_11_101_src-1.zip is a later version." }.Take(2 - graded)));
+        Assert.That(import.Submissions.Single().First.Entries, Has.Exactly(graded).Items);
+        Assert.That(import.Submissions[0].Candidates, Has.Exactly(3 - graded).Items);
     }
 
     [Test]
@@ -107,10 +107,11 @@ public sealed class PlatformTests
         using var imported = new ImportedClass { Roster = Names };
 
         var import = imported.Read(["Ben Beta_72_assignsubmission_file_A.cs", "Ben Beta_72_assignsubmission_file_B_1.cs", "Ben Beta_72_assignsubmission_onlinetext_onlinetext.html"]);
-        import.Listing.Copies.Write();
+        import.Listing.Unpacker.Write();
 
         Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("s01: no submission | s02: Ben Beta_72_assignsubmission_file"));
-        Assert.That(Directory.GetFiles(import.Students[0].Path).Select(Path.GetFileName), Is.EquivalentTo(new[] { "A.cs", "B_1.cs" }));
+        Assert.That(
+            Directory.GetFiles(import.Submissions[0].First.Path).Select(Path.GetFileName), Is.EquivalentTo(new[] { "A.cs", "B_1.cs" }));
     }
 
     [TestCase("Wei Alpha_72", "s02 2026-10-17 09:00")]
@@ -127,7 +128,7 @@ public sealed class PlatformTests
 
         var import = imported.Read([$"{prefix}_assignsubmission_file/lab.zip"]);
 
-        var logins = import.Authorship.Of(import.Students[0]).Select(member => member.Login);
+        var logins = import.Authorship.Of(import.Submissions[0]).Select(member => member.Login);
         Assert.That($"{string.Join(' ', logins)} {ImportedClass.TableOf(import).Rows[0].Time}", Is.EqualTo(expected));
     }
 
@@ -164,7 +165,9 @@ public sealed class PlatformTests
         var import = imported.Read([$"11-55 - {who} - Oct 9, 2026 930 AM{file}", $"11-55 - {who} - Oct 15, 2026 1024 PM{file}", "index.html"]);
 
         Assert.That(ImportedClass.Outcomes(import), Does.Match("^s01: .*_11 2026-10-15 22:24$"));
-        Assert.That(import.Listing.LeftOut.Select(entry => entry.Outcome), Is.EquivalentTo(new[] { Outcome.Replaced, Outcome.Ignored }));
+        Assert.That(
+            ImportedClass.TableOf(import).Rows.Where(row => row.Source == MatchingTable.OfDownload).Select(row => row.Outcome),
+            Is.EquivalentTo(new[] { Outcome.Graded, Outcome.Replaced, Outcome.Ignored }));
     }
 
     [Test]

@@ -27,6 +27,9 @@ public sealed class RosterTests
     [TestCase("ID,Vollständiger Name,Status\nTeilnehmer/in71,Ana Alpha,Abgegeben", "Teilnehmer/in71|Ana Alpha|Teilnehmer/in71||")]
     [TestCase("GROUP,E-mail (university),LOGIN\nTeam 1,a@example.edu,sum\n,,Total: 1\nGROUP,E-mail (university),LOGIN\n,,Exported on Monday", "sum|sum|||Team 1")]
     [TestCase("login,name,student number\namir\u200b,Amir\u200cHossein,\"=\"\"007\"\"\"", "amir|AmirHossein|007||")]
+    [TestCase("login,student number\nana,\"4,006,831\"", "ana|ana|4006831||")]
+    [TestCase("login,student number\nana,4.006831E+06", "ana|ana|4006831||")]
+    [TestCase("login,groups\nana,Not in a group", "ana|ana|||")]
     [TestCase("login,section\nana,Mo\nANA,Tu", "ana|ana||Mo, Tu|")]
     public void The_tables_of_platforms_and_registrars_are_read(string table, string student) => Assert.That(
         Read(table).Members.Select(member => $"{member.Login}|{member.Name}|{(member.Numbers is [var first, ..] ? first : "")}|{member.Section}|{member.Group}"),
@@ -69,8 +72,16 @@ public sealed class RosterTests
     {
         var member = Read("login,extra day,submitted\ns01,,2026/10/9 9:05\ns01,２,2026-10-09 09:05\n").Members.Single();
 
-        Assert.That((member.ExtraDays, $"{member.HandedInAt}"), Is.EqualTo((2, "2026-10-09 09:05")));
+        Assert.That((member.Extensions.Single().Duration.Days, $"{member.HandedInAt}"), Is.EqualTo((2, "2026-10-09 09:05")));
     }
+
+    [TestCase("Extension", "1.5", "of 36 hours")]
+    [TestCase("Extension", "48h", "of 2 days")]
+    [TestCase("Extension (hours)", "12", "of 12 hours")]
+    [TestCase("Verlängerung", "1 Woche", "of 7 days")]
+    [TestCase("Extended until", "18.10.2026", "until 2026-10-18 23:59")]
+    public void An_extension_is_a_duration_or_a_date(string heading, string cell, string extension) =>
+        Assert.That($"{Read($"login,{heading}\nana,{cell}\n").Members.Single().Extensions.Single()}", Is.EqualTo(extension));
 
     [Test]
     public void An_option_names_a_column_or_switches_one_off_and_all_columns_are_listed()
@@ -79,16 +90,17 @@ public sealed class RosterTests
 
         var roster = Read("kürzel,Group,User,Remarks\nana,Monday,2,\n", options);
 
-        Assert.That(roster.Members.Select(member => (member.Login, member.Group, member.ExtraDays)), Is.EqualTo(new[] { ("ana", "", 2) }));
+        Assert.That(
+            roster.Members.Select(member => (member.Login, member.Group, member.Extensions.Single().Duration.Days)), Is.EqualTo(new[] { ("ana", "", 2) }));
         Assert.That(roster.Facts.Single(), Does.EndWith("Columns used: 'kürzel' as login, 'User' as extra days. Ignored: 'Group', 'Remarks'."));
     }
 
     [TestCase("name,points\nAna,3", " has no column with logins, e-mail addresses or student numbers; line 1 has 'name', 'points'. Name the column")]
     [TestCase("login,group\nana,1\nbo,1\nana,2", ", lines 2 and 4: ana has different groups, '1' and '2'; keep one line")]
-    [TestCase("login,extra days\nana,1\nana,2", ", lines 2 and 3: ana has different extra days")]
+    [TestCase("login,extra days\nana,1\nana,2", ", lines 2 and 3: ana has different extensions")]
     [TestCase("login,sid\nana,11\nbo,11", ", lines 2 and 3: ana and bo have the same student number, '11'; correct one")]
     [TestCase("学号;姓名\n2.02601E+11;张三\n7;王五\n2,02601E+11;李四", ", lines 2, 4: a spreadsheet has damaged ids, such as '2.02601E+11'; ")]
-    [TestCase("login,extra days\nana,0.5", ", line 2: the extra days of ana can't be read: '0.5'; write a whole number")]
+    [TestCase("login,extra days\nana,soon", ", line 2: the extension of ana can't be read: 'soon'; write days as in 2 or 1.5, ")]
     [TestCase("login,submitted\nana,10/11/2026", ", line 2: the time of ana in the column 'submitted' can't be read: '10/11/2026' may begin with ")]
     [TestCase("name,login\nRivera, Ana,ana\nBo,bo", ", line 2: it has 3 cells, but the header has 2; ")]
     [TestCase("login,group,Group\nana,1,2", ", line 2: the two columns 'group' have '1' and '2'; ")]
@@ -109,9 +121,9 @@ public sealed class RosterTests
     public void The_gradebook_has_the_numbers_of_students()
     {
         var roster = Read("name,sid,email\nAna Rivera,4006831,ana@example.org\n");
-        var rules = new CourseRules(new Authorship(roster, []), [], deadline: null);
+        var rules = new CourseRules(new Authorship(roster, []), deadline: null);
 
-        string gradebook = Gradebook.Write([], rules.Others(maxScore: 0), rules, new Standing(skeleton: ""));
+        string gradebook = Gradebook.Write([], rules.Others(maxScore: 0), rules);
 
         Assert.That(gradebook, Does.Contain(",\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
     }

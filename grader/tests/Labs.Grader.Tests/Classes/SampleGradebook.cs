@@ -9,11 +9,11 @@ namespace Labs.Grader.Tests;
 internal sealed class SampleGradebook
 {
     /// <summary>Applies the rules to a class in which each submission passes all of three scenarios of 10 points.</summary>
-    public SampleGradebook(Member[] members, Student[] submissions, string? deadline = null, string adjustments = "")
+    public SampleGradebook(RosterStudent[] members, ClassSubmission[] submissions, string? deadline = null, string adjustments = "")
     {
         var file = AdjustmentFile.Read("adjustments.csv", Table.Parse("adjustments.csv", Encoding.UTF8.GetBytes("student,add,set,reason,scenario\n" + adjustments)));
         Rules = new CourseRules(
-            new Authorship(new Roster(members), submissions), submissions, deadline is null ? null : Deadline.Read(deadline), file)
+            new Authorship(new Roster(members), submissions), deadline is null ? null : Deadline.Read(deadline), file)
         {
             Rubric = new Rubric([(["a"], 10), (["b", "former_b"], 10), (["c"], 10)], file),
         };
@@ -26,10 +26,10 @@ internal sealed class SampleGradebook
     public IReadOnlyList<GradedSubmission> Rows { get; }
 
     /// <summary>The content of <c>gradebook.csv</c>.</summary>
-    public string Text => Gradebook.Write(Rows, Rules.Others(maxScore: 30), Rules, new Standing(skeleton: ""));
+    public string Text => Gradebook.Write(Rows, Rules.Others(maxScore: 30), Rules);
 
     /// <summary>Makes a student of the roster.</summary>
-    public static Member Member(string login, string submitted = "", string group = "") =>
+    public static RosterStudent Member(string login, string submitted = "", string group = "") =>
         new(login, login.ToUpperInvariant(), $"{login}@example.edu", "", group) { HandedInAt = Moment.TryParse(submitted) };
 
     /// <summary>Returns the cells of a table's column.</summary>

@@ -18,16 +18,17 @@ internal static class SampleClass
         string[] parts = ["A", "B", "C", "D"];
         (string Name, string Part)[] names =
             [.. Enumerable.Range(0, scenarios).Select(i => ($"Servers_agree_in_case_{i + 1}", parts[i * 4 / scenarios]))];
-        Member[] members =
-            [.. Enumerable.Range(0, students).Select(i => new Member($"s{i:000}", NameOf(i), "", i % 2 == 0 ? "Monday" : "Tuesday", ""))];
-        Student[] handedIn = [.. members.Take(students - 3).Select(member => new Student(member.Login, ""))];
+        RosterStudent[] members =
+            [.. Enumerable.Range(0, students).Select(i => new RosterStudent($"s{i:000}", NameOf(i), "", i % 2 == 0 ? "Monday" : "Tuesday", ""))];
+        ClassSubmission[] handedIn = [.. members.Take(students - 3)
+            .Select((member, i) => new ClassSubmission(member.Login, [new(member.Login, "") { IsUnchanged = i % 37 == 9 }]))];
         var deadline = Deadline.Read("2026-10-15 23:59 +02:00, 10% a day, 3 days");
-        var rules = new CourseRules(new Authorship(new Roster(members), handedIn), handedIn, deadline);
+        var rules = new CourseRules(new Authorship(new Roster(members), handedIn), deadline);
         GradedSubmission[] rows =
             [.. handedIn.Index().Select(student => rules.Apply(student.Item, Result(student.Item.Name, student.Index, names, random)))];
         LabPart[] titles = [.. parts.Select(part => new LabPart(part, $"Part {part}"))];
         var lab = new Lab("agreement", "Agreement among servers", "", [], [], titles, []);
-        return new OverviewPage(lab, rows, rules.Others(2 * scenarios), rules, new Standing("skeleton")).Write();
+        return new OverviewPage(lab, rows, rules.Others(2 * scenarios), rules).Write();
     }
 
     private static string NameOf(int i) => i == 1 ? Hostile : $"{(char)('A' + (i * 7 % 26))}nna {(char)('A' + (i * 11 % 26))}arson {i}";
@@ -36,12 +37,12 @@ internal static class SampleClass
     {
         double skill = random.NextDouble();
         string? refusal = index % 29 == 5 ? $"the submission does not compile:\nRaft.cs:{index}:1: error CS1002: ; expected" : null;
-        bool IsPassed(int scenario) => random.NextDouble() * scenario < skill * scenarios.Length * 0.8;
+        bool IsPassed(int scenario) => index % 37 != 9 && random.NextDouble() * scenario < skill * scenarios.Length * 0.8;
         return new LabResult
         {
             Lab = "agreement",
             Submission = student,
-            SubmissionHash = index % 37 == 9 ? "skeleton" : student,
+            SubmissionHash = student,
             BaseSeed = 1,
             WallTime = TimeSpan.Zero,
             Framework = "",

@@ -1,0 +1,140 @@
+using System.Diagnostics;
+using Labs.Grader.Terminal;
+using Labs.Simulation;
+using Labs.Testing;
+using Spectre.Console;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Prints the progress of a class, as a bar on a terminal or as one line per student, and a summary.</summary>
+/// <param name="console">The console to print on.</param>
+/// <param name="request">The class.</param>
+/// <param name="folder">The folder for the results.</param>
+/// <param name="isQuiet">Whether to print only the summary.</param>
+internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
+{
+    private const int NamesMax = 20;
+
+    // The time to compile a submission and start a worker for it.
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly TimeLeft _left = new(request.Share.Count);
+    private ProgressTask? _progress;
+    private int _done;
+
+    /// <summary>Prints how the class is read, and which submission counts for whom.</summary>
+    /// <param name="matching">The class.</param>
+    /// <param name="hasFolder">Whether the table was written to the folder for the results.</param>
+    public void PrintDryRun(ImportReport matching, bool hasFolder)
+    {
+        foreach (string line in matching.Facts.Append("").Concat(matching.Table.Lines()).Concat(matching.Warnings())) Print(line);
+        foreach (string line in matching.WithoutTime()) Print(line);
+        foreach (string line in matching.Cases(hasFolder ? folder : null)) Write(line);
+        string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
+        Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
+    }
+
+    /// <summary>Prints the work ahead, with an estimate of the time.</summary>
+    public void Begin()
+    {
+        Print(
+            $"Grading {Count(request.Share.Count, "submission")} for {request.Suite.Suite.Lab.Name}: "
+            + $"{Count(request.Scenarios.Count, "scenario")}, "
+            + $"{(request.Secret is null ? "base seed" : "secret seed set")} {Seeds.Format(request.BaseSeed)}, "
+            + $"{Count(request.Jobs, "submission")} at a time.");
+        long trials = request.Share.Count * request.Scenarios.Sum(scenario => (long)(request.Trials ?? scenario.Trials));
+        var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
+        var time = ((trials * trialTime) + (request.Share.Count * StartTime)) / Math.Min(request.Jobs, Environment.ProcessorCount);
+        if (time >= TimeSpan.FromMinutes(2))
+            Print($"If all submissions were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
+    }
+
+    /// <summary>Shows the progress of the preview, and where to find it.</summary>
+    /// <param name="trials">The number of trials of each scenario.</param>
+    /// <param name="run">The work, which gets a callback for each finished student.</param>
+    public void WatchPreview(int trials, Action<Action<ClassSubmission>> run)
+    {
+        Print($"First each submission gets {Count(trials, "trial")} of each scenario, for preliminary results.");
+        console.Watch(isQuiet, "Preliminary results", request.Share.Count, bar => run(_ => bar?.Increment(1)));
+        Print($"{Path.Combine(folder, "index.html")} has preliminary results after {TimeLeft.InWords(_watch.Elapsed)}; the full grade continues from there.");
+    }
+
+    /// <summary>Shows the progress of the grading.</summary>
+    public void Watch(Action run) => console.Watch(isQuiet, "Starting", request.Share.Count, bar =>
+    {
+        _progress = bar;
+        run();
+    });
+
+    /// <summary>Prints that a submission is finished, with the points that count.</summary>
+    public void Finished(GradedSubmission graded, bool existed)
+    {
+        var (submission, result) = graded;
+        lock (_lock)
+        {
+            if (_progress is null)
+            {
+                Print($"{++_done}/{request.Share.Count} {submission.Name}: {Outcome(graded)}");
+                // Submissions that can't run don't help to estimate the time of the others.
+                if (_left.Finished(existed || result is { Refusal: not null }) is { } left) Print(left);
+                return;
+            }
+
+            _progress.Increment(1);
+            _progress.Description = Markup.Escape(submission.Name);
+        }
+    }
+
+    /// <summary>Lists the students with newer sources than their results.</summary>
+    public void PrintOutdated(IReadOnlyList<ClassSubmission> submissions)
+    {
+        if (submissions.Count == 0) return;
+        string names = string.Join(", ", submissions.Take(NamesMax).Select(submission => submission.Name));
+        string more = submissions.Count > NamesMax ? $" and {submissions.Count - NamesMax} more" : "";
+        Write($"Handed in again and not graded yet: {names}{more}; --resume without --only grades them.");
+    }
+
+    /// <summary>Prints the summary line.</summary>
+    public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
+    {
+        int full = rows.Count(row => row.Result is { } result && row.Hold is null && (row.FinalScore ?? row.Score) >= result.MaxScore);
+        int refused = rows.Count(row => row.Result?.Refusal is not null);
+        int failed = rows.Count(row => row.Result is null);
+        string grader = failed == 0 ? "" : $"; the grader failed on {failed:N0}";
+        Write(
+            $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {full:N0} with all points, {refused:N0} not run{grader}; "
+            + $"in {_watch.Elapsed.TotalSeconds:0.0} s.");
+        if (request.Rules.Questions(rows).Count is > 0 and var cases)
+            Write($"{Count(cases, "unresolved case")}: see the top of {Path.Combine(folder, "index.html")}, decide, then repeat the command with --resume.");
+        if (request.HasOpenSeeds)
+        {
+            Print(
+                $"The seeds are those of the lab ({Seeds.Format(request.BaseSeed)}), which students can run at home; "
+                + "--seed-secret FILE uses others, which they can't know.");
+        }
+
+        Print(request.Shard is null
+            ? $"{Path.Combine(folder, "index.html")} shows the class, {Path.Combine(folder, "gradebook.csv")} has the points."
+            : $"This is share {request.Shard}: once all have ended, the same command with --resume and without --shard writes the overview.");
+    }
+
+    /// <summary>Prints a line, unless only the summary is wanted.</summary>
+    public void Print(string line)
+    {
+        if (!isQuiet) Write(line);
+    }
+
+    /// <summary>Prints a line, even if only the summary is wanted.</summary>
+    /// <remarks>The console's own layout would wrap long lines.</remarks>
+    public void Write(string line) => console.Profile.Out.Writer.WriteLine(line);
+
+    private string Outcome(GradedSubmission graded)
+    {
+        string words = Standing.Of(graded, request.Rules);
+        if (graded.Result is not { } result) return words;
+        return new ReportTerms(request.Rules, graded, result).Heading + (words.Length == 0 ? "" : $"; {words}");
+    }
+}

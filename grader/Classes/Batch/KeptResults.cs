@@ -1,0 +1,103 @@
+using Labs.Reporting;
+using Labs.Testing;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Decides which stored results a batch keeps, and says so if another release or suite graded them.</summary>
+/// <param name="request">The class.</param>
+/// <param name="results">The folder for the results.</param>
+internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
+{
+    private readonly BatchSettings _now = request.Settings();
+
+    /// <summary>Whether a result doesn't say which files it is about, as in release 1.0.0 if they could not be run.</summary>
+    public static bool HasUnknownSources(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
+
+    /// <summary>Starts a new batch in the folder, or resumes the one that it has.</summary>
+    /// <param name="resume">Whether the folder may have results.</param>
+    /// <exception cref="InputException">The folder has results of another batch, or has results although none should be kept.</exception>
+    public void Open(bool resume)
+    {
+        results.Open(_now.ToString(), resume);
+        foreach (var earlier in results.Batches)
+        {
+            if (_now.DifferenceFrom(earlier) is { } difference) throw AnotherBatch(difference, $"\n  then: {earlier}\n  now:  {_now}");
+        }
+
+        if (results.Batches.Contains(_now)) return;
+        if (!results.Batches.Any(_now.HasSameGrader)) CheckOtherGrader();
+        results.Add(_now);
+    }
+
+    /// <summary>Whether a result needs no new trials, if the sources are still the same.</summary>
+    public bool Keeps(LabResult result) => (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && (IsCurrent(result)
+        ? result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(scenario => scenario.Name))
+            && (result.Refusal is not null || result.Tests.Zip(request.Scenarios).All(pair => IsComplete(pair.First, pair.Second)))
+        : !request.Regrade && results.Batches.Any(batch => IsOf(result, batch)));
+
+    /// <summary>Whether a result was graded by this release, with this suite.</summary>
+    public bool IsCurrent(LabResult result) => results.Batches.Append(_now).Any(batch => IsOf(result, batch) && batch.HasSameGrader(_now));
+
+    /// <summary>Says before the first trial what happens to the results of other releases; null if there are none.</summary>
+    public string? Plan()
+    {
+        if (results.Batches.All(_now.HasSameGrader)) return null;
+        LabResult[] others = [.. Stored().Where(result => !IsCurrent(result))];
+        if (others.Length == 0) return null;
+        string found = $"{results.Folder} has {Count(others.Length, "result")} of {string.Join(" and ", others.Select(GraderOf).Distinct())}";
+        return request.Regrade
+            ? $"{found}. Release {Release.Current} grades these submissions again."
+            : $"{found}. Release {Release.Current} keeps existing results, and grades only new and changed submissions.";
+    }
+
+    /// <summary>Says which release graded which results, in sentences; none if this one graded all.</summary>
+    public IEnumerable<string> Describe(IReadOnlyList<GradedSubmission> rows)
+    {
+        GradedSubmission[] graded = [.. rows.Where(row => row.Result is not null)];
+        if (graded.All(row => IsCurrent(row.Result!))) yield break;
+        var graders = graded.GroupBy(row => GraderOf(row.Result!)).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
+        yield return graders is [var only]
+            ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
+            : "These results are mixed, so the students were not all graded alike: "
+                + string.Join(", and ", graders.Select(same => $"{same.Key} graded {NameList.Of(same.Select(row => row.Submission.Name))}"))
+                + $". --regrade grades all of them with release {Release.Current}.";
+        foreach (string note in NameList.Note(
+            "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have handed in again, add --only NAME",
+            graded.Where(row => HasUnknownSources(row.Result!)).Select(row => row.Submission.Name)))
+        {
+            yield return note;
+        }
+    }
+
+    private static bool IsOf(LabResult result, BatchSettings batch) => (result.Framework, result.SuiteHash) == (batch.Release, batch.Suite);
+
+    private string GraderOf(LabResult result) =>
+        result.Framework == Release.Current && !IsCurrent(result) ? "an earlier version of the suite" : $"release {result.Framework}";
+
+    // A scenario is abandoned after three trials that hang.
+    private bool IsComplete(TestResult test, Scenario scenario)
+    {
+        int trials = request.Trials ?? scenario.Trials;
+        return test.Trials == trials || (test.Trials < trials && test.Failed >= 3);
+    }
+
+    private IEnumerable<LabResult> Stored() => request.Submissions.Select(submission => results.Of(submission).Find()).OfType<LabResult>();
+
+    private void CheckOtherGrader()
+    {
+        if (!request.Regrade && results.Batches.Any(batch => batch.Release == Release.Current))
+            throw new InputException($"the suite of {_now.Lab} has changed since {results.Folder} was graded; add --regrade to grade all submissions again");
+        if (Stored().FirstOrDefault() is not { } stored) return;
+        // Parts that only one of the two has don't show what the instructor chose.
+        var then = stored.Tests.Select(test => test.Part)
+            .Intersect(request.Suite.Suite.Scenarios.Select(scenario => scenario.Part)).ToHashSet();
+        bool isSame = then.SetEquals(request.Scenarios.Select(scenario => scenario.Part))
+            || (then.IsSubsetOf(request.Scenarios.Select(scenario => scenario.Part))
+                && stored.MaxScore == request.Scenarios.Sum(scenario => scenario.Points));
+        if (!isSame) throw AnotherBatch($"other scenarios (--part {string.Join(',', then.Order(StringComparer.Ordinal))})", "");
+    }
+
+    private InputException AnotherBatch(string difference, string details) =>
+        new($"{results.Folder} contains the results of another batch, with {difference}; use the same options, or name another folder{details}");
+}

@@ -1,0 +1,192 @@
+using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
+using Labs.Reporting;
+using Labs.Simulation;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Grades one submission of a class, and writes the files.</summary>
+/// <param name="request">The class.</param>
+/// <param name="results">The folder for the results.</param>
+/// <param name="compiler">The compiler for all submissions.</param>
+internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, Compiler compiler)
+{
+    private readonly KeptResults _kept = new(request, results);
+
+    /// <summary>Grades the versions of a submission that may count, unless they have results for their current sources.</summary>
+    /// <returns>The result that counts, the older one that it replaced, and whether the result already existed.</returns>
+    public (LabResult Result, LabResult? Replaced, bool Existed) Run(ClassSubmission submission, CancellationToken cancel)
+    {
+        var folder = results.Of(submission);
+        string journal = folder.Journal();
+        var known = folder.Find();
+        var graded = new Dictionary<string, Graded>();
+        var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
+        var own = Of(counted);
+        bool existed = ReferenceEquals(own.Result, known);
+        if (existed) folder.Write(ReportOn(own.Result));
+        else Write(own);
+        File.Delete(journal);
+        return (own.Result, existed ? null : known, existed);
+
+        Graded Of(Candidate candidate)
+        {
+            string key = candidate.Hash.Length > 0 ? candidate.Hash : candidate.Label;
+            if (graded.TryGetValue(key, out var done)) return done;
+            var hashes = HashesOf(candidate, cancel);
+            var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
+            var kept = new[] { known, other }.FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, hashes));
+            done = kept is not null
+                ? new Graded(kept)
+                : Grade(submission, candidate, hashes[0], grade => Run(grade, Open(journal, grade.Identity), cancel), cancel);
+            if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !ReferenceEquals(done.Result, other))
+                folder.Write(candidate, done.Result);
+            return graded[key] = done;
+        }
+
+        StudentReport ReportOn(LabResult result) => request.Report(request.Rules.Apply(submission, result, folder.Find));
+
+        void Write(Graded one)
+        {
+            var result = WithTime(one.Result, counted);
+            var grade = one.Request ?? (result.Refusal is null ? Load(submission, counted, cancel) : null);
+            folder.WritePictures(
+                grade is null || !_kept.IsCurrent(result) ? new Dictionary<string, byte[]>() : FailurePictures.Make(grade, result, cancel));
+            if (known is not null && known.Framework != result.Framework) folder.KeepCopy(known);
+            folder.Write(result, ReportOn(result), [.. Log(counted, result, grade)]);
+        }
+    }
+
+    /// <summary>Runs a few trials of each scenario.</summary>
+    /// <remarks>They stay in the journal, and the full grading reuses them.</remarks>
+    /// <returns>The preliminary result of the first version, or its final one if that exists.</returns>
+    public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
+    {
+        var (folder, candidate) = (results.Of(submission), request.Rules.Choose(submission, _ => null).Counted);
+        string journal = folder.Journal();
+        var hashes = HashesOf(candidate, cancel);
+        if (folder.Find() is { } known && IsOf(known, hashes)) return known;
+        return Grade(submission, candidate, hashes[0], grade => RunFew(journal, grade with { Trials = trials }, cancel), cancel).Result;
+    }
+
+    /// <summary>Whether a submission's result is for older sources.</summary>
+    public bool IsOutdated(ClassSubmission submission, CancellationToken cancel) =>
+        results.Of(submission).Find() is { } known
+        && !(_kept.Keeps(known)
+            && HasSources(known, HashesOf(request.Rules.Choose(submission, results.Of(submission).Find).Counted, cancel)));
+
+    // This release tries again to read a submission that it couldn't read.
+    private bool IsOf(LabResult known, IReadOnlyList<string> hashes) =>
+        _kept.Keeps(known) && HasSources(known, hashes) && (hashes[0].Length > 0 || !_kept.IsCurrent(known));
+
+    private static bool HasSources(LabResult known, IReadOnlyList<string> hashes) =>
+        hashes.Contains(known.SubmissionHash) || KeptResults.HasUnknownSources(known);
+
+    // The hash of the sources, then those that older releases had for them.
+    private IReadOnlyList<string> HashesOf(Candidate candidate, CancellationToken cancel) =>
+        candidate.Refusal is null ? compiler.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab.Name, cancel) : [""];
+
+    private SubmissionChoice ChoiceOf(Candidate candidate) => new(request.Catalog, candidate.Path, request.WithReference);
+
+    // A time without a zone is not stored, because the deadline's zone may still change.
+    private static LabResult WithTime(LabResult result, Candidate candidate) => result with
+    {
+        Commit = candidate.Git?.Value.Commit,
+        HandedInAt = (candidate.DecidedAt ?? candidate.At) is { } at ? at.Zone is { } zone ? at.In(zone) : null : candidate.Git?.Value.At,
+        Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
+    };
+
+    private Graded Grade(
+        ClassSubmission submission, Candidate candidate, string sources, Func<GradeRequest, LabResult> run, CancellationToken cancel)
+    {
+        try
+        {
+            if (candidate.Refusal is { } refusal) throw new InputException(refusal);
+            var grade = Load(submission, candidate, cancel);
+            return new Graded(run(grade), grade);
+        }
+        catch (InputException error)
+        {
+            string reason =
+                PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
+            var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
+            return new Graded(result with { SubmissionHash = sources });
+        }
+    }
+
+    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel) =>
+        Request(LoadedSubmission.Load(compiler, request.Suite, ChoiceOf(candidate), cancel) with { Name = submission.Name });
+
+    private GradeRequest Request(LoadedSubmission submission) => new()
+    {
+        Suite = request.Suite,
+        Scenarios = request.Scenarios,
+        Submission = submission,
+        BaseSeed = request.BaseSeed,
+        Secret = request.Secret,
+        Trials = request.Trials,
+        Jobs = 1,
+        Limits = request.Limits,
+        RequiredSandbox = request.RequiredSandbox,
+        ReferenceHash = request.ReferenceHash,
+    };
+
+    private IEnumerable<string> Log(Candidate candidate, LabResult result, GradeRequest? grade)
+    {
+        yield return $"submission: {PlainText.Line(Path.GetFileName(candidate.Path))}";
+        yield return $"graded as: {request.Settings()}";
+        if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";
+        foreach (string line in result.Tests.SelectMany(test => test.Failures.Select(failure => Line(test, failure)))) yield return line;
+        yield return result.Refusal is { } reason ? $"not run: {reason}" : $"trials: {result.Tests.Sum(test => test.Trials)}";
+    }
+
+    // Trials that hang get their full time limit in the full grading.
+    private LabResult RunFew(string path, GradeRequest grade, CancellationToken cancel)
+    {
+        var journal = Open(path, grade.Identity);
+        journal.IsForPreview = true;
+        var time = request.Limits.Time < TimeLimits.TrialInPreview ? request.Limits.Time : TimeLimits.TrialInPreview;
+        return Run(grade with { Limits = grade.Limits with { Time = time } }, journal, cancel);
+    }
+
+    private static LabResult Run(GradeRequest grade, TrialJournal journal, CancellationToken cancel)
+    {
+        using (journal)
+        {
+            using var run = new GradingRun(grade with { Journal = journal }, (_, _) => { });
+            run.Run(cancel);
+            return run.Result;
+        }
+    }
+
+    // If the submission has changed, its journal starts again. Problems with a journal are never the student's fault.
+    private static TrialJournal Open(string path, string identity)
+    {
+        try
+        {
+            return new TrialJournal(path, identity, resume: true);
+        }
+        catch (InputException)
+        {
+            return Begin(path, identity);
+        }
+    }
+
+    private static TrialJournal Begin(string path, string identity)
+    {
+        try
+        {
+            return new TrialJournal(path, identity, resume: false);
+        }
+        catch (InputException error)
+        {
+            throw new GraderException($"{error.Message}; does another batch write to the same folder?");
+        }
+    }
+
+    private static string Line(TestResult test, TrialFailure failure) =>
+        $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
+
+    // The request is null if the result was kept, or if nothing ran.
+    private sealed record Graded(LabResult Result, GradeRequest? Request = null);
+}

@@ -1,0 +1,128 @@
+using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Adds up the scores of several labs.</summary>
+internal sealed class CourseGradebook
+{
+    private readonly IReadOnlyList<CourseLab> _labs;
+    private readonly int _lateDays;
+    private readonly Line[] _lines;
+
+    /// <summary>Computes each student's total.</summary>
+    /// <param name="labs">The labs.</param>
+    /// <param name="lateDays">The free late days that each student has for all labs together.</param>
+    /// <exception cref="InputException">The gradebooks contradict each other about who a student is.</exception>
+    public CourseGradebook(IReadOnlyList<CourseLab> labs, int lateDays)
+    {
+        (_labs, _lateDays) = (labs, lateDays);
+        _lines = [.. Students().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+
+    /// <summary>The totals that are settled.</summary>
+    public IReadOnlyList<FinalScore> Totals =>
+        [.. _lines.Where(line => line.Total is not null).Select(line => new FinalScore(line.Member.Person, line.Total!.Value, MaxTotal))];
+
+    private decimal MaxTotal => _labs.Sum(lab => lab.Weight);
+
+    /// <summary>Lists what the instructor should know, one sentence each.</summary>
+    public IEnumerable<string> Notes() =>
+    [
+        $"{Count(_lines.Length, "student")} can have {PointsText.Write(MaxTotal)} points: "
+            + $"{string.Join(", ", _labs.Select(lab => $"{PointsText.Write(lab.Weight)} for {lab.Name}"))}. "
+            + $"Each has {Count(_lateDays, "shared late day")}.",
+        .. _labs.Where(lab => lab.Releases.Count > 1).Select(lab => $"The results of {lab.Name} are mixed from the releases {string.Join(" and ", lab.Releases)}."),
+        .. _labs.SelectMany(lab => NameList.Note($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
+        .. _labs.Index().SelectMany(lab => NameList.Note(
+            $"Not in the gradebook of {lab.Item.Name}",
+            _lines.Where(line => line.Labs[lab.Index].Score is null).Select(line => line.Name))),
+        .. NameList.Note("No total, because a lab has no final score", _lines.Where(line => line.Total is null).Select(line => line.Name)),
+    ];
+
+    /// <summary>Writes the table, with one line for each student.</summary>
+    public string Write()
+    {
+        string[] head =
+        [
+            "id", "login", "name", "email", "section", "total", "max_total", "percent", "late_days_left", "note",
+            .. _labs.SelectMany(lab => (string[])[lab.Name, $"{lab.Name}_late_days"]),
+        ];
+        return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.Plain)));
+    }
+
+    private string[] Cells(Line line) =>
+    [
+        line.Member.Numbers.Count > 0 ? line.Member.Numbers[0] : "",
+        line.Member.Login, line.Member.Name, line.Member.Email, line.Member.Section,
+        Text(line.Total), Text(MaxTotal), Text(line.Total * 100 / MaxTotal), Text(_lateDays - line.Labs.Sum(lab => lab.LateDays)),
+        string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
+            .Select(lab => $"{lab.Second.Name}: {lab.First.Note}")),
+        .. line.Labs.SelectMany(lab => (string[])[Text(lab.Points), Text(lab.LateDays)]),
+    ];
+
+    private static string Text(decimal? number) => number is { } known ? PointsText.Write(PointsText.Round(known)) : "";
+
+    // Lines belong together if they share an id of the same kind. Names never count.
+    private List<LabScore?[]> Students()
+    {
+        var students = new List<LabScore?[]>();
+        var known = new Dictionary<string, LabScore?[]>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (i, lab) in _labs.Index())
+        {
+            foreach (var score in lab.Scores)
+            {
+                string[] keys = [.. score.Member.Person.Ids.Select(id => $"{id.KindInWords} {id.Value}")];
+                var found = keys.Where(known.ContainsKey).Select(key => known[key]).Distinct().ToList();
+                if (found.Count > 1 || found.Any(own => own[i] is not null || own.Any(other => Contradicts(other, score))))
+                {
+                    throw new InputException(
+                        $"in the gradebook of {lab.Name}, it is not clear which student has the {string.Join(" and the ", keys)}; "
+                        + "grade all labs with the same roster and --resume, which keeps the results");
+                }
+
+                var student = found.SingleOrDefault() ?? new LabScore?[_labs.Count];
+                if (found.Count == 0) students.Add(student);
+                student[i] = score;
+                foreach (string key in keys) known[key] = student;
+            }
+        }
+
+        return students;
+    }
+
+    // A login or an address may change during a course, but not both.
+    private static bool Contradicts(LabScore? known, LabScore score) => known is not null
+        && known.Member.Person.Ids
+            .Count(id => score.Member.Person.IdOf(id.Kind)?.Equals(id.Value, StringComparison.OrdinalIgnoreCase) == false) > 1;
+
+    private Line Add(LabScore?[] scores)
+    {
+        IReadOnlyList<decimal>[] values =
+        [
+            .. scores.Zip(_labs, (score, lab) =>
+                score is { MaxScore: > 0 } ? [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)] : new decimal[1]),
+        ];
+        var days = LateDays.Spend(values, _lateDays);
+        Entry[] labs = [.. scores.Select((score, i) => new Entry(score, days[i], MayHaveWork: _labs[i].Unresolved.Count > 0))];
+        decimal? total = labs.All(lab => lab.Points is not null) ? values.Index().Sum(lab => lab.Item[days[lab.Index]]) : null;
+        var members = scores.OfType<LabScore>().Select(score => score.Member).Reverse();
+        return new Line(members.MaxBy(member => member.Person.Ids.Count)!, labs, total);
+    }
+
+    // A student who is missing in a lab's gradebook may be the author of an unresolved submission.
+    private sealed record Entry(LabScore? Score, int LateDays, bool MayHaveWork)
+    {
+        public decimal? Points => Score is null ? MayHaveWork ? null : 0 : Score.Scores.Count == 0 ? null : Score.Scores[LateDays];
+
+        public string Note => Score is null ? "not in the gradebook"
+            : Points is null ? "no final score"
+            : Score.MaxScore == 0 ? GradeState.NoSubmission : "";
+    }
+
+    private sealed record Line(RosterStudent Member, Entry[] Labs, decimal? Total)
+    {
+        public string Name =>
+            new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");
+    }
+}

@@ -1,0 +1,72 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>A lab of a course, with the scores from its gradebook.</summary>
+/// <param name="Name">The heading of its column.</param>
+/// <param name="Weight">The share of the total that all its points are worth.</param>
+/// <param name="Scores">The lines of its gradebook that belong to a student.</param>
+internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabScore> Scores)
+{
+    /// <summary>The most labs of a course.</summary>
+    public const int CountMax = 100;
+
+    /// <summary>The submissions whose authors are not settled.</summary>
+    public IReadOnlyList<string> Unresolved { get; init; } = [];
+
+    /// <summary>The releases that graded the lab.</summary>
+    public IReadOnlyList<string> Releases { get; init; } = [];
+
+    /// <summary>Reads a course file: a table with the columns <c>results</c> and, optionally, <c>weight</c> and <c>name</c>.</summary>
+    /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
+    public static IReadOnlyList<CourseLab> ReadAll(UserPath path)
+    {
+        var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
+            ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
+        TableRow[] rows = [.. columns.Rows];
+        if (rows.Length is 0 or > CountMax) throw new InputException($"{path} has {rows.Length:N0} labs; write 1 to {CountMax} below its header");
+        // Other columns may have remarks, but numbers in one may be the weights.
+        if (columns.IndexOf("weight", "weights") is null && columns.Head.Cells.Index().FirstOrDefault(IsUnknown).Item is { } unknown)
+            throw new InputException($"{path} has numbers in the column '{PlainText.Line(unknown)}'; if they are the weights, call it 'weight', or else add that column");
+        var labs = new List<CourseLab>();
+        foreach (var row in rows)
+        {
+            InputException Wrong(string problem) => new($"{path}, line {row.Line}: {problem}");
+            var folder = path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(columns.Cell(row, "results").Replace('\\', '/'));
+            var results = new ResultsFolder(folder);
+            if (!results.HasBatch) throw Wrong($"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
+            string weight = columns.Cell(row, "weight", "weights");
+            decimal? given = PointsText.Read(weight.TrimEnd('%', ' '));
+            if (columns.IndexOf("weight", "weights") is not null
+                && (given is not >= 0 || row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Length > 0)))
+                throw Wrong($"the weight '{PlainText.Line(weight)}' is not one number; write one such as 20 or 12.5");
+            var lab = Read(results, given);
+            if (columns.Cell(row, "name") is { Length: > 0 } name) lab = lab with { Name = PlainText.Line(name) };
+            if (labs.Any(other => other.Name == lab.Name)) throw Wrong($"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
+            labs.Add(lab);
+        }
+
+        return labs.Sum(lab => lab.Weight) > 0 ? labs : throw new InputException($"{path}: all weights are 0; give at least one lab a weight");
+
+        bool IsUnknown((int Index, string Item) column) => column.Index != columns.IndexOf("results") && column.Index != columns.IndexOf("name")
+            && column.Item.Trim().Length > 0 && rows.Any(row => PointsText.Read(row[column.Index].TrimEnd('%', ' ')) is not null);
+    }
+
+    private static CourseLab Read(ResultsFolder results, decimal? weight)
+    {
+        var path = results.Folder.Combine(ResultsLayout.GradebookName);
+        var columns = (File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null)
+            ?? throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
+        string lab = results.Batches[0].Lab;
+        var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
+        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, lab, columns, row))];
+        return new CourseLab(lab, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
+        {
+            Unresolved = [.. rows[false].Where(row => LabScore.StateOf(columns, row) == GradeState.Unresolved)
+                .Select(row => PlainText.Line(columns.Cell(row, "student")))],
+            Releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework")))
+                .Where(release => release.Length > 0).Distinct().Order()],
+        };
+    }
+}

@@ -1,0 +1,55 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>A student's line in the gradebook of a lab.</summary>
+/// <param name="Member">The student.</param>
+/// <param name="Scores">The final score without a shared late day, with one, and so on; none if the score is not settled.</param>
+/// <param name="MaxScore">The maximum points; 0 if there is no submission.</param>
+internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore)
+{
+    private static readonly string[] Ids = ["login", "email", "id"];
+
+    /// <summary>Reads why a line has a final score, or none.</summary>
+    public static string StateOf(NamedColumns columns, TableRow row) =>
+        columns.IndexOf("state") is null ? StateInRelease120(columns.Cell(row, "note")) : columns.Cell(row, "state");
+
+    /// <summary>Whether a line belongs to a student. Without a roster, the submission's name stands for the student.</summary>
+    public static bool HasStudent(NamedColumns columns, TableRow row) =>
+        Ids.Any(id => columns.Cell(row, id).Length > 0) || columns.Cell(row, "final_score").Length > 0
+        || (columns.Cell(row, "score").Length == 0 && StateOf(columns, row) != GradeState.Unresolved);
+
+    /// <summary>Reads a line.</summary>
+    /// <exception cref="InputException">A number is wrong.</exception>
+    public static LabScore Read(string path, string lab, NamedColumns columns, TableRow row)
+    {
+        string submission = Cell("student").StartsWith($"{lab}-", StringComparison.OrdinalIgnoreCase)
+            ? Cell("student")[(lab.Length + 1)..]
+            : Cell("student");
+        var member = new RosterStudent(Ids.All(id => Cell(id).Length == 0) ? submission : Cell("login"), Cell("name"), Cell("email"), Cell("section"), Group: "")
+        {
+            Numbers = Cell("id").Length == 0 ? [] : [Cell("id")],
+        };
+        if (Cell("final_score").Length == 0)
+            return new LabScore(member, StateOf(columns, row) == GradeState.NoSubmission ? [0] : [], MaxScore: 0);
+        string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
+        return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")));
+
+        // The gradebook puts an apostrophe before a text that looks like a formula.
+        string Cell(string name)
+        {
+            string cell = PlainText.Line(columns.Cell(row, name));
+            return cell is ['\'', '=' or '+' or '-' or '@', ..] ? cell[1..] : cell;
+        }
+
+        decimal Number(string text) => PointsText.Read(text) is >= 0 and var number
+            ? number
+            : throw new InputException($"{path}, line {row.Line}: '{text}' is not a number of points; 'labs batch --resume' writes the file again");
+    }
+
+    // That release had no column for the state. These are its words, so they must not follow changes of today's notes.
+    private static string StateInRelease120(string note) => note == "no submission" ? GradeState.NoSubmission
+        : note.StartsWith("unresolved", StringComparison.Ordinal) ? GradeState.Unresolved
+        : GradeState.Graded;
+}

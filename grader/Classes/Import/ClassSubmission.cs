@@ -1,0 +1,79 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>All that one student or group has handed in.</summary>
+/// <param name="Name">The submission's name. The results have a folder of the same name.</param>
+/// <param name="Candidates">The versions that may count: the latest attempt first, and in each attempt the usual folder first.</param>
+internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Candidates)
+{
+    /// <summary>Makes a submission that is one folder or archive.</summary>
+    public ClassSubmission(string name, UserPath path)
+        : this(name, [new Candidate(name, path)])
+    {
+    }
+
+    /// <summary>The version that counts if nothing speaks against it.</summary>
+    public Candidate First => Candidates[0];
+
+    /// <summary>The authors, as the download names them.</summary>
+    public IReadOnlyList<Person> Authors { get; init; } = [Person.Called(Name)];
+
+    /// <summary>Why the instructor must confirm the submission, such as a name with two readings; null for most.</summary>
+    public string? Doubt { get; init; }
+
+    /// <summary>The names of the submission's files and folders at the top of the download.</summary>
+    public IEnumerable<string> Entries => Candidates.SelectMany(candidate => candidate.Entries).Distinct();
+
+    /// <summary>The labels of all versions, including those that a decision leaves out.</summary>
+    public IReadOnlyList<string> Labels { get; init; } = [];
+
+    /// <summary>All names by which a decision can refer to the submission.</summary>
+    public IEnumerable<string> Names => Entries.Prepend(Name).Concat(Candidates.Select(candidate => candidate.Label)).Distinct();
+
+    /// <summary>Whether the submission has nothing but the skeleton.</summary>
+    public bool IsUnchanged => Candidates.All(candidate => candidate.IsUnchanged);
+}
+
+/// <summary>A version of a submission that may count: one folder with sources, in one attempt.</summary>
+/// <param name="Label">The name for messages and decisions: the entry of the download, and the folder in it if it has several.</param>
+/// <param name="Path">The folder or archive to grade. It may be a copy, which exists only once the batch has begun.</param>
+internal sealed record Candidate(string Label, UserPath Path)
+{
+    /// <summary>The number of later attempts.</summary>
+    public int Age { get; init; }
+
+    /// <summary>The names of the attempt's files and folders at the top of the download.</summary>
+    public IReadOnlyList<string> Entries { get; init; } = [];
+
+    /// <summary>The files as Canvas named them; empty if they are not from Canvas.</summary>
+    public IReadOnlyList<CanvasDownload> Downloads { get; init; } = [];
+
+    /// <summary>Whether the platform marks the attempt as late; null if it has no such mark.</summary>
+    public bool? IsLate => Downloads.Count == 0 ? null : Downloads.Any(file => file.IsLate);
+
+    /// <summary>The time of the attempt, if the download has it.</summary>
+    public Moment? At { get; init; }
+
+    /// <summary>The time as the download has it, if it can't be read; null for most.</summary>
+    public string? UnreadTime { get; init; }
+
+    /// <summary>The time that the instructor has decided, which replaces all others.</summary>
+    public Moment? DecidedAt { get; init; }
+
+    /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
+    public Lazy<CloneState>? Git { get; init; }
+
+    /// <summary>The reason why the sources can't be opened; null if they can.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>The hash of the sources, as in a result; empty if they were not read.</summary>
+    public string Hash { get; init; } = "";
+
+    /// <summary>Whether all files are those of the skeleton.</summary>
+    public bool IsUnchanged { get; init; }
+
+    /// <summary>Whether another folder of the attempt has the same right to count.</summary>
+    public bool IsTied { get; init; }
+
+    /// <summary>The paths of the attempt's other C# files, without those of the course and without exact copies.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+}

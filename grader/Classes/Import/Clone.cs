@@ -1,0 +1,137 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
+using Labs.Reporting;
+using Labs.Simulation;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Finds the current commit of a student's clone.</summary>
+/// <remarks>Git doesn't use the clone's settings, because they could start programs.</remarks>
+internal static class Clone
+{
+    private const int BranchesMax = 200;
+    private const int FilesMax = 10_000;
+    private const int BytesMax = 16 * 1024 * 1024;
+
+    private static readonly EnumerationOptions NoLinks = new()
+    {
+        RecurseSubdirectories = true,
+        MaxRecursionDepth = 16,
+        AttributesToSkip = FileAttributes.ReparsePoint,
+    };
+
+    /// <summary>Finds the current commit.</summary>
+    /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
+    /// <param name="paths">The folders in it that are graded.</param>
+    public static CloneState HeadOf(string folder, IReadOnlyList<string> paths)
+    {
+        var scratch = Directory.CreateTempSubdirectory("labs-");
+        try
+        {
+            string objects = CopyReferences(folder, scratch.FullName);
+            return StateOf([.. paths.Select(path => $":(literal){path}")], arguments => Git(arguments, scratch.FullName, objects));
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    // Makes a repository with the clone's references and formats, but with no other setting. Returns the folder of the objects.
+    private static string CopyReferences(string folder, string scratch)
+    {
+        // In a submodule or a worktree, '.git' is a file that names the folder, and a worktree shares most of that with another.
+        string own = Path.GetFullPath(Path.Combine(folder, ".git"));
+        if (File.Exists(own))
+            own = Path.GetFullPath(Text(own).Replace("gitdir:", "", StringComparison.Ordinal).Trim(), Path.GetFullPath(folder));
+        string shared = Path.GetFullPath(Text(Path.Combine(own, "commondir")).Trim(), own);
+        Directory.CreateDirectory(Path.Combine(scratch, "refs"));
+        var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(shared, name))
+            .Where(Directory.Exists)
+            .SelectMany(references => Directory.EnumerateFiles(references, "*", NoLinks)).Take(FilesMax)
+            .Concat([Path.Combine(shared, "packed-refs"), Path.Combine(shared, "shallow")]);
+        foreach (string file in files) Copy(file, Path.Combine(scratch, Path.GetRelativePath(shared, file)));
+        Copy(Path.Combine(own, "HEAD"), Path.Combine(scratch, "HEAD"));
+        string settings = Text(Path.Combine(shared, "config"));
+        File.WriteAllText(
+            Path.Combine(scratch, "config"),
+            "[core]\nrepositoryformatversion = 1\n[extensions]\n"
+            + (settings.Contains("objectformat = sha256", StringComparison.OrdinalIgnoreCase) ? "objectformat = sha256\n" : "")
+            + (Directory.Exists(Path.Combine(shared, "reftable")) ? "refstorage = reftable\n" : ""));
+        return Path.Combine(shared, "objects");
+    }
+
+    // A link or a pipe could lead anywhere, or block forever.
+    private static bool IsPlain(string path) => new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and < BytesMax };
+
+    private static string Text(string path) => IsPlain(path) ? File.ReadAllText(path) : "";
+
+    private static void Copy(string from, string to)
+    {
+        if (!IsPlain(from)) return;
+        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+        File.WriteAllBytes(to, File.ReadAllBytes(from));
+    }
+
+    private static CloneState StateOf(string[] paths, Func<string[], string[][]> git)
+    {
+        string[][] references = git(["show-ref", "--head"]);
+        if (references is not [[var commit, "HEAD"], ..])
+            return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
+
+        // The repository has all labs, so the latest commit may be work on the next one.
+        var change = Log([commit, "--", .. paths]);
+        var at = (change ?? Log(["--no-walk", commit]))?.At ?? throw new IOException();
+        var others = references.Where(branch => branch.Length == 2 && branch[0] != commit).DistinctBy(branch => branch[0]).Take(BranchesMax)
+            .ToList();
+        string[] work = change is null ? [.. paths, "*.cs"] : paths;
+        var newest = others.Count == 0
+            ? null
+            : Log(["--ignore-missing", .. others.Select(branch => branch[0]), $"^{commit}", "--", .. work]);
+        // An older branch is usually one that was abandoned, or merged as a single commit.
+        if (newest is not var (tip, time) || (change is not null && time < at)) return new CloneState(commit, at);
+        string name = PlainText.Line(others.Find(branch => branch[0] == tip)?[1].Split('/', 3)[^1] ?? tip, most: 100);
+        return new CloneState(commit, at) { Note = $"The branch {name} has later work on this lab, from {Moment.Write(time)}, which is not graded." };
+
+        // Returns the first commit's date, and the argument from which git reached it.
+        (string Tip, DateTimeOffset At)? Log(string[] arguments) =>
+            git(["log", "-1", "--no-show-signature", "--format=%S %cI", .. arguments]) is [[var from, var date]]
+            && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out var parsed)
+                ? (from, parsed)
+                : null;
+    }
+
+    // Returns the words of each line.
+    private static string[][] Git(string[] arguments, string scratch, string objects)
+    {
+        var start = new ProcessStartInfo("git", arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+        };
+        start.Environment["GIT_DIR"] = scratch;
+        start.Environment["GIT_OBJECT_DIRECTORY"] = objects;
+        start.Environment["GIT_NO_LAZY_FETCH"] = "1";
+        using var process = Process.Start(start)!;
+        var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        if (!process.WaitForExit(TimeLimits.Git)) process.Kill();
+        Task.WaitAll(output, error);
+        return [.. output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(line => line.Split(' '))];
+    }
+}
+
+/// <summary>The commit that a clone has checked out.</summary>
+/// <param name="Commit">The commit; null if it is unknown.</param>
+/// <param name="At">The date of the last change to the labs; null if it is unknown.</param>
+internal sealed record CloneState(string? Commit, DateTimeOffset? At)
+{
+    /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
+    public string? Note { get; init; }
+}

@@ -1,0 +1,190 @@
+using Labs.Grader.Submissions;
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Opens what a student has handed in, and finds all sets of sources that may be the work. It compiles nothing.</summary>
+internal sealed class SourceInspector
+{
+    private const int VersionsMax = 10;
+
+    private readonly LabCatalog _catalog;
+    private readonly Lab _lab;
+    private readonly IReadOnlyList<string> _labs;
+    private readonly Lab[] _below;
+    private readonly HashSet<string> _skeleton;
+    private readonly SourceFolders _folders;
+
+    /// <summary>Makes the inspector of a lab.</summary>
+    /// <param name="catalog">The course.</param>
+    /// <param name="lab">The lab.</param>
+    /// <param name="withReference">The lower labs for which the reference solution replaces the submission.</param>
+    public SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
+    {
+        (_catalog, _lab, _labs) = (catalog, lab, catalog.Labs());
+        _below = [.. catalog.LabsBelow(lab).Where(below => !withReference.Contains(below.Name))];
+        var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
+        _skeleton = [.. skeleton.Select(KeyOf)];
+        _folders = new SourceFolders(lab.Name, _labs, [.. skeleton.Select(file => Path.GetFileName(file.Path))]);
+    }
+
+    /// <summary>Lists the different sets of sources, with the one that the usual rules choose first.</summary>
+    /// <param name="name">The submission's name, for messages.</param>
+    /// <param name="open">Opens the files.</param>
+    /// <returns>At least one version. If there are no sources, it has the reason.</returns>
+    public IReadOnlyList<SourceVersion> Inspect(string name, Func<HandedInFiles> open)
+    {
+        try
+        {
+            using var files = open();
+            return Inspect(name, files);
+        }
+        catch (Exception error) when (IsOfSubmission(error))
+        {
+            return [Unreadable("", name, error)];
+        }
+    }
+
+    private static bool IsOfSubmission(Exception error) =>
+        error is InputException or IOException or InvalidDataException or UnauthorizedAccessException;
+
+    private static SourceVersion Unreadable(string place, string name, Exception error) =>
+        new(place) { Refusal = PlainText.Line(error is InputException ? error.Message : $"{name} can't be read: {error.Message}") };
+
+    private static string KeyOf(SourceFile file) => SourceHash.Of([file with { Path = Path.GetFileName(file.Path) }]);
+
+    private List<SourceVersion> Inspect(string name, HandedInFiles files)
+    {
+        var locator = new SubmissionLocator(_catalog, _lab, _labs);
+        var found = locator.Find(files);
+        List<SourceVersion> usual = [.. found.Select(sources => VersionOf(sources, name, files)).DistinctBy(version => version.Hash)];
+        List<SourceEntry> all = [];
+        List<SourceVersion> unread = [];
+        Flatten(files, "", ArchiveLimits.NestingMax, all, unread);
+        var folders = _folders.Among(all);
+        if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
+        if (usual is [var only] && unread.Count == 0 && !only.IsUnchanged && folders.Count <= 1
+            && folders.Sum(folder => folder.Files.Count) == found[0].Files.Count)
+        {
+            return [only with { IsUsual = true }];
+        }
+
+        // Work in another form matters only if nothing else is there.
+        if (usual.TrueForAll(version => version.IsUnchanged))
+            unread.AddRange(files.All.Where(file => OtherForms.Describe(file) is not null)
+                .Select(file => new SourceVersion(file.Path) { Refusal = OtherForms.Describe(file) }));
+        if (usual is [var first]) usual = [first with { IsUsual = true }];
+        if (usual.Count == 0) usual = [new("") { Refusal = locator.NotFound(name) }];
+        var others = folders.Take(VersionsMax).Select(folder => (Folder: folder, Version: VersionOf(folder, name, files, all))).ToList();
+        var keys = others.SelectMany(other => other.Folder.Files.Zip(other.Version.Own, (file, read) => (file.Path, Key: KeyOf(read))))
+            .ToDictionary(file => file.Path, file => file.Key);
+        return
+        [
+            .. usual.Concat(others.Select(other => other.Version).Where(version => !version.IsUnchanged)).Concat(unread)
+                .DistinctBy(version => version.Refusal ?? version.Hash)
+                .Select(version => version with
+                {
+                    IsTied = usual.Count > 1 && usual.Contains(version),
+                    Ignored = Ignored(version, folders, keys),
+                }),
+        ];
+    }
+
+    // A copy of a file that is graded, or of one of the skeleton, loses nothing.
+    private string[] Ignored(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keys)
+    {
+        var known = version.Own.Select(KeyOf).Concat(_skeleton).ToHashSet();
+        return [.. folders.SelectMany(folder => folder.Files).Select(file => file.Path)
+            .Where(path => !known.Contains(keys.GetValueOrDefault(path, "")))];
+    }
+
+    private static void Flatten(HandedInFiles files, string within, int nestedMax, List<SourceEntry> all, List<SourceVersion> unread)
+    {
+        all.AddRange(files.Sources.Select(file => file with { Path = within + file.Path }));
+        foreach (var archive in nestedMax > 0 ? files.Archives : [])
+        {
+            try
+            {
+                Flatten(files.Inside(archive), $"{within}{archive.Path}/", nestedMax - 1, all, unread);
+            }
+            catch (Exception error) when (IsOfSubmission(error))
+            {
+                unread.Add(Unreadable(within + archive.Path, archive.Path, error));
+            }
+        }
+    }
+
+    private SourceVersion VersionOf(SourceFolder folder, string name, HandedInFiles files, List<SourceEntry> all)
+    {
+        try
+        {
+            string source = $"{_lab.Name}/{_lab.Owns[0].Split('/')[0]}/";
+            var sources = new SubmissionSources(
+                folder.Path, folder.Files.Select(file => file with { Path = source + file.Path[folder.Path.Length..] }));
+            // A copy of the whole repository has its own lower labs.
+            string above = string.Concat(folder.Path.Split('/').SkipLast(3).Select(part => $"{part}/"));
+            using var beside = HandedInFiles.Of(name, [.. all.Where(file => file.Path.StartsWith(above, StringComparison.Ordinal))]);
+            var version = VersionOf(sources, name, beside);
+            return version.Refusal is null ? version : VersionOf(sources, name, files);
+        }
+        catch (Exception error) when (IsOfSubmission(error))
+        {
+            return Unreadable(folder.Path.TrimEnd('/'), folder.Path, error);
+        }
+    }
+
+    private SourceVersion VersionOf(SubmissionSources sources, string name, HandedInFiles files)
+    {
+        var version = new SourceVersion(sources.Place)
+        {
+            Own = sources.Files,
+            IsUnchanged = sources.Files.All(file => _skeleton.Contains(KeyOf(file))),
+        };
+        List<SourceFile> all = [.. sources.Files];
+        foreach (var below in _below)
+        {
+            var locator = new SubmissionLocator(_catalog, below, _labs) { NeedsLabFolder = true };
+            var found = locator.Find(files).DistinctBy(one => SourceHash.Of(one.Files)).ToList();
+            if (found.Count == 1) all.AddRange(found[0].Files);
+            else return version with { Refusal = $"{_lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
+        }
+
+        return version with { Files = all, Hash = SourceHash.Of(all) };
+
+        string Several(List<SubmissionSources> found) =>
+            $"{name} has different sources of it in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
+    }
+}
+
+/// <summary>One set of sources in what a student has handed in, or a part of it that can't be read.</summary>
+/// <param name="Place">The folder or archive within the submission; empty for all of it.</param>
+internal sealed record SourceVersion(string Place)
+{
+    /// <summary>The files of the graded lab.</summary>
+    public IReadOnlyList<SourceFile> Own { get; init; } = [];
+
+    /// <summary>The same files, and those of the labs that it builds on.</summary>
+    public IReadOnlyList<SourceFile> Files { get; init; } = [];
+
+    /// <inheritdoc cref="Candidate.Hash"/>
+    public string Hash { get; init; } = "";
+
+    /// <inheritdoc cref="Candidate.Refusal"/>
+    public string? Refusal { get; init; }
+
+    /// <summary>Whether it is certain that there are no sources, so that a refusal hides none.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <summary>Whether all commands read these sources when they are given the whole submission.</summary>
+    public bool IsUsual { get; init; }
+
+    /// <inheritdoc cref="Candidate.IsTied"/>
+    public bool IsTied { get; init; }
+
+    /// <inheritdoc cref="Candidate.IsUnchanged"/>
+    public bool IsUnchanged { get; init; }
+
+    /// <inheritdoc cref="Candidate.Ignored"/>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+}

@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The names in a folder of results. A download's reader needs them to tell results from submissions.</summary>
+/// <param name="path">The folder.</param>
+internal sealed partial class ResultsLayout(UserPath path)
+{
+    /// <summary>The gradebook's name.</summary>
+    public const string GradebookName = "gradebook.csv";
+
+    /// <summary>The name of the file with the settings of the batch.</summary>
+    public const string SettingsFile = "batch.txt";
+
+    /// <summary>The name of the result in a submission's folder.</summary>
+    public const string ResultName = "result.json";
+
+    private const int DepthMax = 4;
+    private const int SettingsBytesMax = 10_000;
+    private const string CopiesName = "submissions";
+
+    /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
+    public static readonly string[] Early = ["matching.csv", Decisions.FileName, "adjustments.csv", "adjustments.xlsx"];
+
+    private static readonly string[] Reserved = [SettingsFile, "index.html", GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
+
+    /// <summary>The folder for copies of submissions that have no separate folder.</summary>
+    public UserPath CopiesFolder => path.Combine(CopiesName);
+
+    /// <summary>Whether a student's folder of this name would conflict with a file of the class.</summary>
+    public static bool IsReserved(string name) =>
+        Reserved.Contains(name, StringComparer.OrdinalIgnoreCase) || IsPart(name);
+
+    /// <summary>Whether a name is that of a file that is still being written.</summary>
+    public static bool IsPart(string name) => name.EndsWith(OutputFile.PartEnding, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a submission has a result.</summary>
+    public bool HasResult(string submission) => File.Exists(Path.Combine(path, submission, ResultName));
+
+    /// <summary>Whether a folder contains only results, of this batch or others.</summary>
+    public bool ContainsOnlyResults(string folder) => ContainsOnlyResults(folder, DepthMax);
+
+    /// <summary>Whether the results are inside a folder, directly or deeper.</summary>
+    public bool IsIn(string folder)
+    {
+        char end = Path.DirectorySeparatorChar;
+        return $"{RealPath.Of(path)}{end}".StartsWith($"{RealPath.Of(folder)}{end}", StringComparison.Ordinal);
+    }
+
+    // Has the form of BatchSettings.
+    [GeneratedRegex(@"^\S+ suite [0-9a-f]+ framework ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Settings();
+
+    private bool ContainsOnlyResults(string folder, int depth)
+    {
+        if (depth == 0 || !Directory.Exists(folder)) return false;
+        if (RealPath.Of(folder) == RealPath.Of(path)) return true;
+        try
+        {
+            // A student's folder may have a file of this name, too, and it may be a link.
+            var settings = new FileInfo(Path.Combine(folder, SettingsFile));
+            bool isPlain = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
+            if (isPlain && Settings().IsMatch(File.ReadAllText(settings.FullName))) return true;
+            string[] entries = Directory.GetFileSystemEntries(folder);
+            return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depth - 1));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

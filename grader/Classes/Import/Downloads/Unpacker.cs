@@ -1,0 +1,187 @@
+using System.Security.Cryptography;
+using System.Text;
+using Labs.Grader.Submissions;
+using Labs.Reporting;
+using Labs.Runtime;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Copies the code of submissions that have no separate folder, such as those in an archive or several loose files.</summary>
+/// <param name="archive">The download's archive; null if it is a folder.</param>
+/// <param name="names">The encoding of the names in the archive; null to guess it.</param>
+/// <param name="folder">The folder for the copies.</param>
+internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder)
+{
+    /// <summary>The largest size of one submission's C# files and archives.</summary>
+    public const int MegabytesMax = 256;
+
+    /// <summary>The most C# files and archives in one submission.</summary>
+    public const int FilesMax = 20_000;
+
+    // File systems allow 255 bytes, and an incomplete copy has a longer name.
+    private const int NameBytesMax = 230;
+    private const int PathBytesMax = 700;
+
+    private readonly Dictionary<string, string> _targets = [];
+    private readonly Dictionary<string, byte[]> _contents = [];
+    private readonly List<string> _folders = [];
+
+    /// <summary>Lists the files of an attempt, each with its path in the folder of the copy.</summary>
+    public static IReadOnlyList<(SourceEntry Entry, string Path)> FilesOf(IReadOnlyList<Upload> uploads)
+    {
+        var files = new List<(SourceEntry, string)>();
+        var used = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (index, upload) in uploads.Index())
+        {
+            string own = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
+            if (!used.Add(Safe(own))) own = $"{index}-{own}";
+            files.AddRange(upload.Entry.Contents().Select(file => (file, Safe(own + file.Path[upload.Entry.Path.Full.Length..]))));
+        }
+
+        return files;
+    }
+
+    /// <summary>Opens the files of an attempt as if they were copied.</summary>
+    /// <param name="name">The submission's name.</param>
+    /// <param name="files">The files.</param>
+    /// <param name="isArchive">Whether the only file is the whole submission.</param>
+    public static HandedInFiles Open(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files, bool isArchive) => isArchive
+        ? HandedInFiles.Open(AsOnDisk(files[0].Entry), new ArchiveBudget(ArchiveLimits.Submission))
+        : HandedInFiles.Of(name, [.. files.Select(file => AsOnDisk(file.Entry) with { Path = file.Path })]);
+
+    /// <summary>Says why the files of an attempt can't be copied; null if they can.</summary>
+    public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
+        Refusal([.. files.Where(file => ClassEntry.IsCode(file.Entry.Path))
+            .Select(file => (file.Entry, $"{name}/{file.Path}".TrimEnd('/')))]);
+
+    /// <summary>Plans the copy of an attempt, and returns its path.</summary>
+    /// <param name="name">The name of its folder among the copies.</param>
+    /// <param name="uploads">The uploads.</param>
+    /// <param name="isArchive">Whether the only upload is the whole submission, so that it needs no folder.</param>
+    public UserPath Plan(string name, IReadOnlyList<Upload> uploads, bool isArchive)
+    {
+        if (isArchive) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
+        var files = FilesOf(uploads);
+        if (RefusalOf(name, files) is not null) return PathOf(name);
+        foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path))) _targets[file.Path] = PathOf($"{name}/{path}");
+        if (!isArchive) _folders.Add(PathOf(name));
+        return PathOf(name);
+    }
+
+    /// <summary>Plans a folder with sources that were already read, and returns its path.</summary>
+    public UserPath Plan(string name, IReadOnlyList<SourceFile> files)
+    {
+        foreach (var file in files) _contents[PathOf(Safe($"{name}/{file.Path}"))] = file.Content;
+        _folders.Add(PathOf(name));
+        return PathOf(name);
+    }
+
+    /// <summary>Makes the planned copies, and deletes those of the same students' earlier submissions.</summary>
+    /// <exception cref="InputException">The download is damaged.</exception>
+    /// <exception cref="GraderException">A copy can't be written.</exception>
+    public void Write()
+    {
+        DeleteOld();
+        // A submission without C# files has no copies, but it is not missing.
+        foreach (string own in _folders) OutputFile.CreateFolder(own);
+        using var opened = archive is null ? null : Download.OpenArchive(archive, names);
+        foreach (var file in (opened?.Files ?? _targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
+            if (_targets.TryGetValue(file.Path, out string? target)) Write(file, target);
+        foreach (var (target, content) in _contents)
+            Write(new SourceEntry(target, content.Length, IsLink: false, () => new MemoryStream(content)), target);
+    }
+
+    private UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
+
+    // A large archive in the download doesn't fit into memory, but its copy on the disk can be read.
+    private static SourceEntry AsOnDisk(SourceEntry file) => file.Length <= ArchiveLimits.InnerBytesMax || !Archive.IsArchive(file.Path)
+        ? file
+        : file with
+        {
+            Open = () =>
+            {
+                using var source = file.Open();
+                var copy = File.Create(Path.GetTempFileName(), 4096, FileOptions.DeleteOnClose);
+                source.CopyTo(copy);
+                copy.Position = 0;
+                return copy;
+            },
+        };
+
+    private static string? Refusal(List<(SourceEntry File, string Target)> files)
+    {
+        const string Fix = "hand in only the lab's sources";
+        double megabytes = Math.Ceiling(files.Sum(one => (double)one.File.Length) / (1024 * 1024));
+        if (megabytes > MegabytesMax) return $"the submission has {megabytes:N0} MB, but the limit is {MegabytesMax} MB; {Fix}";
+        if (files.Count > FilesMax) return $"the submission has {files.Count:N0} files, but the limit is {FilesMax:N0}; {Fix}";
+        var targets = files.Select(one => one.Target).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (string target in targets)
+        {
+            string[] parts = target.Split('/');
+            if (Encoding.UTF8.GetByteCount(target) > PathBytesMax || parts.Any(part => Encoding.UTF8.GetByteCount(part) > NameBytesMax))
+                return $"the name {PlainText.Line(target, most: 100)} is too long; rename it";
+            var folders = Enumerable.Range(1, parts.Length - 1).Select(count => string.Join('/', parts[..count]));
+            if (folders.FirstOrDefault(targets.Contains) is { } both) return $"{both} is both a file and a folder; rename one";
+        }
+
+        return null;
+    }
+
+    private void DeleteOld()
+    {
+        try
+        {
+            var old = _folders.Where(Directory.Exists)
+                .SelectMany(own => Directory.GetFiles(own, "*", SearchOption.AllDirectories))
+                .Where(ClassEntry.IsCode)
+                .Except(_targets.Values.Concat(_contents.Keys));
+            foreach (string file in old) File.Delete(file);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new GraderException($"an old copy in {folder} can't be deleted: {error.Message}; solve this, then continue with --resume");
+        }
+    }
+
+    private static void Write(SourceEntry file, string target)
+    {
+        // Another share may make the same copy at the same time, perhaps in a container with the same process numbers.
+        string part = $"{target}.{Path.GetRandomFileName()}{OutputFile.PartEnding}";
+        try
+        {
+            if (File.Exists(target) && HashOf(SourceEntry.OnDisk(target)) == HashOf(file)) return;
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            using (var source = Open(file))
+            using (var copy = File.Create(part))
+                source.CopyTo(copy);
+            BusyFile.Move(part, target);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InputException($"{file.Path} in the archive of the class can't be read ({error.Message}); download or pack the archive again");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new GraderException($"{target} can't be written: {error.Message}; solve this, then continue with --resume");
+        }
+        finally
+        {
+            if (File.Exists(part)) File.Delete(part);
+        }
+    }
+
+    // A pipe has no size, and opening it might block forever.
+    private static Stream Open(SourceEntry file) => file.Length == 0 ? Stream.Null : file.Open();
+
+    private static string HashOf(SourceEntry file)
+    {
+        using var stream = Open(file);
+        return Convert.ToHexString(SHA256.HashData(stream));
+    }
+
+    // Replaces characters that are valid in an archive but not on every disk, and names that would lead out of the folder.
+    private static string Safe(string path) => string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries)
+        .Select(name => name is "." or ".." ? "_" : string.Concat(name.Select(letter => IsSafe(letter) ? letter : '_'))));
+
+    private static bool IsSafe(char letter) => !char.IsControl(letter) && !"<>:\"|?*\\".Contains(letter, StringComparison.Ordinal);
+}

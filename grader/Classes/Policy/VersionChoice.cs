@@ -1,0 +1,88 @@
+using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Chooses the version that counts, among the attempts and the folders of a submission.</summary>
+/// <remarks>It asks for the result of a version only if that can change the choice, so most submissions are graded once.</remarks>
+/// <param name="policy">What the instructor says about attempts.</param>
+/// <param name="latenessOf">Returns the time of a version.</param>
+/// <param name="resultOf">Returns the result of a version; null if it is not graded yet.</param>
+internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Lateness> latenessOf, Func<Candidate, LabResult?> resultOf)
+{
+    // Any penalty leaves something of this score, unless it leaves nothing of any.
+    private const int AnyScore = 1_000_000;
+
+    /// <summary>Chooses a version.</summary>
+    /// <returns>The version, and the question if another one should perhaps count.</returns>
+    public (Candidate Counted, OpenQuestion? Question) Of(ClassSubmission submission)
+    {
+        var first = submission.First;
+        if (submission.Candidates.Count == 1) return (first, null);
+        if (policy == AttemptPolicy.Best) return (Best(submission.Candidates), null);
+        Candidate[] rivals = [.. submission.Candidates.Skip(1).Where(other => policy == AttemptPolicy.Ask || other.Age == first.Age)
+            .Where(other => Competes(other, first))];
+        if (rivals.Length == 0) return (first, null);
+        Candidate[] all = [first, .. rivals];
+        string fix = $"in {Decisions.FileName}, write 'counts' beside one of them; or add --attempts "
+            + (rivals.Any(other => other.Age == first.Age) ? "best" : "latest or --attempts best");
+        string problem = $"it is not clear which version of {submission.Name} counts: {NameList.Of(all.Select(Describe))}";
+        return (first, new OpenQuestion(QuestionKind.Version, problem, fix, [.. all.Select(one => one.Label)]));
+    }
+
+    private Candidate Best(IReadOnlyList<Candidate> candidates)
+    {
+        // Canvas doesn't say how late a version is, so an equal one that is on time is better.
+        var ordered = candidates.Where(one => one.Refusal is null).OrderBy(one => (one.IsUnchanged, one.IsLate == true)).ToList();
+        if (ordered is not [var best, ..]) return candidates[0];
+        foreach (var other in ordered.Skip(1))
+            if (MayBeat(other, best) && Points(other) > Points(best)) best = other;
+        // What can't be opened may be better than nothing.
+        return Points(best) == 0 ? candidates.FirstOrDefault(one => one.Refusal is not null) ?? best : best;
+    }
+
+    private bool Competes(Candidate other, Candidate first)
+    {
+        if (first.IsTied && other.IsTied) return Points(first) is null || Points(other) != Points(first);
+        if (first.Refusal is not null || Points(first) == 0)
+            return other.Refusal is not null ? Ceiling(other, AnyScore) > 0 : Points(other) != 0;
+        // The same sources can only lose by being handed in again.
+        if (other.Age != first.Age)
+            return other.Hash.Length > 0 && other.Hash == first.Hash && Ceiling(other, AnyScore) > Ceiling(first, AnyScore);
+        return other.Refusal is null && MayBeat(other, first) && Points(other) > Points(first);
+    }
+
+    private bool MayBeat(Candidate other, Candidate best) =>
+        Points(best) is { } points && Ceiling(other, resultOf(best)?.MaxScore ?? AnyScore) > points;
+
+    private decimal Ceiling(Candidate candidate, int maxScore) => latenessOf(candidate).ScoreOf(maxScore);
+
+    // Null if they are not known yet.
+    private decimal? Points(Candidate candidate) => candidate.Refusal is not null ? null
+        : candidate.IsUnchanged || Ceiling(candidate, AnyScore) == 0 ? 0
+        : resultOf(candidate) is { } result ? latenessOf(candidate).ScoreOf(result.Score)
+        : null;
+
+    private string Describe(Candidate candidate)
+    {
+        int days = latenessOf(candidate).Days;
+        string late = days == 0 ? "" : $" ({Count(days, "day")} late)";
+        return candidate.Label + late + (candidate.Refusal is not null ? $" can't be opened ({candidate.Refusal})"
+            : candidate.IsUnchanged ? " is the unchanged skeleton"
+            : Points(candidate) is { } points ? $" gets {PointsText.Write(points)} point{(points == 1 ? "" : "s")}"
+            : " may get points");
+    }
+}
+
+/// <summary>The rules for a student with several attempts.</summary>
+internal enum AttemptPolicy
+{
+    /// <summary>The latest counts, but the instructor is asked if it gets nothing and another gets points.</summary>
+    Ask,
+
+    /// <summary>The latest counts.</summary>
+    Latest,
+
+    /// <summary>The one with the most points after the penalty counts.</summary>
+    Best,
+}

@@ -1,0 +1,171 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Labs.Grader.Files;
+using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>A grade file from a learning platform, in which one assignment's column is filled in.</summary>
+internal sealed partial class GradeFile
+{
+    private readonly GradeSheet _sheet;
+    private readonly RosterColumns _people;
+    private readonly GradeColumn _column;
+    private readonly decimal? _possible;
+    private readonly Enrolled[] _students;
+
+    private GradeFile(string path, GradeSheet sheet, GradeColumn column)
+    {
+        (_sheet, _people, _column) = (sheet, RosterColumns.Of(sheet), column);
+        _possible = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
+        {
+            null => throw new InputException(
+                $"{path}: the maximum points of '{Heading}' are '{PlainText.Line(column.Possible)}'; write a number such as 1000 or 1000.00"),
+            > 0 and var points => points,
+            _ => null,
+        };
+        // A student of several sections may have several rows.
+        _students =
+        [
+            .. sheet.Columns.Rows.Where(sheet.IsStudent).Select(row => (Row: row, Person: new RosterRow(path, row, _people).Person()))
+                .Where(one => one.Person.Ids.Count > 0)
+                .GroupBy(one => one.Person.Ids[0])
+                .Select(same => new Enrolled(same.First().Person, [.. same.Select(one => one.Row)])),
+        ];
+        if (_students.Length == 0) throw new InputException($"{path} has no students; export it again with all students");
+    }
+
+    private string Heading => PlainText.Line(_column.Heading);
+
+    /// <summary>Reads a grade file of any platform.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="lab">The lab whose column to find; if there is only one assignment, its name doesn't matter.</param>
+    /// <param name="column">The assignment's name or number; null to look for the lab's.</param>
+    /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
+    public static GradeFile Read(UserPath path, string lab, string? column)
+    {
+        var table = Table.Read(path);
+        var sheet = GradeSheet.Of(table) ?? throw new InputException(
+            $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
+            + "export it again, and keep the headings of its columns");
+        var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, lab, column);
+        sheet.Check(path.Shown, chosen);
+        return new GradeFile(path.Shown, sheet, chosen);
+    }
+
+    /// <summary>Reads a grade file like <see cref="Read"/>, if the instructor named one.</summary>
+    public static GradeFile? ReadIfGiven(UserPath? path, string lab, string? column) => path is not null ? Read(path, lab, column)
+        : column is null ? null
+        : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
+
+    /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>
+    public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores)
+    {
+        var index = new PersonIndex<Enrolled>(_students, student => student.Person);
+        var found = scores.Select(score => (Score: score, Match: index.Find(score.Person))).ToList();
+        var owned = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
+        var locks = owned.ToLookup(own => _sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
+        var entered = locks[null].Where(student => owned[student].Count() == 1)
+            .ToDictionary(student => student, student => Scaled(owned[student].Single()));
+        var capped = entered.Keys.Where(student => _sheet.IsCapped && entered[student] > _possible).ToList();
+        foreach (var student in capped) entered[student] = _possible!.Value;
+        string name = $"{_sheet.Platform.ToLowerInvariant()}.csv";
+        string[] notes =
+        [
+            $"{name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
+            .. NameList.Note(
+                $"Scores in {_sheet.Platform} that were replaced",
+                entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
+                    .Select(one => $"{one.Key.Name} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
+            .. NameList.Note(
+                $"{_sheet.Platform} takes no more than the maximum, so that was entered for", capped.Select(student => student.Name)),
+            .. locks.Where(same => same.Key is not null)
+                .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Name))),
+            .. NameList.Note(
+                "No final score, so the old entry was kept",
+                _students.Where(student => !owned.Contains(student) && _sheet.LockOf(student.Rows[0], _column) is null)
+                    .Select(student => student.Name)),
+        ];
+        string[] problems =
+        [
+            .. NameList.Note(
+                $"Several submissions fit each of these students, so {name} has no score for them; add a roster with their ids",
+                owned.Where(own => own.Count() > 1).Select(own => own.Key.Name)),
+            .. NameList.Note(
+                $"It is not certain which row of {name} these students have, so their scores were not entered; add a roster with their ids",
+                found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Name)),
+            .. NameList.Note(
+                $"Not found in the file from {_sheet.Platform}, so their scores were not entered",
+                found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Name)),
+        ];
+        return new FilledGradeFile(name, Write(entered), notes, problems);
+    }
+
+    private string OldScore(Enrolled student) => student.Rows[0][_column.Index].Trim();
+
+    private decimal Scaled(FinalScore score) =>
+        PointsText.Round(_possible is { } possible && score.MaxScore > 0 ? score.Score * possible / score.MaxScore : score.Score);
+
+    private string Scaling(IReadOnlyList<FinalScore> scores)
+    {
+        if (scores.All(score => score.MaxScore == _possible)) return "";
+        string max = string.Join(" or ", scores.Select(score => PointsText.Write(score.MaxScore)).Distinct());
+        return _possible is { } possible
+            ? $", scaled from {max} to the {PointsText.Write(possible)} points of the assignment in {_sheet.Platform}"
+            : $", of {max} points; the assignment has no points in {_sheet.Platform}";
+    }
+
+    // Platforms read numbers in the instructor's language, so scores get the decimal mark that the export has.
+    private byte[] Write(Dictionary<Enrolled, decimal> entered)
+    {
+        int[] kept = [.. _sheet.Kept(_column)];
+        int[] names = [.. _people[RosterField.Name], .. _people[RosterField.FirstName], .. _people[RosterField.LastName]];
+        var numbers = _sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.Possible);
+        char mark = numbers.FirstOrDefault(cell => Fraction().IsMatch(cell)) is { } sample
+            ? sample.Last(letter => letter is '.' or ',')
+            : '.';
+        string end = _sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
+        var lines = new List<string[]>();
+        Append(column => _sheet.ExactNames.FirstOrDefault(name => _sheet.Columns.IndexOf(name) == column)
+            ?? _sheet.Columns.Head[column].Trim());
+        if (_sheet.SecondRow is { } second) Append(column => second[column]);
+        foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
+        {
+            string score = entered.TryGetValue(student, out decimal points)
+                ? PointsText.Write(points).Replace('.', mark)
+                : row[_column.Index];
+            Append(column => column == _column.Index ? score : names.Contains(column) ? CsvFile.Plain(row[column]) : row[column].Trim());
+        }
+
+        // Canvas can't read a quotation mark after a byte order mark, so only the cells that need them get any.
+        return Encoding.UTF8.GetBytes((_sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, _sheet.Separator, end));
+
+        void Append(Func<int, string> cell) => lines.Add([.. kept.Select(cell)]);
+    }
+
+    [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Fraction();
+
+    private sealed record Enrolled(Person Person, TableRow[] Rows)
+    {
+        public string Name => Person.Name.Length > 0 ? Person.Name : PlainText.Line(Person.Ids[0].Value);
+    }
+}
+
+/// <summary>A student's points, to enter in a grade file.</summary>
+/// <param name="Person">The student.</param>
+/// <param name="Score">The points that count.</param>
+/// <param name="MaxScore">The maximum points.</param>
+internal sealed record FinalScore(Person Person, decimal Score, decimal MaxScore)
+{
+    /// <summary>The student's name, or else an id.</summary>
+    public string Name => Person.Name.Length > 0 || Person.Ids.Count == 0 ? Person.Name : Person.Ids[0].Value;
+}
+
+/// <summary>A grade file that is ready to be imported.</summary>
+/// <param name="Name">The file's name.</param>
+/// <param name="Content">The file's content.</param>
+/// <param name="Notes">What was entered, one sentence each.</param>
+/// <param name="Problems">The scores that could not be entered, one sentence for each cause.</param>
+internal sealed record FilledGradeFile(string Name, byte[] Content, IReadOnlyList<string> Notes, IReadOnlyList<string> Problems);

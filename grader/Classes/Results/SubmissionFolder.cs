@@ -1,0 +1,106 @@
+using Labs.Grader.Grading;
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The folder of one submission in the results: its result, report and pictures.</summary>
+/// <param name="results">The folder for the results.</param>
+/// <param name="name">The submission's name.</param>
+internal sealed class SubmissionFolder(ResultsFolder results, string name)
+{
+    private const string ResultName = ResultsLayout.ResultName;
+
+    /// <summary>Whether the submission has a result.</summary>
+    public bool HasResult => results.Layout.HasResult(name);
+
+    private UserPath Folder => results.Folder.Combine(name);
+
+    /// <summary>Creates the folder, and returns the path of the journal.</summary>
+    public string Journal() => Path.Combine(Directory.CreateDirectory(Folder).FullName, "journal.jsonl");
+
+    /// <summary>Reads the result that counts; null if there is none.</summary>
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public LabResult? Find() => Read(ResultName);
+
+    /// <summary>Reads the result of one of several candidates; null if it was not graded.</summary>
+    /// <inheritdoc cref="Find()"/>
+    public LabResult? Find(Candidate candidate) => candidate.Hash.Length == 0 ? null : Read(NameOf(candidate));
+
+    /// <summary>Writes the result of one of several candidates.</summary>
+    public void Write(Candidate candidate, LabResult result) => Write(NameOf(candidate), Json(result));
+
+    /// <summary>Writes the files of the result that counts.</summary>
+    /// <remarks>The result comes last, so it proves that the others exist.</remarks>
+    public void Write(LabResult result, StudentReport report, IReadOnlyList<string> log)
+    {
+        Write(report);
+        results.Write(Path.Combine(name, "log.txt"), string.Join('\n', log) + "\n");
+        Write(ResultName, Json(result));
+    }
+
+    /// <summary>Writes the student's report, unless it is up to date.</summary>
+    public void Write(StudentReport report)
+    {
+        using var text = new MemoryStream();
+        TextFile.Write(text, report);
+        string file = Path.Combine(Folder, "report.txt");
+        if (!File.Exists(file) || !File.ReadAllBytes(file).AsSpan().SequenceEqual(text.ToArray())) Write("report.txt", text.ToArray());
+    }
+
+    /// <summary>Keeps a copy of the result, which another release is about to replace.</summary>
+    public void KeepCopy(LabResult result)
+    {
+        if (Release.IsVersion(result.Framework))
+            Write($"result-{result.Framework}.json", File.ReadAllBytes(Path.Combine(Folder, ResultName)));
+    }
+
+    /// <summary>Replaces the pictures of the failures.</summary>
+    public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
+    {
+        foreach (string old in Directory.EnumerateFiles(Folder, "picture-*.html"))
+            if (!pages.ContainsKey(Path.GetFileName(old))) File.Delete(old);
+        foreach (var (file, page) in pages) Write(file, page);
+    }
+
+    /// <summary>Finds the pictures of the failures, by scenario.</summary>
+    /// <remarks>Failures with the same cause share a picture.</remarks>
+    public IReadOnlyDictionary<string, string> PicturesOf(LabResult result)
+    {
+        var causes = FailurePictures.Choose(result)
+            .Select(chosen => (Cause: FailureCause.Of(chosen.Value), File: Path.Combine(Folder, FailurePictures.NameOf(chosen.Key))))
+            .Where(chosen => File.Exists(chosen.File))
+            .ToDictionary(chosen => chosen.Cause, chosen => chosen.File);
+        return result.Tests
+            .SelectMany(test => test.Failures, (test, failure) => (test.Name, File: causes.GetValueOrDefault(FailureCause.Of(failure))))
+            .Where(found => found.File is not null)
+            .DistinctBy(found => found.Name)
+            .ToDictionary(found => found.Name, found => found.File!);
+    }
+
+    private static string NameOf(Candidate candidate) => $"candidate-{candidate.Hash[..16]}.json";
+
+    private static byte[] Json(LabResult result)
+    {
+        using var json = new MemoryStream();
+        ResultFile.Write(json, result);
+        return json.ToArray();
+    }
+
+    private void Write(string file, byte[] content) => results.Write(Path.Combine(name, file), content);
+
+    private LabResult? Read(string fileName)
+    {
+        var file = Folder.Combine(fileName);
+        if (!File.Exists(file)) return null;
+        try
+        {
+            // The student's folder may have been renamed since.
+            return ResultReader.Read(File.ReadAllBytes(file)) with { Submission = name };
+        }
+        catch (FormatException error)
+        {
+            throw new InputException($"{file}: {error.Message}; delete it, and it will be created again");
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The header of a roster, and the meaning of its columns.</summary>
+internal sealed class RosterColumns
+{
+    /// <summary>The most rows above the header.</summary>
+    public const int TitleRowsMax = 50;
+
+    /// <summary>The fields that identify a student.</summary>
+    public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
+
+    private readonly Dictionary<RosterField, int[]> _columns = [];
+    private readonly string[] _headings;
+    private readonly IReadOnlyDictionary<RosterField, string> _named;
+
+    private RosterColumns(TableRow header, TableRow? below, IReadOnlyDictionary<RosterField, string> named, GradeSheet? sheet = null)
+    {
+        (Header, Sheet, _named) = (header, sheet, named);
+        _headings = [.. header.Cells.Select(Names.Letters)];
+        int[] taken = [.. named.Values.SelectMany(Named)];
+        foreach (var (field, headings) in RosterWords.Headings)
+        {
+            // A remark may follow a heading, as in 'E-mail (university)'.
+            var found = headings.SelectMany(heading => Where(column => _headings[column] == heading)).ToArray() is [_, ..] exact ? exact
+                : [.. headings.SelectMany(heading => Where(column => Names.Letters(header[column].Split('(', '（')[0]) == heading))];
+            found = named.TryGetValue(field, out string? own) ? [.. Named(own)] : [.. found.Except(taken)];
+            // All of a student's ids and names are used, but only one kind of group, time or role.
+            _columns[field] = field <= RosterField.Id ? found : [.. found.Where(column => _headings[column] == _headings[found[0]])];
+        }
+
+        // A platform's file has its columns in the same places in all languages.
+        foreach (var (field, column) in sheet?.Fields ?? [])
+        {
+            if (column is { } index && !named.ContainsKey(field) && !Used.Contains(index) && (field == RosterField.Id || !Has(field)))
+                _columns[field] = [index, .. this[field]];
+        }
+
+        // In any language, Moodle's grading worksheet begins with the participants.
+        if (MoodleParticipant.NumberIn(below?[0].Trim() ?? "") is not null && !Used.Contains(0))
+            _columns[RosterField.Id] = [0, .. this[RosterField.Id]];
+        // Beside 'Vorname', 'Name' is the family name.
+        if (Has(RosterField.FirstName) && !Has(RosterField.LastName) && !named.ContainsKey(RosterField.Name))
+            (_columns[RosterField.LastName], _columns[RosterField.Name]) = (this[RosterField.Name], []);
+    }
+
+    /// <summary>The row with the headings.</summary>
+    public TableRow Header { get; }
+
+    /// <summary>The platform's grade file that the table is; null for any other table.</summary>
+    public GradeSheet? Sheet { get; }
+
+    /// <summary>The columns that have a meaning, from left to right.</summary>
+    public IReadOnlyList<int> Used => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
+
+    /// <summary>The columns of a field, the preferred one first.</summary>
+    public int[] this[RosterField field] => _columns[field];
+
+    /// <summary>Finds the columns of a platform's grade file.</summary>
+    public static RosterColumns Of(GradeSheet sheet, IReadOnlyDictionary<RosterField, string>? named = null) =>
+        new(sheet.Columns.Head, below: null, named ?? new Dictionary<RosterField, string>(), sheet);
+
+    /// <summary>Finds the header: the first of the rows at the top that has the most known headings.</summary>
+    /// <exception cref="InputException">No column identifies the students, or a named column is missing.</exception>
+    public static RosterColumns Find(
+        string path, IReadOnlyList<TableRow> rows, IReadOnlyDictionary<RosterField, string> named, GradeSheet? sheet)
+    {
+        if (rows.Count == 0) throw new InputException($"{path} is empty; write login,name,email in its first line, and a line for each student");
+        var best = sheet is not null ? Of(sheet, named) : rows.Take(TitleRowsMax)
+            .Select((row, i) => new RosterColumns(row, rows.ElementAtOrDefault(i + 1), named))
+            .MaxBy(columns => (Ids.Any(columns.Has), columns._columns.Count(field => field.Value.Length > 0)))!;
+        string found = $"line {best.Header.Line} has {NameList.Of(best.Header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";
+        if (named.FirstOrDefault(one => one.Value.Length > 0 && !best.Has(one.Key)).Value is { } missing)
+            throw new InputException($"{path} has no column '{missing}'; {found}");
+        return Ids.Any(best.Has) ? best : throw new InputException(
+            $"{path} has no column with logins, e-mail addresses or student numbers; {found}. Name the column, as in --roster-column login=HEADING");
+    }
+
+    /// <summary>Whether a row has the heading of a column that identifies students.</summary>
+    public static bool HasIds(TableRow row, IReadOnlyDictionary<RosterField, string> named) =>
+        Ids.Any(new RosterColumns(row, below: null, named).Has);
+
+    /// <summary>Returns the name of a field as the user writes it, such as "extra days".</summary>
+    public static string NameOf(RosterField field) =>
+        string.Concat($"{field}".Select(letter => char.IsUpper(letter) ? $" {char.ToLower(letter, CultureInfo.InvariantCulture)}" : $"{letter}")).Trim();
+
+    /// <summary>Whether the roster has a column for a field.</summary>
+    public bool Has(RosterField field) => this[field].Length > 0;
+
+    /// <summary>Returns the kind of the ids in a column of the field <see cref="RosterField.Id"/>.</summary>
+    public IdKind KindOf(int column) => Sheet?.KindOf(column) ?? _headings[column] switch
+    {
+        "canvasid" or "canvasuserid" => IdKind.Canvas,
+        "id" when _headings.Any(heading => heading is "sisuserid" or "sisloginid") || _headings is ["student", "id", ..] or ["lastname", "firstname", "id", ..] =>
+            IdKind.Canvas,
+        _ => IdKind.Any,
+    };
+
+    /// <summary>Lists the columns without a meaning that may still have a field, because no other column has it.</summary>
+    public int[] Spare(RosterField field) => _named.ContainsKey(field) || Has(field) ? [] : [.. Where(column => true).Except(Used)];
+
+    /// <summary>Whether a row repeats the header.</summary>
+    public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headings[column]);
+
+    /// <summary>Names the columns that are used and ignored.</summary>
+    public string Describe()
+    {
+        var used = Used.Select(column =>
+            (Heading: Heading(column), Field: NameOf(_columns.First(field => field.Value.Contains(column)).Key)))
+            .Select(one => Names.Letters(one.Heading) == Names.Letters(one.Field) ? one.Heading : $"{one.Heading} as {one.Field}");
+        string ignored = NameList.Of(Where(column => Header[column].Trim().Length > 0).Except(Used).Select(Heading), ", ");
+        return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
+    }
+
+    /// <summary>Returns a column's heading in quotation marks.</summary>
+    public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
+
+    private IEnumerable<int> Named(string heading) => Where(column => heading.Length > 0
+        && (Names.Letters(heading) is { Length: > 0 } letters ? _headings[column] == letters : Header[column].Trim() == heading));
+
+    private IEnumerable<int> Where(Func<int, bool> fits) => Enumerable.Range(0, _headings.Length).Where(fits);
+}

@@ -1,0 +1,137 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Reads a roster from a table, such as a registrar's list or a platform's gradebook.</summary>
+internal static class RosterFile
+{
+    private const int SheetsMax = 10;
+
+    /// <summary>Reads a table with a header, and a row for each student.</summary>
+    /// <param name="file">The text file or workbook.</param>
+    /// <param name="options">What the instructor says about the file.</param>
+    /// <exception cref="InputException">The file is not such a table, its ids are damaged, or two rows contradict each other.</exception>
+    public static Roster Read(UserPath file, RosterOptions options)
+    {
+        string path = file.Shown;
+        var table = Table.Read(file, options.Encoding, options.Sheet);
+        // A workbook may begin with a cover sheet. If several later sheets may be the roster, the instructor must choose.
+        if (options.Sheet is null && table.OtherSheets.Count is > 0 and <= SheetsMax && !HasIds(table))
+            table = table.OtherSheets.Select(sheet => Table.Read(file, sheet: sheet)).Where(HasIds).ToArray() is [var only] ? only : table;
+        TableRow[] filled = [.. table.Rows.Where(row => !row.IsBlank)];
+        var columns = RosterColumns.Find(path, filled, options.Columns, GradeSheet.Of(table) is { IsCertain: true } known ? known : null);
+        RosterRow[] all = [.. filled.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
+        CheckIds(path, all.Where(row => row.Line > columns.Header.Line));
+        var reasons = all.Select(row => row.WhyNot()).ToList();
+        RosterRow[] rows = [.. all.Where((_, i) => reasons[i] is null)];
+        if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
+        var order = Moment.OrderOf(rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]));
+        var (times, extensions) = SpareColumns(columns, rows);
+        var students =
+            rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.WithDoubts(row.Read(login, order), times, extensions)))
+            .GroupBy(one => one.Member.Login, StringComparer.OrdinalIgnoreCase)
+            .ToList();
+        var merged = students.Select(same => (same.First().Line, Member: Merge(path, [.. same]))).ToList();
+        CheckNumbers(path, merged);
+        return new Roster([.. merged.Select(one => one.Member)])
+        {
+            ListsAllGroups = columns[RosterField.Group] is [var group, ..] && Names.Letters(columns.Header[group]) is "groups" or "gruppen",
+            LeftOut =
+            [
+                .. reasons.OfType<LeftOut>(),
+                .. students.SelectMany(same => same.Skip(1), (same, one) => new LeftOut(one.Member.Place, $"it is combined with line {same.First().Line}") { IsRoutine = true }),
+            ],
+            Facts = [$"{PlainText.Line(path)} ({table.Form}) has {Count(merged.Count, "student")}. {columns.Describe()}"],
+            Notes =
+            [
+                .. NameList.Note(
+                    "These roles are unknown, so their rows count as students",
+                    rows.Select(row => row[RosterField.Role]).Where(role => !RosterWords.IsStudent(role)).Distinct()),
+            ],
+        };
+
+        bool HasIds(Table sheet) => sheet.Rows.Take(RosterColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options.Columns));
+    }
+
+    // Only a few students have an extension. A gradebook's other columns have points, and the times of other things.
+    private static (int[] Times, int[] Extensions) SpareColumns(RosterColumns columns, RosterRow[] rows)
+    {
+        int[] extensions =
+        [
+            .. columns.Spare(RosterField.ExtraDays).Where(column => columns.Sheet?.Assignments.Any(one => one.Index == column) != true)
+                .Where(column => RosterWords.SuggestsExtension(columns.Header[column])
+                    || (columns.Sheet is null && rows.Count(row => row[column].Trim() is not ("" or "0" or "-")) * 2 <= rows.Length)),
+        ];
+        return (columns.Sheet is null ? columns.Spare(RosterField.Submitted) : [], extensions);
+    }
+
+    private static void CheckIds(string path, IEnumerable<RosterRow> rows)
+    {
+        if (rows.Where(row => row.DamagedId is not null).ToArray() is not [var first, ..] damaged) return;
+        throw new InputException(
+            $"{path}, {(damaged.Length == 1 ? "line" : "lines")} {NameList.Of(damaged.Select(row => $"{row.Line}"), ", ")}: a spreadsheet has damaged ids, "
+            + $"such as '{first.DamagedId}'; export the file again, and don't save it in a spreadsheet unless the column is formatted as text");
+    }
+
+    // A login that comes from an address is the whole address if two students would have the same.
+    private static IEnumerable<string> LoginsOf(RosterRow[] rows)
+    {
+        var shared = rows.Select(row =>
+            (Login: row.Login(), Owner: row[RosterField.Login].Length > 0 ? "" : row[RosterField.Email].ToLowerInvariant()))
+            .Distinct()
+            .CountBy(one => one.Login, StringComparer.OrdinalIgnoreCase)
+            .Where(login => login.Value > 1)
+            .Select(login => login.Key)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return rows.Select(row =>
+            row[RosterField.Login].Length == 0 && row[RosterField.Email].Length > 0 && shared.Contains(row.Login())
+                ? row[RosterField.Email]
+                : row.Login());
+    }
+
+    // A student may have a row for each section, and an instructor may append one with an extension.
+    private static RosterStudent Merge(string path, (int Line, RosterStudent Member)[] rows)
+    {
+        var first = rows[0].Member;
+        if (rows.Length == 1) return first;
+        foreach (var kind in (IdKind[])[IdKind.Canvas, IdKind.Moodle, IdKind.Number])
+            Only($"{new PersonId(kind, "").KindInWords}s", member => member.Person.IdOf(kind) ?? "");
+        return first with
+        {
+            Name = Only("names", member => member.Person.Name).Name,
+            Email = Only("e-mail addresses", member => member.Email).Email,
+            Group = Only("groups", member => member.Group).Group,
+            Extensions = Only("extensions", member => string.Join(" and ", member.Extensions)).Extensions,
+            HandedInAt = Only("times", member => $"{member.HandedInAt}").HandedInAt,
+            Section = string.Join(", ", rows.Select(row => row.Member.Section).Except([""])),
+            Numbers = [.. rows.SelectMany(row => row.Member.Numbers).Distinct()],
+            Person = rows.Select(row => row.Member.Person).Aggregate((one, other) => one.With(other)),
+        };
+
+        RosterStudent Only(string what, Func<RosterStudent, string> cell) =>
+            rows.Where(row => cell(row.Member).Length > 0).DistinctBy(row => cell(row.Member), StringComparer.OrdinalIgnoreCase)
+                .ToArray() switch
+            {
+                [] => first,
+                [var only] => only.Member,
+                [var one, var other, ..] => throw new InputException(
+                    $"{path}, lines {one.Line} and {other.Line}: {first.Login} has different {what}, '{cell(one.Member)}' and '{cell(other.Member)}'; keep one line"),
+            };
+    }
+
+    private static void CheckNumbers(string path, List<(int Line, RosterStudent Member)> students)
+    {
+        // A zero or a word may stand for a missing number.
+        var owners = from one in students
+                     from id in one.Member.Person.Ids
+                     where id.Kind <= IdKind.Number && id.Value.AsSpan().ContainsAnyInRange('1', '9')
+                     select (one.Line, one.Member.Login, Id: id);
+        if (owners.GroupBy(one => one.Id).FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..])
+        {
+            throw new InputException(
+                $"{path}, lines {first.Line} and {second.Line}: {first.Login} and {second.Login} have the same {first.Id.KindInWords}, '{first.Id.Value}'; correct one");
+        }
+    }
+}

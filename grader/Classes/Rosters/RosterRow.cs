@@ -1,0 +1,221 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>A row of a roster, below its header.</summary>
+/// <param name="path">The file.</param>
+/// <param name="row">The cells.</param>
+/// <param name="columns">Their meanings.</param>
+internal sealed partial class RosterRow(string path, TableRow row, RosterColumns columns)
+{
+    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+
+    private static RosterField[] Ids => RosterColumns.Ids;
+
+    /// <summary>The line in the file.</summary>
+    public int Line => row.Line;
+
+    /// <summary>The file's name and the line.</summary>
+    public string Place => $"{Path.GetFileName(path)}, line {Line}";
+
+    /// <summary>The first id that a spreadsheet has rounded or replaced by an error; null if there is none.</summary>
+    public string? DamagedId => Ids.SelectMany(id => columns[id]).Select(column => Exact(row[column].Trim()))
+        .FirstOrDefault(Damaged().IsMatch);
+
+    /// <summary>The first cell of a field that is not empty.</summary>
+    public string this[RosterField field] => All(field).FirstOrDefault("");
+
+    /// <summary>The cell in a column, as it was written.</summary>
+    public string this[int column] => row[column];
+
+    /// <summary>Says why the row is not a student's; null if it is.</summary>
+    public LeftOut? WhyNot()
+    {
+        string[] cells = [.. row.Cells.Select(cell => cell.Trim()).Where(cell => cell.Length > 0)];
+        string[] ids = [.. Ids.SelectMany(All)];
+        if (Line < columns.Header.Line) return new LeftOut(Place, "it is above the header") { IsRoutine = true };
+        if (columns.IsHeader(row)) return new LeftOut(Place, "it repeats the header") { IsRoutine = true };
+        // 'sum' may be a login, but then the row has a name or an address, too.
+        if (cells.Any(RosterWords.IsTotal) && ids.Append(FullName()).All(IsOfTotals))
+            return new LeftOut(Place, "it has totals") { IsRoutine = ids.Length == 0 };
+        if (ids.Length == 0) return new LeftOut(Place, "it has no login, e-mail address or number") { IsRoutine = FullName().Length == 0 };
+        bool isSentence = cells is [var only] && only.Contains(' ') && (columns.Used.Count > 1 || only.StartsWith('#'));
+        if (isSentence && this[RosterField.Id].Length == 0)
+            return new LeftOut(Place, "it is a remark");
+        return RosterWords.IsStaff(this[RosterField.Role]) ? new LeftOut(Place, $"the role is {this[RosterField.Role]}") : null;
+    }
+
+    /// <summary>Reads the student.</summary>
+    /// <param name="login">The login, which no other student has.</param>
+    /// <param name="order">The order of day and month in the file's dates.</param>
+    /// <exception cref="InputException">A cell is wrong or ambiguous.</exception>
+    public RosterStudent Read(string login, DateOrder order)
+    {
+        CheckShape();
+        string name = FullName();
+        // Many students have no name on GitHub, and the instructor's identifier for them is often a name.
+        string shown = name.Length > 0 ? name : All(RosterField.Id).FirstOrDefault(id => id.Any(char.IsLetter), login);
+        string group = this[RosterField.Group];
+        return new RosterStudent(
+            login, shown, this[RosterField.Email], this[RosterField.Section], RosterWords.IsNoGroup(group) ? "" : group)
+        {
+            Numbers = [.. All(RosterField.Number), .. All(RosterField.Id)],
+            Extensions = Extensions(login, order),
+            HandedInAt = Time(login, order),
+            Place = Place,
+            Person = new Person(name.Length > 0 || (shown.Contains(' ') && !shown.Any(char.IsDigit)) ? shown : "", IdsOf()),
+        };
+    }
+
+    /// <summary>Returns the name and the ids.</summary>
+    public Person Person() => new(FullName(), IdsOf());
+
+    /// <summary>Adds what the row may say about the student's time or extension in cells that were not read.</summary>
+    /// <param name="student">The student.</param>
+    /// <param name="times">The unknown columns that may have times.</param>
+    /// <param name="extensions">The unknown columns that may have extensions.</param>
+    public RosterStudent WithDoubts(RosterStudent student, int[] times, int[] extensions)
+    {
+        var unread = times.Where(column => HasYear(row[column])).Select(column => (Column: column, At: Moment.TryParse(row[column])))
+            .Where(cell => cell.At is not null)
+            .Select(cell => new UnreadTime(cell.At, $"{Cell(cell.Column)}; if that is the time, add --roster-column submitted=HEADING, and if not, --roster-column submitted="));
+        if (student.HandedInAt is null && this[RosterField.Submitted].Length > 0)
+            unread = unread.Append(new UnreadTime(null, $"{Cell(columns[RosterField.Submitted][0])}, which can't be read; export the file in English"));
+        var doubts = extensions.Where(column => Extension.TryParse(row[column]) is not null)
+            .Select(column => $"{Cell(column)}; if that is an extension, add --roster-column 'extra days=HEADING', and if not, --roster-column 'extra days='")
+            .Concat(Statuses().Where(part => DateIn(part) is null).Select(part => $"{Place} has '{PlainText.Line(part)}', which can't be read; export the file in English"));
+        return student with { UnreadTimes = [.. unread], ExtensionDoubt = doubts.FirstOrDefault() };
+
+        string Cell(int column) => $"{Place} has '{Text(row[column])}' in the column {columns.Heading(column)}";
+    }
+
+    /// <summary>Returns the login, or else the e-mail address up to the '@', or else a number.</summary>
+    public string Login() => All(RosterField.Login).Concat(All(RosterField.Email).Select(email => email.Split('@')[0]))
+        .Concat(All(RosterField.Number)).Concat(All(RosterField.Id)).First();
+
+    private static bool HasYear(string text) => Year().IsMatch(text);
+
+    // Moodle's words before the date differ by language.
+    private static Moment? DateIn(string part) => Enumerable.Range(0, Math.Min(part.Length, 100))
+        .Where(start => start == 0 || part[start - 1] is ' ' or ':' or '：')
+        .Select(start => Moment.TryParse(part[start..]))
+        .FirstOrDefault(date => date is not null);
+
+    // The only date in Moodle's status is the end of an extension.
+    private IEnumerable<string> Statuses() =>
+        (columns.Sheet?.StatusColumns ?? []).SelectMany(column => row[column].Split(" - ")).Select(part => part.Trim(' ', '-'))
+            .Where(HasYear);
+
+    private PersonId[] IdsOf() =>
+    [
+        .. All(RosterField.Login).Select(id => new PersonId(IdKind.Login, id)),
+        .. All(RosterField.Email).Select(id => new PersonId(IdKind.Email, id)),
+        .. All(RosterField.Number).Select(id => new PersonId(IdKind.Number, id)),
+        .. columns[RosterField.Id].Select(
+            column => MoodleParticipant.NumberIn(Id(row[column]), columns.KindOf(column) == IdKind.Moodle) is { } number
+            ? new PersonId(IdKind.Moodle, number)
+            : new PersonId(columns.KindOf(column), Id(row[column]))),
+    ];
+
+    private IEnumerable<string> All(RosterField field) =>
+        columns[field].Select(column => Ids.Contains(field) ? Id(row[column]) : Text(row[column])).Where(cell => cell.Length > 0);
+
+    private string FullName() => (this[RosterField.Name], this[RosterField.FirstName], this[RosterField.LastName]) switch
+    {
+        ({ Length: > 0 } name, _, _) => name,
+        // A Chinese name has the family name first, and no space.
+        (_, [>= '\u3400' and <= '\u9FFF', ..] given, [>= '\u3400' and <= '\u9FFF', ..] family) => family + given,
+        var (_, given, family) => $"{given} {family}".Trim(),
+    };
+
+    private static bool IsOfTotals(string cell) => !cell.Any(char.IsLetter) || RosterWords.IsTotal(cell);
+
+    // Persian names and text from web pages contain characters without a width, which file names may lack. A dash is an empty cell.
+    private static string Text(string cell)
+    {
+        string visible = string.Concat(cell.Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format));
+        string text = string.Join(' ', visible.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
+        return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "n/a" or "NULL" ? "" : PlainText.Line(text);
+    }
+
+    // Brightspace writes '#' before an id. Spreadsheets keep leading zeros as '007 or ="007", and some programs write 7 as 7.0.
+    private static string Id(string cell)
+    {
+        string id = Wrapping().Replace(Exact(Names.Narrow(Text(cell))), "");
+        return id.Any(char.IsLetterOrDigit) ? id : "";
+    }
+
+    // Neither separators of thousands nor an exponent lose a digit, if the number still has all of them.
+    private static string Exact(string id)
+    {
+        if (id is not [>= '1' and <= '9', _, _, _, ..] || Formatted().Match(id) is not { Success: true, Groups: var parts }) return id;
+        string digits = string.Concat(parts["digits"].Value.Where(char.IsAsciiDigit));
+        if (!parts["power"].Success) return digits;
+        int length = int.Parse(parts["power"].Value, CultureInfo.InvariantCulture) + 1;
+        return digits.Length >= length && !digits.AsSpan(length).ContainsAnyExcept('0') ? digits[..length] : id;
+    }
+
+    private void CheckShape()
+    {
+        int width = columns.Header.Cells.Count;
+        if (row.Cells.Skip(width).Any(cell => !string.IsNullOrWhiteSpace(cell)))
+            throw Wrong($"it has {row.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
+        foreach (var field in (RosterField[])[RosterField.Section, RosterField.Group, RosterField.ExtraDays, RosterField.Submitted])
+        {
+            if (columns[field].Length > 1 && All(field).Distinct().ToArray() is [var one, var other, ..])
+                throw Wrong($"the two columns {columns.Heading(columns[field][0])} have '{one}' and '{other}'; delete or rename one column");
+        }
+    }
+
+    private Extension[] Extensions(string login, DateOrder order)
+    {
+        string text = this[RosterField.ExtraDays];
+        var granted = Statuses().Select(DateIn).OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
+        try
+        {
+            return Names.Letters(text) is "" or "no" or "none" or "nein" or "keine" ? [.. granted]
+                : [.. granted.Append(Extension.Parse(text, columns.Header[columns[RosterField.ExtraDays][0]], order))
+                    .Where(one => one != new Extension(TimeSpan.Zero))];
+        }
+        catch (FormatException)
+        {
+            throw Wrong(
+                $"the extension of {login} can't be read: '{text}'; write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59; "
+                + "or ignore the column with --roster-column 'extra days='");
+        }
+    }
+
+    private Moment? Time(string login, DateOrder order)
+    {
+        try
+        {
+            return this[RosterField.Submitted] is { Length: > 0 } time ? Moment.Parse(time, order) : null;
+        }
+        catch (FormatException error)
+        {
+            // A platform writes dates in more languages than are known here, and without a deadline they don't matter.
+            return columns.Sheet is MoodleSheet ? null
+                : throw Wrong($"the time of {login} in the column {columns.Heading(columns[RosterField.Submitted][0])} can't be read: {error.Message}");
+        }
+    }
+
+    private InputException Wrong(string problem) => new($"{path}, line {Line}: {problem}");
+
+    [GeneratedRegex(
+        @"^#?[0-9]([.,][0-9]+)?E\+[0-9]+$|^###+$|^#(REF!|VALUE!|NAME\?|BEZUG!|WERT!)$", Options, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Damaged();
+
+    [GeneratedRegex("""^(#N/A$|#|'|="|@|mailto:)|"$|(?<=^[0-9]+)[.,]00?$""", Options, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Wrapping();
+
+    [GeneratedRegex(
+        @"^((?<digits>[0-9]{1,3}([,. '’][0-9]{3})+)([.,]00?)?|(?<digits>[0-9]([.,][0-9]+)?)E\+?(?<power>[0-9]{1,2}))$", Options,
+            matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Formatted();
+
+    [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])|[0-9][./][0-9]{1,2}[./][0-9]{2}", Options, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Year();
+}

@@ -1,0 +1,88 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>The words that rosters use, in English, German and Chinese, without case, spaces and punctuation.</summary>
+internal static class RosterWords
+{
+    private static readonly string[] Totals = Split(
+        "pointspossible total totals grandtotal subtotal sum average mean median count overallaverage classaverage summe gesamt gesamtsumme "
+        + "insgesamt durchschnitt mittelwert anzahl 合计 总计 小计 平均 平均分 总人数 人数 合計 總計 小計 總人數");
+
+    private static readonly string[] Staff = Split(
+        "ta teacher editingteacher instructor assistant tutor tutorin grader reader marker observer designer manager admin administrator staff "
+        + "professor lecturer faculty builder facilitator dozent dozentin trainer trainerin lehrer lehrerin lehrende lehrperson hiwi");
+
+    private static readonly string[] StaffInChinese = Split("教师 老师 助教 管理员 教師 老師 管理員");
+
+    private static readonly string[] Students = Split("student learner participant auditor studier teilnehmer schüler 学生 学员 學生 學員");
+
+    private static readonly string[] NoTeam = Split(
+        "tutorial tutorium tut section lab labs class übung uebung ubung seminar recitation session slot td tp "
+        + "monday tuesday wednesday thursday friday mon tue wed thu fri montag dienstag mittwoch donnerstag freitag");
+
+    private static readonly string[] OfExtensions = Split("exten extra accommod nachteil verläng frist grace slip due deadline prolong prórrog uitstel 延");
+
+    private static readonly string[] NoGroup = Split(
+        "none na no nogroup nogroups defaultgroup unassigned ungrouped individual solo tbd keine keinegruppe keinegruppen ohnegruppe "
+        + "notinagroup notinanygroup inkeinergruppe aucungroupe sansgroupe groupepardéfaut singrupo grupopordefecto nessungruppo "
+        + "standardgruppe 无 無 未分组 未分組 无小组 没有小组 默认小组 默认组");
+
+    /// <summary>The headings of each field. If a roster has several, the first is preferred.</summary>
+    public static IReadOnlyDictionary<RosterField, string[]> Headings { get; } = new Dictionary<RosterField, string[]>
+    {
+        [RosterField.Login] = Split(
+            "login username githubusername sisloginid loginid netid user account loginname github githublogin githubhandle githubuser "
+            + "anmeldename benutzername nutzername benutzerkennung kennung 用户名 账号 帐号 登录名 用戶名 使用者名稱 帳號"),
+        [RosterField.Name] = Split(
+            "name student fullname studentname displayname sortablename nomcomplet nombrecompleto nomecompleto "
+            + "vollständigername 姓名 学生姓名 全名 學生姓名 学生 學生"),
+        [RosterField.FirstName] = Split("firstname givenname forename first vorname prénom voornaam 名 名字"),
+        [RosterField.LastName] = Split("lastname surname familyname last nomdefamille achternaam nachname familienname 姓 姓氏"),
+        [RosterField.Email] = Split(
+            "email emailaddress mail mailaddress studentemail emailadresse mailadresse 邮箱 电子邮箱 电子邮件 邮件 邮箱地址 电子邮件地址 email地址 "
+            + "adressedecourriel courriel direccióndecorreo 信箱 郵箱 電子郵件 電子信箱 電子郵件信箱"),
+        // The university's own numbers come first, because the gradebook has only one.
+        [RosterField.Number] = Split(
+            "sisuserid sid studentid studentnumber studentno orgdefinedid idnumber matriculationnumber matrikelnummer matrikelnr matrikel "
+            + "matrnr idnummer 学号 学生学号 学生编号 学工号 學號"),
+        [RosterField.Id] = Split("identifier rosteridentifier integrationid id userid canvasid canvasuserid"),
+        [RosterField.Section] = Split("section sections sectionname class übungsgruppe tutorium klasse 班级 教学班 行政班 班級"),
+        [RosterField.Group] = Split("group groupname team teamname groups gruppe gruppen gruppenname 小组 分组 组别 组名 组号 组 小組 分組 組別"),
+        [RosterField.Role] = Split("role roles rolle rollen 角色 身份 身分"),
+        [RosterField.ExtraDays] = Split(
+            "extradays extraday extension extensions extensiondays daysextension extrahours extensionhours extratime extendeduntil "
+            + "extensionuntil extensiondate extendeddeadline extendedduedate zusatztage extratage verlängerung fristverlängerung "
+            + "prolongation prórroga 延期天数 延期 宽限天数 延期天數"),
+        [RosterField.Submitted] = Split(
+            "submitted submittedat submissiontimestamp handedin submissiontime submissiondate submittedon datesubmitted lastmodifiedsubmission "
+            + "abgabe abgegeben abgegebenam abgabezeit abgabezeitpunkt abgabedatum zuletztgeändertabgabe 提交时间 提交日期 最后修改提交 最后修改作业 "
+            + "最后修改时间提交 提交時間 繳交時間 最後修改提交 最後修改的作業"),
+    };
+
+    /// <summary>Whether a cell is the label of a row with sums, such as "Total" or "Total: 30".</summary>
+    public static bool IsTotal(string cell) => Totals.Contains(string.Concat(Names.Letters(cell).Where(letter => !char.IsDigit(letter))))
+        ? !char.IsDigit(cell[^1]) || cell.Any(letter => letter is ' ' or ':' or '：')
+        : cell.StartsWith('共') && cell.Any(char.IsDigit);
+
+    /// <summary>Whether a role is that of a teacher, an assistant or an observer.</summary>
+    public static bool IsStaff(string role) =>
+        Names.Slug(role).Split('-').Append(Names.Letters(role))
+            .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
+        || StaffInChinese.Any(word => role.Contains(word, StringComparison.Ordinal));
+
+    /// <summary>Whether a role is known to be that of a student.</summary>
+    public static bool IsStudent(string role) =>
+        role.Length == 0 || Students.Any(word => role.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether a cell says that a student has no group.</summary>
+    public static bool IsNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
+
+    /// <summary>Whether a group's name is rather that of a tutorial, or stands for no group.</summary>
+    public static bool IsNoTeam(string group) => group == "0" || group.Contains('班')
+        || (!group.Contains("team", StringComparison.OrdinalIgnoreCase) && Names.Words(group).Any(word => NoTeam.Contains(word.TrimEnd([.. "0123456789"]))));
+
+    /// <summary>Whether an unknown heading may be that of extensions.</summary>
+    public static bool SuggestsExtension(string heading) =>
+        OfExtensions.Any(word => heading.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    private static string[] Split(string words) => words.Split(' ');
+}

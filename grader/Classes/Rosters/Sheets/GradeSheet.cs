@@ -1,0 +1,66 @@
+using Labs.Grader.Files;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>A platform's grade file: which students and assignments it has, and what the platform needs to import it.</summary>
+/// <param name="columns">The file's header.</param>
+internal abstract class GradeSheet(NamedColumns columns)
+{
+    /// <summary>The names of the files to import.</summary>
+    public static readonly string[] FileNames = ["canvas.csv", "moodle.csv", "blackboard.csv", "brightspace.csv"];
+
+    /// <summary>The file's header.</summary>
+    public NamedColumns Columns => columns;
+
+    /// <summary>The platform's name.</summary>
+    public abstract string Platform { get; }
+
+    /// <summary>The columns that can take points.</summary>
+    public abstract IReadOnlyList<GradeColumn> Assignments { get; }
+
+    /// <summary>The columns about students that are known by their place or content, whatever the language of their headings.</summary>
+    public virtual IEnumerable<(RosterField Field, int? Column)> Fields => [];
+
+    /// <summary>The columns whose text may name the end of an extension.</summary>
+    public virtual IEnumerable<int> StatusColumns => [];
+
+    /// <summary>Whether the file can't be an ordinary roster that has some of the platform's headings.</summary>
+    public virtual bool IsCertain => Assignments.Count > 0;
+
+    /// <summary>The character between the cells of the file to import.</summary>
+    public virtual char Separator => ',';
+
+    /// <summary>Whether the file to import begins with a byte order mark. It is always UTF-8.</summary>
+    public virtual bool HasMark => true;
+
+    /// <summary>Whether the platform refuses more than an assignment's maximum points.</summary>
+    public virtual bool IsCapped => false;
+
+    /// <summary>The headings that the platform finds only in this spelling.</summary>
+    public abstract IReadOnlyList<string> ExactNames { get; }
+
+    /// <summary>The row between the header and the students in the file to import; null if there is none.</summary>
+    public virtual TableRow? SecondRow => null;
+
+    /// <summary>Recognizes the file of any platform; null if it is from none.</summary>
+    public static GradeSheet? Of(Table table) =>
+        BrightspaceSheet.Find(table) ?? BlackboardSheet.Find(table) ?? CanvasSheet.Find(table) ?? MoodleSheet.Find(table);
+
+    /// <summary>Whether a row below the header is a student's, if it has an id.</summary>
+    public abstract bool IsStudent(TableRow row);
+
+    /// <summary>Returns the kind of the ids in a column, if the platform has made them up; otherwise null.</summary>
+    public virtual IdKind? KindOf(int column) => null;
+
+    /// <summary>Returns the columns of the file to import, in order.</summary>
+    public abstract IEnumerable<int> Kept(GradeColumn assignment);
+
+    /// <summary>Says why a student must get no score, such as "Excused in Canvas"; null if a score can be entered.</summary>
+    public virtual string? LockOf(TableRow row, GradeColumn assignment) => null;
+
+    /// <summary>Checks that the chosen column takes plain points.</summary>
+    /// <exception cref="InputException">It doesn't.</exception>
+    public virtual void Check(string path, GradeColumn assignment)
+    {
+    }
+}

@@ -1,0 +1,103 @@
+using System.Text.RegularExpressions;
+using Labs.Grader.Files;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The grading worksheet of an assignment in Moodle.</summary>
+/// <remarks>Its headings are in the instructor's language, so columns with unknown names are found by their content.</remarks>
+internal sealed partial class MoodleSheet : GradeSheet
+{
+    private static readonly string[] Identifiers = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
+    private static readonly string[] Names = ["Full name", "Vollständiger Name", "Nom complet", "Nombre completo", "Nome completo", "全名", "姓名"];
+    private static readonly string[] Grades = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
+    private static readonly string[] Maximums = ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
+    private static readonly string[] Locks = ["Grade can be changed", "Bewertung kann geändert werden"];
+    private static readonly string[] Noes = ["No", "Nein", "Non", "Não", "Nee", "否"];
+
+    private readonly int _id;
+    private readonly int? _maximum;
+    private readonly int? _email;
+    private readonly TableRow[] _students;
+
+    private MoodleSheet(NamedColumns columns)
+        : base(columns)
+    {
+        _id = columns.IndexOf(Identifiers) ?? 0;
+        _students = [.. columns.Rows.Where(row => Participant().IsMatch(row[_id].Trim()))];
+        var all = Enumerable.Range(0, columns.Head.Cells.Count).Select(column => (int?)column).ToArray();
+        // The maximum is the same in all rows, and the grade comes right before it.
+        _maximum = columns.IndexOf(Maximums) ?? all.Skip(1).LastOrDefault(
+            column => _students.Select(row => PointsText.Read(row[column!.Value])).Distinct().ToArray() is [> 0]);
+        _email = all.FirstOrDefault(column => _students.All(row => Address().IsMatch(row[column!.Value].Trim())));
+    }
+
+    public override string Platform => "Moodle";
+
+    public override IReadOnlyList<GradeColumn> Assignments =>
+        (Columns.IndexOf(Grades) ?? _maximum - 1) is { } grade ? [new(grade, Columns.Head[grade], Columns.Head[grade], "", Maximum)] : [];
+
+    // The time of the submission comes before that of the grade.
+    public override IEnumerable<(RosterField Field, int? Column)> Fields =>
+    [
+        (RosterField.Id, _id),
+        (RosterField.Name, Columns.IndexOf(Names) ?? (_email == _id + 2 ? _id + 1 : null)),
+        (RosterField.Email, _email),
+        (RosterField.Group, Columns.IndexOf("Groupe", "Grupo", "Gruppo", "Groep")),
+        (RosterField.Submitted, Times is [.., var submitted, _] ? submitted : null),
+    ];
+
+    public override IEnumerable<int> StatusColumns => Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status
+        ? [status]
+        : Enumerable.Range(_id + 1, Math.Max(0, (Assignments is [var grade] ? grade.Index : 0) - _id - 1))
+            .Where(column => column != _email);
+
+    public override bool IsCertain => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null
+        || Columns.IndexOf(Maximums) is not null || (Times.Length > 1 && _maximum is not null);
+
+    public override IReadOnlyList<string> ExactNames => ["Identifier", "Grade", "Last modified (grade)"];
+
+    public override bool IsCapped => true;
+
+    private string Maximum =>
+        _maximum is { } column ? _students.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";
+
+    // The time of the last grade, which Moodle requires, has the last heading with parentheses in all languages.
+    private int? LastModified => Times is [.., var last] ? last : null;
+
+    private int[] Times =>
+        [.. Columns.Head.Cells.Index().Where(column => column.Item.Trim() is [.., ')' or '）']).Select(column => column.Index)];
+
+    /// <summary>Recognizes the file; null if it is not from Moodle.</summary>
+    public static GradeSheet? Find(Table table)
+    {
+        var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= 4);
+        if (columns is null || new MoodleSheet(columns) is not { _students.Length: > 0 } sheet) return null;
+        return sheet.LastModified is not null || columns.IndexOf(Maximums) is not null ? sheet : null;
+    }
+
+    public override bool IsStudent(TableRow row) => Participant().IsMatch(row[_id].Trim());
+
+    public override IdKind? KindOf(int column) => column == _id ? IdKind.Moodle : null;
+
+    // The columns of comments come last, and importing them would replace newer comments.
+    public override IEnumerable<int> Kept(GradeColumn assignment) => Enumerable
+        .Range(0, LastModified > Math.Max(assignment.Index, _id) ? LastModified.Value + 1 : Columns.Head.Cells.Count)
+        .Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
+
+    public override string? LockOf(TableRow row, GradeColumn assignment) =>
+        (Columns.IndexOf(Locks) ?? _maximum + 1) is { } column && Noes.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
+            ? "The grade is locked in Moodle"
+            : null;
+
+    public override void Check(string path, GradeColumn assignment)
+    {
+        if (Maximum.Length == 0)
+            throw new InputException($"{path} has no maximum grade; set the assignment's grade type to Point, then download it again");
+    }
+
+    [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Participant();
+
+    [GeneratedRegex(@"^[^@\s]+@[^@\s]+$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Address();
+}

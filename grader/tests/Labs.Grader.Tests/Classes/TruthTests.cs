@@ -1,0 +1,109 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Text;
+using Labs.Grader.Classes;
+using Labs.Grader.Submissions;
+using Labs.Reporting;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks on generated classes of every platform that a final score is right or empty.</summary>
+/// <remarks>The variable <c>LABS_CLASSES</c> has the first seed and the number of classes, as in <c>5000,2000</c>.</remarks>
+[Parallelizable(ParallelScope.Children)]
+public sealed class TruthTests
+{
+    private static readonly LabCatalog Catalog = new(LabsProcess.Root);
+
+    private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,280").Split(',') is var range
+        ? Enumerable.Range(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture))
+        : [];
+
+    [Test]
+    public void An_undisturbed_class_has_the_true_scores_and_no_question()
+    {
+        foreach (int seed in Seeds.Where((_, i) => i % 4 == 0))
+        {
+            var truth = new TrueClass(seed, isDisturbed: false);
+
+            var (grades, questions) = Grade(truth, seed);
+
+            Assert.That(questions, Is.Empty, $"seed {seed}, {truth}");
+            Assert.That(grades.Select(grade => grade.Score), Is.EqualTo(truth.Students.Select(one => one.Score)), $"seed {seed}, {truth}");
+        }
+    }
+
+    [Test]
+    public void In_a_disturbed_class_each_score_is_true_or_is_empty_and_a_question_names_the_student()
+    {
+        int students = 0, open = 0;
+        foreach (int seed in Seeds)
+        {
+            var truth = new TrueClass(seed, isDisturbed: true);
+
+            var (grades, questions) = Grade(truth, seed);
+
+            foreach (var (student, grade) in truth.Students.Zip(grades))
+            {
+                students++;
+                if (grade.State != GradeState.Unresolved)
+                {
+                    Assert.That(grade.Score, Is.EqualTo(student.Score), $"{student.Name} in seed {seed}, {truth}");
+                    continue;
+                }
+
+                open++;
+                Assert.That(grade.Score, Is.Null);
+                Assert.That(questions, Has.Some.Contains(grade.Recipient.Submission?.Name ?? grade.Recipient.Name), $"seed {seed}, {truth}");
+            }
+        }
+
+        TestContext.Out.WriteLine($"{open} of {students} students wait for a decision.");
+        Assert.That(open * 3, Is.LessThan(students), "asking about everybody would be right, too, but useless");
+    }
+
+    // Everything is as in a batch, except that the sources say their result. The grades are in the order of the students.
+    private static (Grade[] Grades, string[] Questions) Grade(TrueClass truth, int seed)
+    {
+        using var folder = new ScratchFolder();
+        var lab = Catalog.LabOf("echo");
+        folder.Write("roster.csv", truth.Roster);
+        string download = Path.Combine(folder.Path, "class");
+        Write(download, truth.Files);
+        if (seed % 2 == 0) ZipFile.CreateFromDirectory(download, download += ".zip");
+        var settings =
+            new ImportSettings { Roster = Roster.Read(Path.Combine(folder.Path, "roster.csv")) }.For(Catalog, lab, withReference: []);
+        var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
+        import.Listing.Unpacker.Write();
+        var rules = new CourseRules(import.Authorship, Deadline.Read(TrueClass.Deadline));
+        var rows = import.Submissions.Select(one => rules.Apply(one, ResultOf(rules.Choose(one, ResultOf).Counted), ResultOf)).ToList();
+        var grades =
+            rows.SelectMany(row => row.Grades).Concat(rules.Others(maxScore: 30)).ToDictionary(grade => grade.Recipient.Member!.Place);
+        return (
+            [.. settings.Roster.Members.Select(member => grades[member.Place])],
+            [.. rules.Questions(rows).Select(question => question.Problem), .. rules.PossibleAuthors()]);
+
+        LabResult ResultOf(Candidate candidate)
+        {
+            if (candidate.Refusal is { } refusal) return SampleResult.Of("", points: 10) with { Refusal = refusal };
+            var files = new SubmissionLocator(Catalog, lab, ["echo"]).Read(candidate.Path).Files;
+            Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
+            string passes = files is [var only] && Encoding.UTF8.GetString(only.Content).Split(' ') is ["//", "passes", var names, _]
+                ? names
+                : "";
+            return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
+        }
+    }
+
+    private static void Write(string download, IEnumerable<(string Path, string Text)> files)
+    {
+        foreach (var (name, text) in files)
+        {
+            string[] parts = name.Split(".zip/", 2);
+            string path = Path.Combine(download, parts.Length == 1 ? name : $"{parts[0]}.zip");
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            using var zip = parts.Length == 1 ? null : ZipFile.Open(path, ZipArchiveMode.Update);
+            using var file = new StreamWriter(zip?.CreateEntry(parts[1]).Open() ?? File.Create(path));
+            file.Write(text);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.IO.Compression;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests that <c>labs batch</c> asks instead of guessing, and that each question can be answered.</summary>
+[Parallelizable(ParallelScope.Children)]
+public sealed class UnresolvedTests
+{
+    private const string Due = "2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days";
+    private const string Roster = "login,name\nana,Ana Rivera\nben,Ben Okafor\n";
+    private const string OnTime = "Lab 2_ana_attempt_2026-10-15-21-10-05_lab.zip";
+    private const string TooLate = "Lab 2_ana_attempt_2026-10-20-09-00-00_lab.zip";
+    private const string Tutorial = "First name,Last name,Email address,Groups\nAna,Rivera,ana@uni.example,Tuesday lab\nBen,Okafor,ben@uni.example,Tuesday lab\n";
+
+    private const string Worksheet =
+        "Identifiant,Nom complet,Adresse de courriel,Statut,Note,Note maximale,Modifiable,Dernière modification (travail remis),Dernière modification (note)\n"
+        + "Participant501,Inès Martel,ines@uni.example,STATUS,,\"20,00\",Oui,\"samedi 17 octobre 2026, 10:12\",-\n";
+
+    [TestCase(Roster, "Lab 2/ana.zip|Lab 2/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_in_one_more_folder_is_found")]
+    [TestCase(Roster, "ana.zip|ben.7z", 4, "^unresolved +ben.7z .*ben can't be opened: ", TestName = "The_dry_run_names_what_cannot_be_opened")]
+    [TestCase(Roster, "ana.zip|ben.bundle", 4, "^unresolved +ben.bundle .* is a Git bundle", TestName = "A_single_file_of_a_student_is_a_submission")]
+    [TestCase(Roster, $"{OnTime}|{TooLate}", 4, "^unresolved .*21-10-05(.*\n)*.*\\(5 days late\\) gets 0 points", TestName = "An_attempt_after_the_last_day_is_a_question")]
+    [TestCase(Roster, $"{OnTime}|Lab 2_ana_attempt_2026-10-15-21-14-05_report.zip", 0, "^graded .*21-10-05", TestName = "A_report_does_not_replace_the_code")]
+    [TestCase("id,name\n11,Li Wei\n12,Julia Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the name is that of another", TestName = "An_id_and_a_name_of_two_students_are_a_question")]
+    [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
+    [TestCase(Worksheet, "Inès Martel_501_assignsubmission_file/lab.zip", 0, "^graded .*ines.*2026-10-17 10:12 +2 days late", TestName = "A_French_worksheet_has_the_time")]
+    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 10 %(.*\n)*.* without a known time: Ana Rivera; Ben Okafor", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
+    public void The_dry_run_shows_what_will_cost_points(string roster, string entries, int status, string pattern)
+    {
+        using var echo = ClassOf(roster, entries.Split('|'));
+
+        var outcome = Run(echo, "--dry-run");
+
+        Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
+        Assert.That(outcome.Status, Is.EqualTo(status));
+    }
+
+    [TestCase("yes", "get points as teammates; if each student works alone, add --teams no: Ben Okafor from ana.")]
+    [TestCase("no", "No submission from: Ben Okafor.")]
+    public void One_option_says_whether_the_groups_are_teams(string teams, string line)
+    {
+        using var echo = ClassOf(Tutorial, "ana.zip");
+
+        var outcome = Run(echo, "--dry-run", "--teams", teams);
+
+        Assert.That(outcome.Output, Does.Contain(line));
+        Assert.That(outcome.Status, Is.Zero);
+    }
+
+    [Test]
+    public void An_unchanged_repository_beside_the_teams_work_is_a_question()
+    {
+        using var echo = ClassOf("login,group\nana,Team 7\nben,Team 7\n", "echo-team-7.zip");
+        AddSkeleton(echo, "echo-ana");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Match("(?m)^unresolved +echo-ana .*\ngraded +echo-team-7.zip +ben "));
+    }
+
+    [Test]
+    public void Moodles_extension_moves_the_deadline()
+    {
+        using var echo = ClassOf(
+            Worksheet.Replace(
+                "STATUS", "\"Remis - Prolongation accordée jusqu'au dimanche 18 octobre 2026, 23:59 - \"", StringComparison.Ordinal),
+            "Inès Martel_501_assignsubmission_file/lab.zip");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("Inès Martel has one until 2026-10-18 23:59").And.Not.Contain("days late"));
+    }
+
+    [Test]
+    public void Work_beside_the_skeleton_is_graded_and_counts_after_a_decision()
+    {
+        using var echo = ClassOf(Roster, "ana/my solution/lab.zip", "ben.7z");
+        AddSkeleton(echo, "ana");
+
+        var asked = Run(echo);
+        var (before, page) = (Scores(echo), echo.Read("out/index.html"));
+        File.AppendAllText(echo.PathOf("out/decisions.csv"), "ana/my solution/lab.zip,counts,,\n");
+        Run(echo, "--resume");
+
+        Assert.That(
+            asked.Output, Does.Contain("ana/labs/echo is the unchanged skeleton; ana/my solution/lab.zip gets 5 points"), asked.Error);
+        Assert.That(before, Is.EqualTo("unresolved , unresolved "));
+        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("be opened (1):").And.Contain("my solution/lab.zip/Theirs.cs"));
+        Assert.That(Scores(echo), Is.EqualTo("graded 5, unresolved "));
+    }
+
+    [Test]
+    public void A_policy_chooses_among_attempts_and_asks_nothing()
+    {
+        using var echo = ClassOf("login\nana\n", OnTime);
+        Add(echo, "Lab 2_ana_attempt_2026-10-15-22-00-00_lab.zip", "class Broken {");
+
+        string[][] options = [[], ["--resume", "--attempts", "best"], ["--resume", "--attempts", "latest"]];
+        string[] scores = [.. options.Select(given => $"{Run(echo, given).Status} {Scores(echo)}")];
+
+        Assert.That(scores, Is.EqualTo(new[] { "4 unresolved ", "0 graded 5", "1 graded 0" }));
+        Assert.That(echo.Read("out/decisions.csv"), Does.Not.Contain("ana"));
+    }
+
+    private static string Scores(EchoClass echo) => string.Join(", ", SampleGradebook.Column(echo.Read("out/gradebook.csv"), "state")
+        .Zip(SampleGradebook.Column(echo.Read("out/gradebook.csv"), "final_score"), (state, score) => $"{state} {score}"));
+
+    private static LabsProcess.Outcome Run(EchoClass echo, params string[] options) =>
+        echo.Grade("out", ["--roster", "roster.csv", "--deadline", Due, "--detailed-status", .. options]);
+
+    private static EchoClass ClassOf(string roster, params string[] entries)
+    {
+        var echo = new EchoClass();
+        File.WriteAllText(echo.PathOf("roster.csv"), roster);
+        foreach (string entry in entries) Add(echo, entry, "public sealed class Theirs : Labs.Echo.IEcho { public Theirs(Labs.Framework.INode node) { } public string Say(string text) => text; }");
+        return echo;
+    }
+
+    private static void Add(EchoClass echo, string entry, string source)
+    {
+        string path = echo.PathOf($"class/{entry}");
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using var zip = entry.EndsWith(".zip", StringComparison.Ordinal) ? ZipFile.Open(path, ZipArchiveMode.Create) : null;
+        string name = entry.Contains("report", StringComparison.Ordinal) ? "report.pdf" : "Theirs.cs";
+        using var file = new StreamWriter(zip?.CreateEntry(name).Open() ?? File.Create(path));
+        file.Write(source);
+    }
+
+    private static void AddSkeleton(EchoClass echo, string name)
+    {
+        string folder = Directory.CreateDirectory(echo.PathOf($"class/{name}/labs/echo/src")).FullName;
+        foreach (string file in Directory.GetFiles(Path.Combine(LabsProcess.Root, "labs/echo/src"), "*.cs"))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+    }
+}
