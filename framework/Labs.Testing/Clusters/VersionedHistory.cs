@@ -51,7 +51,7 @@ public sealed class VersionedHistory(World world, Func<string, string> see) : Cl
     /// <param name="isFound">Whether the key exists.</param>
     /// <param name="value">The value; empty if the key doesn't exist.</param>
     /// <param name="version">The version; 0 if the key doesn't exist.</param>
-    /// <param name="resultText">The whole result in words.</param>
+    /// <param name="resultText">The whole result in words; empty if the clerk has returned no reply at all.</param>
     /// <exception cref="FailureException">The result is wrong.</exception>
     public void EndGet(ClientOperation get, bool isFound, string? value, long version, string resultText)
     {
@@ -60,7 +60,13 @@ public sealed class VersionedHistory(World world, Func<string, string> see) : Cl
         (get.Value, get.Version, get.Result) = (value, version, isFound ? OperationResult.Ok : OperationResult.NoKey);
         Note(get, resultText);
         if (value is null)
-            throw Unsafe($"{get} and is told null; a reply must have a status, a value and a version", "wrong-answer", get);
+        {
+            string told = string.IsNullOrEmpty(resultText) ? "null; a reply must have a status, a value and a version"
+                : isFound ? "Ok with the value null; the value must be the text that was put"
+                : "NoKey with the value null; the value must be empty";
+            throw Unsafe($"{get} and is told {told}", "wrong-answer", get);
+        }
+
         if (isFound)
             CheckFound(get, value, version);
         else if (get.Floor > 0)
