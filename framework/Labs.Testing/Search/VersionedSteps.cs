@@ -9,6 +9,12 @@ namespace Labs.Testing;
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public sealed class VersionedSteps<TReply, TResult>
 {
+    private const int UnusualKeysPercent = 36;
+    private const int PreviousVersionPercent = 50;
+
+    // The empty value is the unusual one that solutions get wrong most often.
+    private const int EmptyValuePercent = 25;
+
     private static readonly PutVersion Newest = new("the newest version", newest => newest);
     private static readonly PutVersion Previous = new("the previous version", newest => Math.Max(0, newest - 1));
 
@@ -19,23 +25,23 @@ public sealed class VersionedSteps<TReply, TResult>
         new("the newest version plus 2^32", newest => newest + (1L << 32)),
     ];
 
-    // The keys of a group are similar, or hard to encode.
-    private static readonly string[][] KeyGroups =
-    [
-        ["k"], ["k"], ["k"], ["k"], ["k"], ["a", "b"], ["a", "b", "c", "d", "e"], [""], ["Key", "key", "key ", ""],
-        ["é|a:b,\n", "\u001e\u001f\"\\"], [new('k', 300)],
-    ];
+    // Operations meet most often on a single key. Similar keys find a server that takes them for one.
+    private static readonly string[][] PlainKeys = [["k"], ["k"], ["k"], ["k"], ["k"], ["a", "b"], ["a", "b", "c", "d", "e"]];
 
-    private static readonly string[] OddValues =
-        ["", "", " a|b,c:d;e/f\\g\"h=i ", "\r\n\0\u001e\u001f", "null", "Größe \u20ac \ud83d\ude00", new('v', 300)];
+    // Each style draws one percentage of each list. Equal values find a put that is taken for another one, and unusual values a format
+    // that changes them.
+    private static readonly int[] GetPercents = [15, 40, 60];
+    private static readonly int[] EqualValuePercents = [0, 0, 50, 100];
+    private static readonly int[] UnusualValuePercents = [0, 0, 40];
+    private static readonly int[] WrongVersionPercents = [0, 15, 40];
 
     private readonly Dice _dice;
     private readonly VersionedHistory _history;
     private readonly ClerkRules _rules;
     private readonly Action<VersionedClient<TReply, TResult>, string> _get;
     private readonly Action<VersionedClient<TReply, TResult>, string, string, PutVersion> _put;
-    private (int Get, int Equal, int Odd, int Wrong) _percent;
-    private string[]? _keys;
+    private (int Get, int Equal, int Unusual, int Wrong) _percent;
+    private IReadOnlyList<string>? _keys;
     private int _values;
 
     /// <summary>Defines the steps.</summary>
@@ -82,12 +88,13 @@ public sealed class VersionedSteps<TReply, TResult>
     /// <summary>The step in which a client puts a value, with the newest version that any client knows.</summary>
     public void Put(VersionedClient<TReply, TResult> client, string key, string value) => _put(client, value, key, Newest);
 
-    /// <summary>Draws how often operations are gets, and have equal values, odd values or wrong versions. The first call also draws the
-    /// keys.</summary>
+    /// <summary>Draws how often operations are gets, and have equal values, unusual values or wrong versions. The first call also draws
+    /// the keys.</summary>
     public void DrawStyle()
     {
-        _keys ??= _dice.Pick(KeyGroups);
-        _percent = (_dice.OneOf(15, 40, 60), _dice.OneOf(0, 0, 50, 100), _dice.OneOf(0, 0, 40), _dice.OneOf(0, 15, 40));
+        _keys ??= _dice.Chance(UnusualKeysPercent) ? _dice.Pick(UnusualTexts.Groups) : _dice.Pick(PlainKeys);
+        _percent = (
+            _dice.Pick(GetPercents), _dice.Pick(EqualValuePercents), _dice.Pick(UnusualValuePercents), _dice.Pick(WrongVersionPercents));
     }
 
     /// <summary>Draws a get or a put of a client. Call <see cref="DrawStyle"/> first.</summary>
@@ -103,8 +110,11 @@ public sealed class VersionedSteps<TReply, TResult>
             return;
         }
 
-        string value = _dice.Chance(_percent.Odd) ? _dice.Pick(OddValues) : _dice.Chance(_percent.Equal) ? "x" : $"v{++_values}";
-        _put(client, value, key, !_dice.Chance(_percent.Wrong) ? Newest : _dice.Chance(50) ? Previous : _dice.Pick(Versions));
+        string value = _dice.Chance(_percent.Unusual) ? (_dice.Chance(EmptyValuePercent) ? "" : _dice.Pick(UnusualTexts.All))
+            : _dice.Chance(_percent.Equal) ? "x"
+            : $"v{++_values}";
+        var version = !_dice.Chance(_percent.Wrong) ? Newest : _dice.Chance(PreviousVersionPercent) ? Previous : _dice.Pick(Versions);
+        _put(client, value, key, version);
     }
 
     /// <summary>Lets a client get every key that an operation has used, one after the other. Call it at the end of the run.</summary>
