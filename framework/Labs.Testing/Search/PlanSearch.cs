@@ -85,6 +85,9 @@ public abstract class PlanSearch
     /// <summary>The operations that <see cref="Operate"/> has begun, as one task.</summary>
     protected Task Operations => Task.WhenAll(_operations.Select(operation => operation.Done));
 
+    // The schedule that has the plan; null if the plan is drawn.
+    private Schedule? Given => World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
+
     /// <summary>Runs the trial: the plan of the schedule, or else a drawn one.</summary>
     public Task RunAsync()
     {
@@ -94,7 +97,7 @@ public abstract class PlanSearch
         kernel.Gate = _gate;
         if (kernel.Explains)
             (World.Search, _run.Look) = (new() { Situations = _situations }, Look);
-        if (kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind))
+        if (Given is { } schedule)
         {
             _run.Follow(schedule, () => _starts.ForEach(start => start()));
         }
@@ -176,6 +179,13 @@ public abstract class PlanSearch
         _run.TellsParts = true;
         steps();
     }));
+
+    /// <summary>Whether the plan will have a step without values. Call it in the constructor, for a step that chooses input which the nodes
+    /// need at their start.</summary>
+    /// <param name="sentence">The step.</param>
+    /// <param name="isDrawn">The answer for a plan that is drawn. <see cref="Draw"/> must then call the step.</param>
+    protected bool WillHave(string sentence, bool isDrawn) =>
+        Given is { } schedule ? PlanStep.In(schedule.Keys!).Any(step => step.Text == sentence) : isDrawn;
 
     /// <summary>Names a situation that the search should reach. <c>labs soak</c> reports how often it does.</summary>
     /// <param name="situation">The situation, as a sentence.</param>

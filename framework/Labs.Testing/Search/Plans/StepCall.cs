@@ -3,7 +3,10 @@ namespace Labs.Testing;
 /// <summary>A step: its kind and its values.</summary>
 internal readonly record struct StepCall(StepForm Form, object?[] Values)
 {
-    public bool HasTexts => Array.Exists(Form.Words, word => word.HasTexts);
+    /// <summary>The number of values that have texts.</summary>
+    public int Texts => Form.Words.Count(word => word.HasTexts);
+
+    public bool HasTexts => Texts > 0;
 
     /// <summary>Returns the step with other texts. The function gets each text, and its place among the step's texts.</summary>
     public StepCall WithTexts(Func<string, int, string> change)

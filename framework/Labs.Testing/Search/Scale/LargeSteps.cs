@@ -13,6 +13,9 @@ internal sealed class LargeSteps
     // A caller sends again after the default timeout of a call at the latest.
     private static readonly TimeSpan Silence = 12.Seconds();
 
+    // The wait for a repeated operation. It can't depend on the drawn style, which a saved plan doesn't have.
+    private static readonly TimeSpan Patience = 3.Seconds();
+
     private readonly SearchParts _search;
     private readonly SearchScale _scale;
     private readonly WorkCap _cap;
@@ -28,7 +31,7 @@ internal sealed class LargeSteps
             StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
-            (count, times, change) => Unwatched(() => DoRepeat(count, times, change)));
+            (count, times, change) => Unwatched(() => DoRepeat(count, Math.Min(times, scale.RepetitionsMax), change)));
         Lose = steps.Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
         AwaitLosses = steps.Define("wait until these messages are lost", () => Unwatched(DoAwaitLosses));
         Lengthen = steps.Define(
@@ -83,8 +86,7 @@ internal sealed class LargeSteps
     private void DoRepeat(int count, int times, Change change)
     {
         var calls = _search.Run.Recent.TakeLast(count).ToList();
-        var patience = 3 * _search.RandomFaults.Timeout;
-        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : patience, () => _search.Pending() == 0);
+        _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
         int pending = _search.Pending(), done = 0;
         for (; done < times && _cap.HasRoom && _search.Pending() <= pending; done++)
@@ -96,7 +98,7 @@ internal sealed class LargeSteps
                     Restart(call);
                 call.WithTexts((text, place) => IsNew(place) ? text + suffix : text).Perform();
                 if (_search.Pending() > pending && !_search.Time.AreClocksStopped)
-                    _search.Time.WaitUntil(patience, () => _search.Pending() <= pending);
+                    _search.Time.WaitUntil(Patience, () => _search.Pending() <= pending);
             }
         }
 

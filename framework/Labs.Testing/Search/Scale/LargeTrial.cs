@@ -11,6 +11,12 @@ internal sealed class LargeTrial
     private const int AllSleepPercent = 55;
     private const int OneSleepsPercent = 30;
 
+    // A client that gives up after many attempts shows only if it stays awake while it waits.
+    private const int NobodySleepsWhileWaitingPercent = 50;
+
+    // The largest size finds all smaller limits, too. It is drawn more often where it costs little.
+    private const int NearMaxPercent = 20;
+
     // Hours are cheap only if no node runs.
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
@@ -21,21 +27,22 @@ internal sealed class LargeTrial
     private readonly Dimensions _dimension;
     private readonly int _percentAtStep;
     private readonly int _letters;
+    private readonly int _repetitionsMax;
     private int _left;
     private bool _isLosing;
 
-    public LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension)
+    public LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
     {
-        (_search, _steps, _dice, _dimension) = (search, steps, dice, dimension);
-        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), dice.Magnitude(100, LettersMax));
+        (_search, _steps, _dice, _dimension, _repetitionsMax) = (search, steps, dice, dimension, repetitionsMax);
+        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), CheapSize(100, LettersMax));
         _left = dimension == Dimensions.Lengths ? 3 : 1;
     }
 
     /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
     public void Around(StepCall call, Action perform)
     {
-        // Steps with texts are the clients' operations, which are worth repeating more than others.
-        bool isChosen = _left > 0 && _dice.Chance(call.HasTexts ? 2 * _percentAtStep : _percentAtStep / 2);
+        // Steps with texts are the clients' operations, and those with a key and a value write. These are worth enlarging most.
+        bool isChosen = IsChosen(call.Texts switch { 0 => 1, 1 => 4, _ => 12 });
         if (isChosen && _dimension == Dimensions.Lengths && call.HasTexts)
         {
             _left--;
@@ -46,7 +53,7 @@ internal sealed class LargeTrial
         if (_isLosing)
             _steps.AwaitLosses();
         _isLosing = false;
-        if (isChosen)
+        if (_dimension == Dimensions.Durations ? IsChosen(_search.Pending() > 0 ? 6 : 2) : isChosen)
             Enlarge();
     }
 
@@ -72,7 +79,7 @@ internal sealed class LargeTrial
         }
 
         var change = _dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        _steps.Repeat(_dice.OneOf(1, 1, 1, 2, 3), _dice.Magnitude(6, RepetitionsMax), change);
+        _steps.Repeat(_dice.OneOf(1, 1, 1, 2, 3), _dice.Magnitude(6, _repetitionsMax), change);
     }
 
     /// <summary>Draws the repetition or the long time now, even if the trial has had one.</summary>
@@ -83,14 +90,19 @@ internal sealed class LargeTrial
         Enlarge();
     }
 
+    private bool IsChosen(int quarters) => _left > 0 && _dice.Chance(quarters * _percentAtStep / 4);
+
+    private int CheapSize(int min, int max) => _dice.Chance(NearMaxPercent) ? _dice.Between(3 * max / 4, max) : _dice.Magnitude(min, max);
+
     private void Linger()
     {
         var (nodes, areStopped) = (_search.World.Nodes, _search.Time.AreClocksStopped);
-        IReadOnlyList<SimulatedNode> sleepers = _dice.Chance(AllSleepPercent) ? nodes
+        IReadOnlyList<SimulatedNode> sleepers = !areStopped && _search.Pending() > 0 && _dice.Chance(NobodySleepsWhileWaitingPercent) ? []
+            : _dice.Chance(AllSleepPercent) ? nodes
             : areStopped || _dice.Chance(OneSleepsPercent) ? [_dice.Pick(nodes)]
             : [];
         bool isCheap = areStopped
             || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && _search.Faults.Allows(Harm.Pause, node)));
-        _steps.Linger(_dice.Magnitude(5, isCheap ? SecondsAsleepMax : SecondsAwakeMax).Seconds(), [.. sleepers]);
+        _steps.Linger((isCheap ? CheapSize(5, SecondsAsleepMax) : _dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
     }
 }

@@ -28,6 +28,10 @@ public sealed class SearchScale
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
     public Dimensions Drawn { get; private set; }
 
+    /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't take so long a
+    /// history.</summary>
+    public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
+
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
     /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
     /// <param name="percent">The share of the trials that are large.</param>
@@ -57,7 +61,7 @@ public sealed class SearchScale
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)
     {
-        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, _steps!, _dice, Drawn);
+        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, _steps!, _dice, Drawn, RepetitionsMax);
         _search.Run.Around = _trial is null ? null : _trial.Around;
         draw();
         _search.Run.Around = null;

@@ -17,6 +17,7 @@ internal sealed class WorkCap(World world)
     private const long LongerThanAnyStep = 1_000_000 * TimeSpan.TicksPerSecond;
 
     private readonly Dictionary<SimulatedNode, long> _saves = [];
+    private readonly Dictionary<SimulatedNode, long> _snapshotSizes = [];
     private long _savedBytes;
     private bool _isOn;
 
@@ -53,6 +54,9 @@ internal sealed class WorkCap(World world)
     {
         _savedBytes += (node.Saves - _saves.GetValueOrDefault(node)) * node.PersistedSize;
         _saves[node] = node.Saves;
+        // A snapshot that grows with each repetition can cost more than all messages.
+        if (node.SnapshotSize != _snapshotSizes.GetValueOrDefault(node))
+            _savedBytes += _snapshotSizes[node] = node.SnapshotSize;
         if (Work <= Cap)
             return;
         world.Tell("the trial ends here without a failure, because it has done as much work as a large trial may");
