@@ -7,10 +7,15 @@ internal sealed class ClerkSearch : ClientSearch
     private const int OperationsMax = 40;
     private const int OverlappingMax = 4;
 
+    // Timers that each put leaves behind must outnumber those of the plan.
+    private const int PutsBeforeIdle = 100;
+    private const int LossyOperations = 10;
+
     private readonly VersionedSteps<GetReply, PutResult> _clerks;
     private readonly List<(SimulatedNode Client, TaskCompletionSource Excused)> _underWay = [];
-    private readonly HashSet<SimulatedNode> _slow = [];
+    private readonly Action<KvClient>? _checkResends;
     private IReadOnlyList<KvClient> _active = [];
+    private KvClient? _resender;
 
     public ClerkSearch(KvCluster cluster, bool isReliable)
         : base(cluster, isReliable)
@@ -21,17 +26,26 @@ internal sealed class ClerkSearch : ClientSearch
             Excuse(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
+        if (!isReliable)
+        {
+            _checkResends = Steps.Define(
+                "after the repair, {} loses some messages, and then all", StepWord.OneOf(cluster.Clients), client => _resender = client);
+        }
+
+        DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrial);
     }
 
-    protected override IReadOnlyList<int> Scales => IsReliable ? [20, 500] : [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
+    protected override IReadOnlyList<int> Timeouts => IsReliable ? Odds.ReliableTimeouts : Odds.ClerkTimeouts;
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
         _clerks.DrawStyle();
         _active = Dice.SomeOf(Cluster.Clients);
-        if (!IsReliable && Dice.Chance(1))
+        if (!IsReliable && Dice.Chance(Odds.Outage))
             DrawOutage();
+        if (!IsReliable && _resender is null && Dice.Chance(Odds.ResendLimits))
+            _checkResends!(Dice.Pick(Cluster.Clients));
     }
 
     protected override void DrawWork(KvClient? client, bool isAtPoint)
@@ -45,7 +59,6 @@ internal sealed class ClerkSearch : ClientSearch
     protected override void SlowDown(KvClient client, TimeSpan time)
     {
         base.SlowDown(client, time);
-        _slow.Add(client.Node);
         Excuse(node => node == client.Node);
     }
 
@@ -54,17 +67,69 @@ internal sealed class ClerkSearch : ClientSearch
         Repair();
         Cluster.Profile = Cluster.Reliable;
         // A slow link is not a fault, so it stays slow.
-        await (_slow.Count == 0 ? Cluster.FinishAsync(Begun) : Cluster.WithinAsync(
-            Limits.AfterFaults + Limits.SlowOperation,
+        await (!HasSlowLinks ? Cluster.FinishAsync(Begun) : Cluster.WithinAsync(
+            Rules.AfterFaults.Plus(Rules.SlowOperation.Limit),
             "the pending operations on slow links",
             "after the end of all faults",
-            Begun,
-            Handout.See("no-answer")));
+            Begun));
         Cluster.EndFaults();
         await StaysQuietAsync();
-        Cluster.Patience = Limits.Operation;
+        Cluster.PatienceRule = Rules.Operation;
         await _clerks.ReadAllAsync(Cluster.Clients[^1]);
+        if (_resender is not null)
+            await CheckResendsAsync(_resender);
         Cluster.CheckHistory();
+    }
+
+    protected override async Task WorkAsync(KvClient client, bool hasBadLink)
+    {
+        Excuse(node => hasBadLink && node == client.Node);
+        var rule = hasBadLink ? Rules.BadLinks : Rules.Operation;
+        string what = hasBadLink ? "an operation on a bad link" : "an operation while another client is away";
+        string key = $"key of {client}";
+        await Cluster.WithinAsync(rule, what, $"{client} puts \"{key}\"", client.PutAsync(key, "value", 0));
+        await Cluster.WithinAsync(rule, what, $"{client} gets \"{key}\"", client.GetAsync(key));
+    }
+
+    protected override async Task CheckBudgetsAsync()
+    {
+        var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));
+        var (calls, bytes) = (network.Calls, network.Bytes);
+        foreach (var client in clients)
+        {
+            await client.PutsAsync($"h{client.Id}", value, 0, PutResult.Ok);
+            await client.PutsAsync($"h{client.Id}", value, 0, PutResult.VersionMismatch);
+        }
+
+        Rules.PutBytes.Times(2 * clients.Count).Check(World, network.Bytes - bytes, "bytes for six puts of 1,000 bytes, three refused");
+        foreach (var client in clients)
+            await client.GetsAsync($"h{client.Id}", value, 1);
+        await Cluster.PassAsync(15.Seconds());
+        Rules.OneRequest.Times(3 * clients.Count).Check(World, network.Calls - calls, "requests for nine operations without faults");
+        if (IsReliable)
+            return;
+        long idle = await Cluster.CountIdleTurnsAsync();
+        for (int version = 1; version <= PutsBeforeIdle; version++)
+            await clients[0].PutsAsync("h0", $"{version}", version, PutResult.Ok);
+        await Cluster.StaysIdleAsync(idle);
+    }
+
+    private async Task CheckResendsAsync(KvClient client)
+    {
+        Cluster.BecomeUnreliable();
+        for (int version = 0; version < LossyOperations; version++)
+            await client.PutAsync("resent", $"{version}", version);
+
+        (Cluster.Profile, Cluster.PatienceRule) = (Networks.Prompt, null);
+        Cluster.Network.Isolate(client.Node);
+        long calls = client.Node.Calls;
+        Task[] operations = [client.GetAsync("resent"), client.PutAsync("resent", "last", LossyOperations)];
+        await Cluster.PassAsync(10.Seconds());
+        Rules.RequestsWhileCutOff.Check(World, client.Node.Calls - calls, "requests of two operations in 10 s without an answer");
+        Cluster.EndFaults();
+        await Cluster.FinishAsync(operations);
+        await StaysQuietAsync();
+        Cluster.PatienceRule = Rules.Operation;
     }
 
     private void Excuse(Func<SimulatedNode, bool> isHit) =>
@@ -80,11 +145,10 @@ internal sealed class ClerkSearch : ClientSearch
         if (isCalm)
         {
             await Cluster.WithinAsync(
-                _slow.Contains(client) ? Limits.SlowOperation : Limits.Operation,
-                _slow.Contains(client) ? "an operation on a slow link" : "an operation that meets no fault",
+                IsSlow(client) ? Rules.SlowOperation : Rules.Operation,
+                IsSlow(client) ? "an operation on a slow link" : "an operation that meets no fault",
                 $"{Cluster.History.Operations[^1]}",
-                Task.WhenAny(done, operation.Excused.Task),
-                Handout.See("no-answer"));
+                Task.WhenAny(done, operation.Excused.Task));
         }
 
         await Task.WhenAny(done);

@@ -17,9 +17,10 @@ internal abstract class ClientSearch : PlanSearch
 
     private readonly Action<(string Name, NetworkProfile Profile)> _noticeLosses;
     private readonly Action<KvClient, TimeSpan> _slowDown;
-    private readonly Action<TimeSpan> _sleep;
     private readonly List<Task> _begun = [];
-    private int _racePercent;
+    private readonly HashSet<SimulatedNode> _slow = [];
+    private int _pending;
+    private int _overlapPercent;
 
     protected ClientSearch(KvCluster cluster, bool isReliable)
         : base(cluster)
@@ -41,7 +42,8 @@ internal abstract class ClientSearch : PlanSearch
             loss => cluster.Profile = loss.Profile);
         _slowDown = Steps.Define(
             "from now on, messages of {} take up to {} each way", StepWord.OneOf(cluster.Clients), StepWord.Time, SlowDown);
-        _sleep = Steps.Define("all clients sleep for {}", StepWord.Time, Sleep);
+        // Only saved plans have this step.
+        Steps.Define("all clients sleep for {}", StepWord.Time, Sleep);
     }
 
     protected KvCluster Cluster { get; }
@@ -53,27 +55,29 @@ internal abstract class ClientSearch : PlanSearch
     protected Task Begun => Task.WhenAll(_begun);
 
     /// <summary>The times in milliseconds from which a round draws the usual length of its faults and waits.</summary>
-    protected abstract IReadOnlyList<int> Scales { get; }
+    protected abstract IReadOnlyList<int> Timeouts { get; }
+
+    /// <summary>Whether a step has slowed down the link of any client.</summary>
+    protected bool HasSlowLinks => _slow.Count > 0;
+
+    protected sealed override int PendingOperations => _pending;
 
     protected sealed override void Draw()
     {
         for (int round = 0; round < Rounds; round++)
         {
             DrawStyle();
-            Action[] others =
-                IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), HarmClient, DeliverOld, Recover, Sleep];
+            Action[] others = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), HarmClient, DeliverOld, Recover];
             List<Action> moves = [Work, Work, Work, Work, Work, Wait, Wait, .. Dice.SomeOf(others)];
-            for (int left = Dice.Between(3, 14); left > 0; left--)
+            for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
-            while (Faults.InForce.Any() && Dice.Chance(80))
+            while (Faults.InForce.Any() && Dice.Chance(Odds.Recovery))
                 Recover();
         }
 
         void Work() => DrawWork(null, isAtPoint: false);
 
-        void Slow() => _slowDown(Dice.Pick(Cluster.Clients), Dice.OneOf(1, 10, 40, 40, 700, 2000).Milliseconds());
-
-        void Sleep() => _sleep(Dice.OneOf(3, 15, 70, 200).Seconds());
+        void Slow() => _slowDown(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
         void HarmClient() => RandomFaults.HarmNode(Dice.Pick(Cluster.Clients).Node);
     }
@@ -81,23 +85,47 @@ internal abstract class ClientSearch : PlanSearch
     protected sealed override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        // Other work begins in the middle of this one, often on the same client.
         var node = point.Message?.Caller ?? point.Node;
-        if (!point.IsIdle && Dice.Chance(_racePercent))
-            DrawWork(Dice.Chance(50) ? Cluster.Clients.FirstOrDefault(client => client.Node == node) : null, isAtPoint: true);
+        if (!point.IsIdle && Dice.Chance(_overlapPercent))
+            DrawWork(Dice.Chance(Odds.SameClient) ? Cluster.Clients.FirstOrDefault(client => client.Node == node) : null, isAtPoint: true);
     }
 
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Scales).Milliseconds(), Dice.OneOf(40, 100, 200, 400));
-        _racePercent = Dice.OneOf(0, 3, 10, 20);
-        // Faults of single messages cause most of this lab's doubts.
-        if (!IsReliable && Dice.Chance(50))
-            (RandomFaults.Harms, RandomFaults.Left) = (Dice.SomeOf(Harm.Lose, Harm.Lose, Harm.Hold), 12);
-        if (!IsReliable && Dice.Chance(40))
+        (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Timeouts).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
+        _overlapPercent = Dice.Pick(Odds.Overlaps);
+        if (!IsReliable && Dice.Chance(Odds.OnlyMessageFaults))
+            (RandomFaults.Harms, RandomFaults.Left) = (Dice.SomeOf(Harm.Lose, Harm.Lose, Harm.Hold), Odds.MessageFaultsMax);
+        if (!IsReliable && Dice.Chance(Odds.OtherLossNotice))
             _noticeLosses(Dice.Pick(Losses));
     }
+
+    /// <summary>Defines the endings and the large trials. Call it at the end of the constructor.</summary>
+    /// <remarks>There is no quiet ending, because the usual end already waits for all pending work before it begins any more.</remarks>
+    protected void DefineEndings(Dimensions dimensions, int largePercent)
+    {
+        SimulatedNode[] clients = [.. Cluster.Clients.Select(client => client.Node)];
+        if (!IsReliable)
+        {
+            Endings.WithoutMinority(Odds.ClientStaysAway, clients, away => away.Count == 1, WorkWithoutAsync);
+            Endings.OverBadLinks(Odds.LinkStaysBad, clients, SlowMessage, WorkOverBadLinkAsync);
+        }
+
+        Endings.HealthyAgain(Odds.HealthyAgain, CheckBudgetsAsync);
+        Scale.Allow(dimensions, largePercent);
+    }
+
+    /// <summary>Lets a client do some new work, of which each call must keep a time limit.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="hasBadLink">Whether the client's link is bad; otherwise it is fast and reliable.</param>
+    protected abstract Task WorkAsync(KvClient client, bool hasBadLink);
+
+    /// <summary>Checks the limits that hold without faults. It runs after the usual end.</summary>
+    protected abstract Task CheckBudgetsAsync();
+
+    /// <summary>Whether a step has slowed down the link of a client.</summary>
+    protected bool IsSlow(SimulatedNode client) => _slow.Contains(client);
 
     /// <summary>Draws a time in which hundreds of requests of one client fail.</summary>
     protected void DrawOutage()
@@ -106,7 +134,7 @@ internal abstract class ClientSearch : PlanSearch
         _noticeLosses(Losses[Dice.Between(0, 1)]);
         Faults.CutOff(client.Node, SearchFaults.Forever);
         DrawWork(client, isAtPoint: false);
-        Time.Wait(Dice.OneOf(25, 70, 70).Seconds());
+        Time.Wait(Dice.Pick(Odds.OutageSeconds).Seconds());
         Faults.Recover(client.Node);
     }
 
@@ -120,6 +148,7 @@ internal abstract class ClientSearch : PlanSearch
     {
         if (time > TimeSpan.Zero && time <= SlowMessage)
             client.SlowDown(time / 2, time);
+        _slow.Add(client.Node);
     }
 
     /// <summary>Begins work of a client, even if it has other work under way. Call it inside a step.</summary>
@@ -135,11 +164,25 @@ internal abstract class ClientSearch : PlanSearch
         await Cluster.PassAsync(15.Seconds());
         long before = Cluster.Network.Calls;
         await Cluster.PassAsync(15.Seconds());
-        Expect.Budget(World, Cluster.Network.Calls - before, 0, "requests in 15 s without an operation");
+        Rules.Quiet.Check(World, Cluster.Network.Calls - before, "requests in 15 s without an operation");
     }
 
-    private static async Task UnlessItCrashesAsync(Func<Task> work)
+    private async Task WorkWithoutAsync(IReadOnlyList<SimulatedNode> away)
     {
+        Cluster.Profile = Cluster.Reliable;
+        foreach (var client in Cluster.Clients.Where(client => !away.Contains(client.Node) && !IsSlow(client.Node)))
+            await WorkAsync(client, hasBadLink: false);
+    }
+
+    private Task WorkOverBadLinkAsync(SimulatedNode node)
+    {
+        Cluster.Profile = Cluster.Reliable;
+        return WorkAsync(Cluster.Clients.First(client => client.Node == node), hasBadLink: true);
+    }
+
+    private async Task UnlessItCrashesAsync(Func<Task> work)
+    {
+        _pending++;
         try
         {
             await work();
@@ -148,6 +191,8 @@ internal abstract class ClientSearch : PlanSearch
         {
             // The work may have had its effect, or not.
         }
+
+        _pending--;
     }
 
     // Much time passes without the cost of requests.
@@ -159,7 +204,7 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     private void Wait() =>
-        Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(120.Milliseconds(), RandomFaults.Timeout, 3 * RandomFaults.Timeout)));
+        Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(Odds.ShortWait, RandomFaults.Timeout, 3 * RandomFaults.Timeout)));
 
     private void DeliverOld()
     {

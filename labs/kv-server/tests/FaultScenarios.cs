@@ -10,14 +10,13 @@ public sealed class FaultScenarios
     public async Task A_duplicated_request_is_executed_once(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(5);
-        cluster.ExpectFaults(Limits.UnreliableOperation);
+        cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = Networks.Twice;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         await cluster.PassAsync(15.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 20);
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Oks, 20, "puts that returned Ok", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -39,7 +38,6 @@ public sealed class FaultScenarios
         await cluster.PassAsync(30.Seconds());
         foreach (var client in clients)
             await client.GetAsync("a");
-        Expect.Progress(cluster.World, load.Oks, 5, "puts that returned Ok in 120 s", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -54,7 +52,7 @@ public sealed class FaultScenarios
     public async Task A_clerk_waits_for_slow_replies(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
-        cluster.ExpectFaults(Limits.SlowOperation);
+        cluster.ExpectFaultsWithin(Rules.SlowOperation);
         clients[0].SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         clients[1].SlowDown(100.Milliseconds(), 2000.Milliseconds());
         var load = new KvWorkload(cluster, "a") { PauseMax = 100.Milliseconds(), GetsInTen = 5 };
@@ -66,7 +64,6 @@ public sealed class FaultScenarios
         await load.FinishAsync();
         await alone;
         await together;
-        Expect.Progress(cluster.World, load.Done, 20, "operations in 60 s", Handout.See("no-answer"));
 
         // A slow link can also lose a request. The reply to the next one takes as long as before.
         cluster.Patience = null;
@@ -106,7 +103,6 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 20);
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Oks, 20, "puts that returned Ok", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -136,7 +132,6 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 20);
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Oks, 20, "puts that returned Ok", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -156,7 +151,7 @@ public sealed class FaultScenarios
 
         cluster.EndFaults();
         await load.FinishAsync();
-        cluster.Patience = Limits.Operation;
+        cluster.PatienceRule = Rules.Operation;
         foreach (var client in clients)
         {
             await client.PutsAsync($"after {client.Id}", "the storm", 0, PutResult.Ok);
@@ -171,9 +166,9 @@ public sealed class FaultScenarios
         for (var version = 0; version < 10; version++)
         {
             var result = await client.PutAsync(key, $"{version}", version);
-            Expect.Safety(
+            Rules.Maybe.Check(
                 result is PutResult.Ok or PutResult.Maybe,
-                $"a put of {client}, the only client that puts \"{key}\", was told {result} for the current version {version}; {Handout.See("maybe")}");
+                $"a put of {client}, the only client that puts \"{key}\", was told {result} for the current version {version}");
         }
     }
 }

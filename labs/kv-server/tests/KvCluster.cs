@@ -13,9 +13,9 @@ public sealed class KvCluster : Cluster
         : base(trial)
     {
         Server = World.AddGroup("server", 1, (node, _) => Subject.Create<IKeyValueServer>(node))[0];
-        History = new VersionedHistory(World, anchor => Handout.See(anchor)) { IsCalm = true };
+        History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true };
         Locks = new LockWatch(World);
-        Patience = Limits.Operation;
+        PatienceRule = Rules.Operation;
     }
 
     /// <summary>The server's node.</summary>
@@ -47,9 +47,9 @@ public sealed class KvCluster : Cluster
         await GetsLockAsync(first, "greeting lock");
         var waiting = RunAsync(() => last.AcquireAsync("greeting lock"));
         await PassAsync(100.Milliseconds());
-        Expect.Safety(!waiting.IsCompleted, $"{last} acquired a lock that {first} holds; {Handout.See("two-holders")}");
+        Rules.OneHolder.Check(!waiting.IsCompleted, $"{last} acquired a lock that {first} holds");
         await first.ReleaseAsync("greeting lock");
-        await WithinAsync(Limits.EverybodysTurn, "a free lock", $"{last}, \"greeting lock\"", waiting, Handout.See("no-lock"));
+        await WithinAsync(Rules.EverybodysTurn, "a free lock", $"{last}, \"greeting lock\"", waiting);
         await last.ReleaseAsync("greeting lock");
         return _clients;
     }
@@ -63,11 +63,14 @@ public sealed class KvCluster : Cluster
     /// <param name="patience">The time limit of an operation; <see langword="null"/> if only the end of the faults sets a limit.</param>
     public void ExpectFaults(TimeSpan? patience = null) => (History.IsCalm, Patience) = (false, patience);
 
+    /// <summary>Allows clerks to return Maybe, and limits each operation by a rule.</summary>
+    public void ExpectFaultsWithin(TimeRule rule) => (History.IsCalm, PatienceRule) = (false, rule);
+
     /// <summary>Lets the network lose messages. Callers are told of each loss.</summary>
     public void BecomeUnreliable()
     {
         Profile = Unreliable;
-        ExpectFaults(Limits.UnreliableOperation);
+        ExpectFaultsWithin(Rules.UnreliableOperation);
     }
 
     /// <summary>Creates a fault injector that mixes faults of all kinds. The server never crashes, because it has no disk.</summary>
@@ -111,15 +114,15 @@ public sealed class KvCluster : Cluster
 
     /// <summary>Waits until all operations that were under way at the end of the faults have returned.</summary>
     public Task FinishAsync(params IReadOnlyList<Task> underWay) => WithinAsync(
-        Limits.AfterFaults,
-        "the pending operations",
-        "after the end of all faults",
-        Task.WhenAll(underWay),
-        Handout.See("no-answer"));
+        Rules.AfterFaults, "the pending operations", "after the end of all faults", Task.WhenAll(underWay));
 
     /// <summary>Waits until a client has acquired a lock that no other client holds.</summary>
     public Task GetsLockAsync(KvClient client, string name) => WithinAsync(
-        Limits.FreeLock, "a lock that no other client uses", $"{client}, \"{name}\"", client.AcquireAsync(name), Handout.See("no-lock"));
+        Rules.FreeLock, "a lock that no other client uses", $"{client}, \"{name}\"", client.AcquireAsync(name));
+
+    /// <summary>Waits until a client has released a lock, on a network without faults.</summary>
+    public Task ReleasesLockAsync(KvClient client, string name) =>
+        WithinAsync(Rules.FreeLock, "the end of a release", $"{client}", client.ReleaseAsync(name));
 
     /// <summary>Counts the events of the server and its clients in two seconds without operations.</summary>
     public async Task<long> CountIdleTurnsAsync()
@@ -138,12 +141,11 @@ public sealed class KvCluster : Cluster
         // A call without a reply ends after ten seconds.
         await PassAsync(15.Seconds());
         var turns = await CountIdleTurnsAsync();
-        Expect.Budget(
+        Rules.IdleTurns.Check(
             World,
             Math.Max(0, turns - (3 * idle)),
-            Limits.IdleTurns,
             "events in 2 s without an operation, beyond three times as many as before",
-            $"look for timers that an operation leaves behind; {Handout.See("budget")}");
+            "look for timers that an operation leaves behind");
     }
 
     public override string Describe()

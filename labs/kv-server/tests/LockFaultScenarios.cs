@@ -38,7 +38,6 @@ public sealed class LockFaultScenarios
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 5);
         await users.FinishAsync();
-        Expect.Progress(cluster.World, users.Sections, 5, "critical sections of four clients", Handout.See("no-answer"));
         await ReleaseWhileCutOffAsync(cluster, clients[0], clients[1]);
 
         cluster.CheckHistory();
@@ -66,7 +65,8 @@ public sealed class LockFaultScenarios
             client.SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         await cluster.PassAsync(300.Seconds());
         cluster.Network.Heal();
-        Expect.Safety(waiting.TrueForAll(task => !task.IsCompleted), $"a client acquired \"l\" although its holder crashed without releasing it; {Handout.See("two-holders")}");
+        Rules.OneHolder.Check(
+            waiting.TrueForAll(task => !task.IsCompleted), "a client acquired \"l\" although its holder crashed without releasing it");
         foreach (var client in clients)
             await cluster.GetsLockAsync(client, $"another {client.Id}");
 
@@ -103,7 +103,7 @@ public sealed class LockFaultScenarios
             await cluster.PassAsync(random.Between(20.Milliseconds(), 100.Milliseconds()));
             dead[0].Restart();
             await holder.ReleaseAsync(name);
-            await cluster.WithinAsync(Limits.EverybodysTurn, "a turn for every client", $"\"{name}\"", Task.WhenAll(waiting), Handout.See("no-lock"));
+            await cluster.WithinAsync(Rules.EverybodysTurn, "a turn for every client", $"\"{name}\"", Task.WhenAll(waiting));
             dead[1].Restart();
         }
 
@@ -129,12 +129,11 @@ public sealed class LockFaultScenarios
 
         cluster.EndFaults();
         // Waits for the operations under way, and for the clients that still hold a lock or wait for one.
-        await cluster.PassAsync(Limits.AfterFaults);
+        await cluster.PassAsync(Rules.AfterFaults.Limit);
         var last = new LockUsers(cluster, "last lock");
         last.Start(clients);
         await cluster.PassAsync(1.Seconds());
         await last.FinishAsync();
-        Expect.Progress(cluster.World, last.Sections, 5, "critical sections of five clients", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -145,9 +144,9 @@ public sealed class LockFaultScenarios
         holder.CutRequests();
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("kept"));
         await cluster.PassAsync(cluster.RandomFor(60).Between(3.Seconds(), 15.Seconds()));
-        Expect.Safety(
+        Rules.Released.Check(
             !releasing.IsCompleted,
-            $"{holder} can't reach the server, but its release of \"kept\" returned at {cluster.Locks.MarkRelease("kept")}, although the lock is still taken; {Handout.See("no-lock")}");
+            $"{holder} can't reach the server, but its release of \"kept\" returned at {cluster.Locks.MarkRelease("kept")}, although the lock is still taken");
         holder.Reconnect();
         await cluster.FinishAsync(releasing);
         await cluster.GetsLockAsync(other, "kept");

@@ -28,7 +28,6 @@ public sealed class LockScenarios
         users.Start(clients);
         await cluster.PassAsync(2.Seconds());
         await users.FinishAsync();
-        Expect.Progress(cluster.World, users.Sections, 10, "critical sections of ten clients", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -56,7 +55,6 @@ public sealed class LockScenarios
         await cluster.PassAsync(8.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 10);
         await users.FinishAsync();
-        Expect.Progress(cluster.World, users.Sections, 10, "critical sections of ten clients", Handout.See("no-answer"));
         cluster.Profile = cluster.Reliable;
 
         cluster.CheckHistory();
@@ -75,7 +73,7 @@ public sealed class LockScenarios
         {
             var waiting = cluster.RunAsync(() => client.AcquireAsync(name, holder: 1));
             await cluster.PassAsync(500.Milliseconds());
-            Expect.Safety(!waiting.IsCompleted, $"{client} acquired \"{name}\" while another client held it; {Handout.See("two-holders")}");
+            Rules.OneHolder.Check(!waiting.IsCompleted, $"{client} acquired \"{name}\" while another client held it");
         }
 
         cluster.CheckHistory();
@@ -90,7 +88,7 @@ public sealed class LockScenarios
         var clients = await cluster.StartWithLocksAsync(3);
         var users = new LockUsers(cluster, "l");
         // Operations that are under way when the network becomes unreliable can take longer, too.
-        cluster.ExpectFaults(Limits.UnreliableOperation);
+        cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         for (var holder = 0; holder < 3; holder++)
             users.Start(clients.Take(2), holder);
         await cluster.PassAsync(2.Seconds());
@@ -99,7 +97,6 @@ public sealed class LockScenarios
         await cluster.PassAsync(8.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 10);
         await users.FinishAsync();
-        Expect.Progress(cluster.World, users.Sections, 10, "critical sections of six holders", Handout.See("no-answer"));
 
         // If marks are numbers from a small range, one of these holders probably has that of the first. Each reads the key once.
         cluster.Profile = cluster.Reliable;
@@ -125,17 +122,17 @@ public sealed class LockScenarios
         await cluster.PassAsync(15.Seconds());
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, 0, "requests in 15 s while no client waits for a lock");
+        Rules.Quiet.Check(cluster.World, cluster.Network.Calls - before, "requests in 15 s while no client waits for a lock");
 
         await cluster.GetsLockAsync(clients[0], "l");
         var waiting = clients.Skip(1).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(10.Seconds());
-        Expect.Budget(
-            cluster.World, cluster.Network.Calls - calls, Limits.RequestsWhileWaiting, "requests of four clients that wait 10 s for a lock");
-        Expect.Safety(waiting.TrueForAll(task => !task.IsCompleted), $"a second client acquired \"l\" while the first held it; {Handout.See("two-holders")}");
+        Rules.RequestsWhileWaiting.Times(4).Check(
+            cluster.World, cluster.Network.Calls - calls, "requests of four clients that wait 10 s for a lock");
+        Rules.OneHolder.Check(waiting.TrueForAll(task => !task.IsCompleted), "a second client acquired \"l\" while the first held it");
         await clients[0].ReleaseAsync("l");
-        await cluster.WithinAsync(Limits.FreeLock, "a lock that was released", "\"l\"", Task.WhenAny(waiting), Handout.See("no-lock"));
+        await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"l\"", Task.WhenAny(waiting));
 
         cluster.CheckHistory();
     }
@@ -146,12 +143,12 @@ public sealed class LockScenarios
         await cluster.GetsLockAsync(holder, "alone");
         var waiting = cluster.RunAsync(() => other.AcquireAsync("alone"));
         await cluster.PassAsync(time);
-        Expect.Safety(!waiting.IsCompleted, $"a second client acquired \"alone\" while the first held it; {Handout.See("two-holders")}");
+        Rules.OneHolder.Check(!waiting.IsCompleted, "a second client acquired \"alone\" while the first held it");
         // Before the holder can look at the lock again, the other client has acquired it.
         holder.SlowDown(30.Milliseconds(), 60.Milliseconds());
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("alone"));
-        await cluster.WithinAsync(Limits.FreeLock, "a lock that was released", "\"alone\"", waiting, Handout.See("no-lock"));
-        await cluster.WithinAsync(Limits.FreeLock, "the end of a release", $"{holder}, \"alone\"", releasing, Handout.See("no-lock"));
+        await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"alone\"", waiting);
+        await cluster.WithinAsync(Rules.FreeLock, "the end of a release", $"{holder}, \"alone\"", releasing);
         cluster.Network.Heal();
     }
 
@@ -162,7 +159,6 @@ public sealed class LockScenarios
         await cluster.PassAsync(time);
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= least);
         await users.FinishAsync();
-        Expect.Progress(cluster.World, users.Sections, least, "critical sections of one client", Handout.See("no-answer"));
         cluster.Profile = cluster.Reliable;
         await cluster.GetsLockAsync(clients[1], "l");
         cluster.CheckHistory();

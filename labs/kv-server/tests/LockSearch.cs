@@ -7,8 +7,13 @@ internal sealed class LockSearch : ClientSearch
 {
     private const int HoldersOfAClient = 3;
     private const int AcquisitionsMax = 30;
+    private const int BusyHoldersMax = 4;
 
-    private static readonly string[][] NameGroups = [["l"], ["l"], ["l"], ["l"], ["l"], [""], ["lock", "Lock", "lock "], ["a|é", "b|é"]];
+    // Timers that each acquisition leaves behind must outnumber those of the plan.
+    private const int TurnsBeforeIdle = 40;
+
+    // A release that has lost a message is sent again within this many waits.
+    private const int WaitsForRelease = 8;
 
     private readonly Action<int, KvClient, string> _acquire;
     private readonly Action<int, KvClient, string> _release;
@@ -21,7 +26,7 @@ internal sealed class LockSearch : ClientSearch
     // The locks that a client may have had when it crashed.
     private readonly HashSet<string> _lost = [];
 
-    private string[]? _names;
+    private IReadOnlyList<string>? _names;
     private int _holdersEach;
     private int _acquisitions;
     private bool _endsWithRace;
@@ -41,6 +46,8 @@ internal sealed class LockSearch : ClientSearch
         DefineStart("two clients take turns with a lock", () => TakeTurns((0, cluster.Clients[0]), (0, cluster.Clients[1])));
         DefineStart("two holders on one client take turns with a lock", () => TakeTurns((0, cluster.Clients[0]), (1, cluster.Clients[0])));
         NameSituations();
+        // A long name would be written out in the step that releases its lock.
+        DefineEndings(Dimensions.All & ~Dimensions.Lengths, Odds.LargeLockTrial);
     }
 
     private enum Phase
@@ -50,43 +57,44 @@ internal sealed class LockSearch : ClientSearch
         Releasing,
     }
 
-    // A client that waits for a lock keeps sending requests, so long times are costly.
-    protected override IReadOnlyList<int> Scales => Dice.Chance(3) ? [8000] : [30, 100, 100, 1000];
+    protected override IReadOnlyList<int> Timeouts => Dice.Chance(Odds.LongLockFaults) ? [Odds.LongTimeout] : Odds.LockTimeouts;
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        (_names, _holdersEach) = (_names ?? Dice.Pick(NameGroups), Dice.Between(1, HoldersOfAClient));
-        // A crash often takes the lock with it, and then nothing more can happen.
-        if (Dice.Chance(60))
+        _names ??= Dice.Chance(Odds.UnusualNames) ? [.. Dice.Shuffled(Dice.Pick(UnusualTexts.Groups)).Take(3)] : ["l"];
+        _holdersEach = Dice.Between(1, HoldersOfAClient);
+        if (Dice.Chance(Odds.NoCrashes))
             RandomFaults.Harms = [.. RandomFaults.Harms.Select(harm => harm == Harm.Crash ? Harm.Lose : harm)];
-        if (!_endsWithRace && Dice.Chance(10))
+        if (!_endsWithRace && Dice.Chance(Odds.Race))
             _race();
     }
 
     protected override void DrawWork(KvClient? client, bool isAtPoint)
     {
         if (_holders.FindAll(holder => holder.Phase == Phase.Holding && IsReady(holder.Client)) is { Count: > 0 } holding
-            && Dice.Chance(30 * _holders.Count))
+            && Dice.Chance(Odds.ReleasePerHolder * _holders.Count))
         {
             var holder = Dice.Pick(holding);
-            if (!isAtPoint && Dice.Chance(_holders.Count > 1 ? 15 : 70))
+            if (!isAtPoint && Dice.Chance(_holders.Count > 1 ? Odds.TakeAgainAmongOthers : Odds.TakeAgainAlone))
             {
                 TakeAgain(holder);
                 return;
             }
 
             _release(holder.Number, holder.Client, holder.Name);
-            // The next holder needs some time to notice.
-            if (!isAtPoint && Dice.Chance(70))
-                Time.Wait(Dice.OneOf(30, 150, 150).Milliseconds());
+            if (!isAtPoint && Dice.Chance(Odds.WaitAfterRelease))
+                Time.Wait(Dice.Pick(Odds.HandoverMilliseconds).Milliseconds());
             return;
         }
 
         var (number, name) = (Dice.Between(0, _holdersEach - 1), Dice.Pick(_names!));
         client ??= Dice.Pick(Cluster.Clients);
-        if (IsReady(client) && Find(number, client, name) is null && _holders.Count < 4 && _acquisitions++ < AcquisitionsMax)
+        if (IsReady(client) && Find(number, client, name) is null && _holders.Count < BusyHoldersMax
+            && _acquisitions++ < AcquisitionsMax)
+        {
             _acquire(number, client, name);
+        }
     }
 
     protected override async Task FinishAsync()
@@ -96,11 +104,10 @@ internal sealed class LockSearch : ClientSearch
         await Cluster.FinishAsync([.. _holders.Where(holder => holder.Phase == Phase.Releasing).Select(holder => holder.Done.Task)]);
         var turns = _holders.ConvertAll(holder => (holder.Name, Done: Cluster.RunAsync(() => TakeLastTurnAsync(holder))));
         await Cluster.WithinAsync(
-            Limits.EverybodysTurn,
+            Rules.EverybodysTurn,
             "the last turn of every client with the lock",
             "after the end of all faults",
-            Task.WhenAll(turns.Where(turn => !_lost.Contains(turn.Name)).Select(turn => turn.Done)),
-            Handout.See("no-lock"));
+            Task.WhenAll(turns.Where(turn => !_lost.Contains(turn.Name)).Select(turn => turn.Done)));
         if (_endsWithRace && _lost.Count == 0)
             await RaceAsync("race");
         foreach (string name in _used.Where(name => !_lost.Contains(name)))
@@ -108,37 +115,70 @@ internal sealed class LockSearch : ClientSearch
         await (_lost.Count == 0 ? StaysQuietAsync() : Cluster.PassAsync(100.Milliseconds()));
     }
 
+    protected override async Task WorkAsync(KvClient client, bool hasBadLink)
+    {
+        var rule = hasBadLink ? Rules.BadLinks : Rules.FreeLock;
+        string what = hasBadLink ? "a call of a lock on a bad link" : "a call of a lock while another client is away";
+        string name = $"lock of {client}";
+        await Cluster.WithinAsync(rule, what, $"{client} acquires \"{name}\"", client.AcquireAsync(name));
+        await Cluster.WithinAsync(rule, what, $"{client} releases \"{name}\"", client.ReleaseAsync(name));
+    }
+
+    protected override async Task CheckBudgetsAsync()
+    {
+        // Clients that wait for a lost lock keep sending requests.
+        if (_lost.Count > 0)
+            return;
+        await RaceAsync("busy");
+        long idle = await Cluster.CountIdleTurnsAsync();
+        var first = Cluster.Clients[0];
+        for (int turn = 0; turn < TurnsBeforeIdle; turn++)
+        {
+            await Cluster.GetsLockAsync(first, "busy");
+            await Cluster.ReleasesLockAsync(first, "busy");
+        }
+
+        await Cluster.StaysIdleAsync(idle);
+        await Cluster.GetsLockAsync(first, "busy");
+        long calls = Cluster.Network.Calls;
+        var waiting = Cluster.RunAsync(() => Cluster.Clients[1].AcquireAsync("busy"));
+        await Cluster.PassAsync(10.Seconds());
+        // One client may be above the average, so it gets the requests of two.
+        Rules.RequestsWhileWaiting.Times(2).Check(World, Cluster.Network.Calls - calls, "requests of a client that waits 10 s for a lock");
+        await Cluster.ReleasesLockAsync(first, "busy");
+        await Cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"busy\"", waiting);
+    }
+
     // Each client releases the lock at once, so it is free again when the others learn that they have lost.
     private async Task RaceAsync(string name)
     {
         var waiting = Cluster.Clients.Select(client => (Client: client, Has: Cluster.RunAsync(() => client.AcquireAsync(name)))).ToList();
-        var (limit, what) = (Limits.EverybodysTurn, "a lock that several clients want");
+        var (limit, what) = (Rules.EverybodysTurn, "a lock that several clients want");
         while (waiting.Count > 0)
         {
-            await Cluster.WithinAsync(limit, what, $"\"{name}\"", Task.WhenAny(waiting.Select(one => one.Has)), Handout.See("no-lock"));
+            await Cluster.WithinAsync(limit, what, $"\"{name}\"", Task.WhenAny(waiting.Select(one => one.Has)));
             var winner = waiting.Find(one => one.Has.IsCompleted);
             waiting.Remove(winner);
-            var release = winner.Client.ReleaseAsync(name);
-            await Cluster.WithinAsync(Limits.FreeLock, "the end of a release", $"{winner.Client}", release, Handout.See("no-lock"));
-            (limit, what) = (Limits.FreeLock, "a lock that was released");
+            await Cluster.ReleasesLockAsync(winner.Client, name);
+            (limit, what) = (Rules.FreeLock, "a lock that was released");
         }
     }
 
     // What remains of a release must not free the next turn of the same holder for a rival.
     private void TakeAgain(Holder holder)
     {
-        if (Dice.Chance(60))
-            (RandomFaults.Harms, RandomFaults.PerMille, RandomFaults.Left) = ([Harm.Lose], 400, 1);
+        if (Dice.Chance(Odds.LossInRelease))
+            (RandomFaults.Harms, RandomFaults.PerMille, RandomFaults.Left) = ([Harm.Lose], Odds.FaultsPerMille[^1], 1);
         _release(holder.Number, holder.Client, holder.Name);
-        for (int left = 8; left > 0 && _holders.Contains(holder); left--)
-            Time.Wait(30.Milliseconds());
+        for (int left = WaitsForRelease; left > 0 && _holders.Contains(holder); left--)
+            Time.Wait(Odds.HandoverMilliseconds[0].Milliseconds());
         if (_holders.Contains(holder) || _acquisitions++ >= AcquisitionsMax)
             return;
         _acquire(holder.Number, holder.Client, holder.Name);
         if (_holders.Count > 1)
             return;
         _acquire(0, Dice.Pick(Cluster.Clients), holder.Name);
-        Time.Wait(Dice.OneOf(150, 400).Milliseconds());
+        Time.Wait(Dice.Pick(Odds.RivalMilliseconds).Milliseconds());
     }
 
     private Holder? Find(int number, KvClient client, string name) =>
@@ -178,9 +218,9 @@ internal sealed class LockSearch : ClientSearch
     {
         long answered = holder.Client.Node.CallsAnswered;
         await holder.Client.ReleaseAsync(holder.Name, holder.Number);
-        Expect.Safety(
+        Rules.Released.Check(
             holder.Client.Node.CallsAnswered > answered,
-            $"no reply has reached {holder.Client} since it began to release \"{holder.Name}\", but the release returned at {Cluster.Locks.MarkRelease(holder.Name)}; {Handout.See("no-lock")}");
+            $"no reply has reached {holder.Client} since it began to release \"{holder.Name}\", but the release returned at {Cluster.Locks.MarkRelease(holder.Name)}");
         _holders.Remove(holder);
         holder.Done.SetResult();
     }
@@ -223,8 +263,8 @@ internal sealed class LockSearch : ClientSearch
         Sometimes("a restarted client waits for a lock that is lost", _ => _holders.Exists(
             holder => _lost.Contains(holder.Name) && holder.Client.Node.Incarnation > Cluster.Server.Incarnation));
 
-        IEnumerable<(Holder One, Holder Other)> Pairs() =>
-            _holders.SelectMany(one => _holders.Where(other => other != one && other.Name == one.Name).Select(other => (one, other)));
+        IEnumerable<(Holder One, Holder Other)> Pairs() => _holders.GroupBy(holder => holder.Name)
+            .SelectMany(rivals => rivals.SelectMany(one => rivals.Where(other => other != one).Select(other => (one, other))));
     }
 
     // One turn of a holder, from its call of AcquireAsync until its release has returned.

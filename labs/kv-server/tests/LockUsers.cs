@@ -34,7 +34,7 @@ internal sealed class LockUsers(KvCluster cluster, string name)
     {
         _isOver = true;
         return cluster.WithinAsync(
-            Limits.EverybodysTurn, "the last turn of every client with the lock", $"\"{name}\"", Task.WhenAll(_loops), Handout.See("no-lock"));
+            Rules.EverybodysTurn, "the last turn of every client with the lock", $"\"{name}\"", Task.WhenAll(_loops));
     }
 
     /// <summary>Starts no further turns, and doesn't wait for the current ones.</summary>
@@ -80,7 +80,6 @@ internal sealed class LockUsers(KvCluster cluster, string name)
         await client.PutAsync(guarded, "", found.Version);
     }
 
-    private void Inside(bool isAlone, GetReply found, KvClient client, string when) => Expect.Safety(
-        isAlone,
-        $"{client} {when} the critical section of \"{name}\" and found \"{found.Value}\" in it; {Handout.See("two-holders")}");
+    private void Inside(bool isAlone, GetReply found, KvClient client, string when) => Rules.OneHolder.Check(
+        isAlone, $"{client} {when} the critical section of \"{name}\" and found \"{found.Value}\" in it");
 }

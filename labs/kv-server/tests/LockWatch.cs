@@ -70,9 +70,8 @@ internal sealed class LockWatch(World world)
         Mark(call, "the lock has two holders");
         var crashed = other.IsAlive ? "" : " (it crashed while holding it)";
         var releasing = late is null ? "" : $", when {late.Caller} was still releasing it";
-        return new FailureException(
-            FailureKind.Safety,
-            $"{call.Caller} acquired the lock \"{call.Name}\", but {other.Caller} has held it since {TraceText.Time(other.Returned)}{crashed}{releasing}; {Handout.See("two-holders")}");
+        return Rules.OneHolder.Broken(
+            $"{call.Caller} acquired the lock \"{call.Name}\", but {other.Caller} has held it since {TraceText.Time(other.Returned)}{crashed}{releasing}");
     }
 
     private LockCall Begin(LockCall call)

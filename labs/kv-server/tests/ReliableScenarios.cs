@@ -74,9 +74,9 @@ public sealed class ReliableScenarios
             await cluster.Draw(random).PutsAsync(LikeKeys[key], $"{key}.{step}", versions[key]++, PutResult.Ok);
             var asked = random.Next(versions.Length);
             var reply = await cluster.Draw(random).GetAsync(LikeKeys[asked]);
-            Expect.Safety(
+            Rules.RightAnswer.Check(
                 reply.Version == versions[asked],
-                $"\"{LikeKeys[asked]}\" was put {versions[asked]} times, but its version is {reply.Version}; {Handout.See("wrong-answer")}");
+                $"\"{LikeKeys[asked]}\" was put {versions[asked]} times, but its version is {reply.Version}");
         }
 
         foreach (var client in clients)
@@ -99,11 +99,8 @@ public sealed class ReliableScenarios
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 100);
         await load.FinishAsync();
 
-        Expect.Progress(cluster.World, load.Oks, 100, "puts that returned Ok", Handout.See("no-answer"));
         var end = await clients[0].GetAsync("k");
-        Expect.Safety(
-            end.Version == load.Oks,
-            $"{load.Oks} puts returned Ok, but the key has version {end.Version}; {Handout.See("done-or-not")}");
+        Rules.RefusalIsFinal.Check(end.Version == load.Oks, $"{load.Oks} puts returned Ok, but the key has version {end.Version}");
 
         cluster.CheckHistory();
     }
@@ -113,10 +110,10 @@ public sealed class ReliableScenarios
     [Scenario(Part = "A")]
     public async Task A_get_sees_every_put_that_has_returned(KvCluster cluster)
     {
-        cluster.Patience = Limits.SlowOperation;
+        cluster.PatienceRule = Rules.SlowOperation;
         var clients = await cluster.StartAsync(6);
         // On a slow link, a clerk may time out and send again, so its puts can return Maybe.
-        cluster.ExpectFaults(Limits.SlowOperation);
+        cluster.ExpectFaultsWithin(Rules.SlowOperation);
         foreach (var client in clients)
         {
             var random = cluster.RandomFor(client.Id);
@@ -129,7 +126,6 @@ public sealed class ReliableScenarios
         await cluster.PassAsync(20.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks + load.Maybes >= 5);
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Oks + load.Maybes, 5, "puts that returned Ok or Maybe", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -172,28 +168,29 @@ public sealed class ReliableScenarios
         await Task.WhenAll(clients.SelectMany(client => Enumerable.Range(0, Each).Select(async number =>
         {
             var result = await client.PutByNewClerkAsync($"{client.Id}.{number}", $"{value}{client.Id:00}.{number:00000}", 0);
-            Expect.Safety(result == PutResult.Ok, $"{client} created a key, but was told {result} instead of Ok; {Handout.See("wrong-answer")}");
+            Rules.RightAnswer.Check(result == PutResult.Ok, $"{client} created a key, but was told {result} instead of Ok");
         })));
         // A clerk may have forgotten to stop a timer that sends again.
         await cluster.PassAsync(15.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, clients.Count * Each, "requests for 1,000 puts");
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, clients.Count * Each * 1200, "bytes for 1,000 puts of 1,000 bytes");
+        Rules.OneRequest.Times(clients.Count * Each).Check(cluster.World, cluster.Network.Calls - calls, "requests for 1,000 puts");
+        Rules.PutBytes.Times(clients.Count * Each).Check(
+            cluster.World, cluster.Network.Bytes - bytes, "bytes for 1,000 puts of 1,000 bytes");
 
         bytes = cluster.Network.Bytes;
         foreach (var client in clients)
             await client.PutsAsync($"{client.Id}.7", $"{value} refused", 0, PutResult.VersionMismatch);
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, clients.Count * 1200, "bytes for 20 refused puts of 1,000 bytes");
+        Rules.PutBytes.Times(clients.Count).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes for 20 refused puts of 1,000 bytes");
 
         calls = cluster.Network.Calls;
         foreach (var client in clients)
             await client.GetsAsync($"{client.Id}.7", $"{value}{client.Id:00}.00007", 1);
         await cluster.PassAsync(15.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, clients.Count, "requests for 20 gets");
+        Rules.OneRequest.Times(clients.Count).Check(cluster.World, cluster.Network.Calls - calls, "requests for 20 gets");
 
         calls = cluster.Network.Calls;
         foreach (var client in clients)
             await client.PutsAsync($"{client.Id}.7", "refused", 0, PutResult.VersionMismatch);
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, clients.Count, "requests for 20 refused puts");
+        Rules.OneRequest.Times(clients.Count).Check(cluster.World, cluster.Network.Calls - calls, "requests for 20 refused puts");
 
         cluster.CheckHistory();
     }
@@ -205,9 +202,9 @@ public sealed class ReliableScenarios
         // One put has returned. Even if it was refused, the key has the value now.
         await client.GetsAsync(key, "equal", 1);
         var results = await Task.WhenAll(puts);
-        Expect.Safety(
+        Rules.RefusalIsFinal.Check(
             results.Count(result => result == PutResult.Ok) == 1,
-            $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}; {Handout.See("done-or-not")}");
+            $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}");
     }
 
     // When the other client puts, the server has mostly answered the first get, and the reply is still under way.

@@ -18,7 +18,7 @@ public sealed class RetryScenarios
     public async Task A_put_whose_reply_was_lost_returns_maybe(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
-        cluster.ExpectFaults(Limits.Operation);
+        cluster.ExpectFaultsWithin(Rules.Operation);
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
@@ -29,9 +29,8 @@ public sealed class RetryScenarios
             blind.CutReplies();
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", 1);
-            await cluster.WithinAsync(
-                Limits.Operation, "the put to arrive", $"{blind}, round {round}", ArrivesAsync(cluster, other, key), Handout.See("no-answer"));
-            cluster.Patience = Limits.Operation;
+            await cluster.WithinAsync(Rules.Operation, "the put to arrive", $"{blind}, round {round}", ArrivesAsync(cluster, other, key));
+            cluster.PatienceRule = Rules.Operation;
             if (random.Next(2) == 0)
                 await other.PutsAsync(key, "over it", 2, PutResult.Ok);
             await StaysOpenAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), blind);
@@ -39,9 +38,9 @@ public sealed class RetryScenarios
             blind.Reconnect();
             await cluster.FinishAsync(put);
             var result = await put;
-            Expect.Safety(
+            Rules.Maybe.Check(
                 result == PutResult.Maybe,
-                $"the reply to the put of {blind} was lost, and the second request found another version, but the clerk returned {result} instead of Maybe; {Handout.See("maybe")}");
+                $"the reply to the put of {blind} was lost, and the second request found another version, but the clerk returned {result} instead of Maybe");
             await blind.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
         }
 
@@ -56,7 +55,7 @@ public sealed class RetryScenarios
     public async Task A_put_whose_request_was_lost_is_sent_again(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
-        cluster.ExpectFaults(Limits.Operation);
+        cluster.ExpectFaultsWithin(Rules.Operation);
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
@@ -70,7 +69,7 @@ public sealed class RetryScenarios
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", version);
             var missing = blind.PutAsync($"no {key}", "blind", 1);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             await StaysOpenAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), blind);
             if (isOvertaken)
                 await other.PutsAsync(key, "faster", version, PutResult.Ok);
@@ -97,7 +96,7 @@ public sealed class RetryScenarios
     public async Task A_put_is_executed_once_however_often_it_is_sent(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
-        cluster.ExpectFaults(Limits.UnreliableOperation);
+        cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
         string[] keys = ["a", "b", "c", "d"];
         await PutsAlwaysOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
@@ -117,7 +116,7 @@ public sealed class RetryScenarios
     public async Task A_clerk_repeats_its_request_until_it_gets_a_reply(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
-        cluster.ExpectFaults(Limits.Operation);
+        cluster.ExpectFaultsWithin(Rules.Operation);
         var random = cluster.RandomFor(0);
         foreach (var (round, (network, time)) in NothingGetsThrough.Index())
         {
@@ -133,19 +132,21 @@ public sealed class RetryScenarios
             var lasting = random.Between(time, time + (time / 4));
             await StaysOpenAsync(cluster, Task.WhenAny(get, put), lasting, clients[0]);
             // The limit is for half a minute, or for ten seconds if each call returns immediately.
-            var limit = Limits.RequestsWhileCutOff * lasting.Ticks / Math.Min(time.Ticks, 30.Seconds().Ticks);
-            Expect.Budget(cluster.World, clients[0].Node.Calls - calls, limit, "requests of two operations without an answer");
+            var period = Math.Min(time.Ticks, 30.Seconds().Ticks);
+            var more = Rules.RequestsWhileCutOff.Limit * (lasting.Ticks - period) / period;
+            Rules.RequestsWhileCutOff.Plus(more).Check(
+                cluster.World, clients[0].Node.Calls - calls, "requests of two operations without an answer");
 
             cluster.Profile = cluster.Reliable;
             // This changes the time of day, but not how long the clerk has waited.
             clients[0].Node.JumpClock(-3600.Seconds());
             clients[0].Reconnect();
             // The two operations may still wait for lost replies. New ones must not wait for them.
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             await clients[0].PutsAsync($"key {round}", "outdated", 0, PutResult.VersionMismatch);
             await clients[0].GetAsync($"key {round}");
             await cluster.FinishAsync(get, put);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             Resent(await put, PutResult.Ok, "was done", clients[0]);
             await clients[1].GetsAsync($"key {round}", "after", 2);
         }
@@ -154,7 +155,7 @@ public sealed class RetryScenarios
         await cluster.PassAsync(15.Seconds());
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, 0, "requests in 15 s without an operation");
+        Rules.Quiet.Check(cluster.World, cluster.Network.Calls - before, "requests in 15 s without an operation");
 
         cluster.CheckHistory();
     }
@@ -165,7 +166,7 @@ public sealed class RetryScenarios
     public async Task Many_clients_share_a_key_on_an_unreliable_network(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(10);
-        cluster.ExpectFaults(Limits.UnreliableOperation);
+        cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
         var load = new KvWorkload(cluster, "k") { GetsInTen = 2 };
         load.Start(clients);
@@ -173,12 +174,11 @@ public sealed class RetryScenarios
         await cluster.PassUntilAsync(Limits.SlowWork, () => load.Oks >= 20);
         await load.FinishAsync();
 
-        Expect.Progress(cluster.World, load.Oks, 20, "puts that returned Ok", Handout.See("no-answer"));
         cluster.Profile = cluster.Reliable;
         var end = await clients[0].GetAsync("k");
-        Expect.Safety(
+        Rules.RefusalIsFinal.Check(
             end.Version >= load.Oks && end.Version <= load.Oks + load.Maybes,
-            $"{load.Oks} puts returned Ok and {load.Maybes} returned Maybe, but the key has version {end.Version}; {Handout.See("done-or-not")}");
+            $"{load.Oks} puts returned Ok and {load.Maybes} returned Maybe, but the key has version {end.Version}");
 
         cluster.CheckHistory();
     }
@@ -196,7 +196,6 @@ public sealed class RetryScenarios
         await cluster.PassAsync(60.Seconds());
         cluster.EndFaults();
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Done, 10, "operations in 60 s", Handout.See("no-answer"));
 
         cluster.CheckHistory();
     }
@@ -214,21 +213,20 @@ public sealed class RetryScenarios
             var result = await clients[0].PutAsync(key, $"{version}", version);
             for (var maybes = 1; result == PutResult.Maybe; maybes++)
             {
-                Expect.Safety(
-                    maybes < MaybesInARow,
-                    $"{MaybesInARow} puts in a row returned Maybe, but most of them were sent only once; {Handout.See("maybe")}");
+                Rules.Maybe.Check(
+                    maybes < MaybesInARow, $"{MaybesInARow} puts in a row returned Maybe, but most of them were sent only once");
 
                 // No other client puts, so the put was executed, and another one with the same version must fail.
                 result = await clients[0].PutAsync(key, $"{version} again", version);
-                Expect.Safety(
+                Rules.RightAnswer.Check(
                     result is PutResult.VersionMismatch or PutResult.Maybe,
-                    $"version {version} of \"{key}\" was replaced, but a second put with this version was told {result}; {Handout.See("wrong-answer")}");
+                    $"version {version} of \"{key}\" was replaced, but a second put with this version was told {result}");
                 result = result == PutResult.VersionMismatch ? PutResult.Ok : result;
             }
 
-            Expect.Safety(
+            Rules.Maybe.Check(
                 result == PutResult.Ok,
-                $"a put of {clients[0]}, the only client that puts, was told {result} for the current version {version}; {Handout.See("maybe")}");
+                $"a put of {clients[0]}, the only client that puts, was told {result} for the current version {version}");
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdated;
         }
@@ -237,15 +235,15 @@ public sealed class RetryScenarios
         {
             await cluster.PassAsync(pause);
             var result = await clients[0].PutAsync(key, "outdated", version);
-            Expect.Safety(
+            Rules.RightAnswer.Check(
                 result is PutResult.VersionMismatch or PutResult.Maybe,
-                $"version {version} of \"{key}\" was replaced, but a later put with this version was told {result}; {Handout.See("wrong-answer")}");
+                $"version {version} of \"{key}\" was replaced, but a later put with this version was told {result}");
         }
     }
 
-    private static void Resent(PutResult result, PutResult right, string why, KvClient client) => Expect.Safety(
+    private static void Resent(PutResult result, PutResult right, string why, KvClient client) => Rules.Maybe.Check(
         result == right,
-        $"the first requests of {client} were lost and a later one {why}, but the clerk returned {result} instead of {right}; {Handout.See("maybe")}");
+        $"the first requests of {client} were lost and a later one {why}, but the clerk returned {result} instead of {right}");
 
     private static async Task ArrivesAsync(KvCluster cluster, KvClient watcher, string key)
     {
@@ -257,8 +255,8 @@ public sealed class RetryScenarios
     private static async Task StaysOpenAsync(KvCluster cluster, Task operation, TimeSpan time, KvClient client)
     {
         await cluster.PassAsync(time);
-        Expect.Safety(
+        Rules.NeedsReply.Check(
             !operation.IsCompleted,
-            $"an operation of {client} returned although no reply could reach it: {cluster.History.LastAnswer(client)}; {Handout.See("answer-from-nowhere")}");
+            $"an operation of {client} returned although no reply could reach it: {cluster.History.LastAnswer(client)}");
     }
 }

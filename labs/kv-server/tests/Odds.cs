@@ -1,0 +1,77 @@
+namespace Labs.KvServerLab.Tests;
+
+/// <summary>The probabilities and ranges of the searches. A single number is a percentage, unless its name says otherwise. From a list, one
+/// value is drawn.</summary>
+internal static class Odds
+{
+    public const int MovesMin = 3;
+    public const int MovesMax = 14;
+
+    // Most faults end with their round, so that later rounds still get answers.
+    public const int Recovery = 80;
+
+    // Work that begins in the middle of other work of the same client finds state that two calls share.
+    public const int SameClient = 50;
+
+    // A clerk misjudges a resend only if single messages are lost or late.
+    public const int OnlyMessageFaults = 50;
+    public const int MessageFaultsMax = 12;
+
+    // Some clerks treat a timeout differently from a call that fails at once.
+    public const int OtherLossNotice = 40;
+
+    // Hundreds of failed calls use up permits, open circuit breakers, and let growing pauses overflow.
+    public const int Outage = 1;
+
+    // This ending finds pauses between resends that are missing or too long.
+    public const int ResendLimits = 2;
+
+    // These endings find a server that waits for a client, timeouts that are too short, and needless requests or timers.
+    public const int ClientStaysAway = 8;
+    public const int LinkStaysBad = 6;
+    public const int HealthyAgain = 4;
+
+    // Large trials find tables that are full, texts that are cut off, entries that expire, and loops that give up.
+    public const int LargeClerkTrial = 16;
+    public const int LargeLockTrial = 12;
+
+    // Similar names find locks that share a key.
+    public const int UnusualNames = 35;
+
+    // A crash often takes the lock with it, and then nothing more can happen.
+    public const int NoCrashes = 60;
+
+    // A race finds a client that sleeps for too long after it has lost.
+    public const int Race = 10;
+
+    // A client that waits for a lock keeps sending requests, so long faults are costly. They find a lock that abandons an attempt.
+    public const int LongLockFaults = 3;
+    public const int LongTimeout = 8000;
+
+    // The more holders there are, the sooner one releases its lock. The next holder then needs some time to notice.
+    public const int ReleasePerHolder = 30;
+    public const int WaitAfterRelease = 70;
+
+    // A holder that acquires again right after a lossy release finds what this release has left behind.
+    public const int TakeAgainAlone = 70;
+    public const int TakeAgainAmongOthers = 15;
+    public const int LossInRelease = 60;
+
+    public static readonly int[] HandoverMilliseconds = [30, 150, 150];
+    public static readonly int[] RivalMilliseconds = [150, 400];
+
+    // Calls that overlap find a clerk that keeps a call's state in a field.
+    public static readonly int[] Overlaps = [0, 3, 10, 20];
+
+    // Slow links let requests overtake each other, and find timeouts that are too short.
+    public static readonly int[] LinkMilliseconds = [1, 10, 40, 40, 700, 2000];
+
+    // Faults last about as long as one of these times in milliseconds, which are near the timeouts that solutions use.
+    public static readonly int[] ReliableTimeouts = [20, 500];
+    public static readonly int[] ClerkTimeouts = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
+    public static readonly int[] LockTimeouts = [30, 100, 100, 1000];
+
+    public static readonly int[] FaultsPerMille = [40, 100, 200, 400];
+    public static readonly int[] OutageSeconds = [25, 70, 70];
+    public static readonly TimeSpan ShortWait = 120.Milliseconds();
+}

@@ -1,0 +1,146 @@
+namespace Labs.KvServerLab.Tests;
+
+/// <summary>The demands of the handout. A comment gives the reference's worst value in 60 trials of each staged scenario ('soak kv-server
+/// --trials 60').</summary>
+internal static class Rules
+{
+    public static readonly Rule RightAnswer = Rule.Safety(
+        "right-answer",
+        "all",
+        "Each operation returns the result that its key's version calls for. A get of a missing key returns an empty value and version 0.",
+        "wrong-answer");
+
+    public static readonly Rule KeysStay = Rule.Safety(
+        "keys-stay", "all", "A key is never removed, however old it is, and however many keys there are.", "lost-keys");
+
+    public static readonly Rule OneValue = Rule.Safety(
+        "one-value", "all", "Each version of a key has one value. So at most one put with that version succeeds.", "one-version-one-value");
+
+    public static readonly Rule NewestValue = Rule.Safety(
+        "newest-value", "all", "A get returns no older version than any client knew when the get was called.", "old-values");
+
+    public static readonly Rule OnlyPutValues = Rule.Safety(
+        "only-put-values", "all", "A get returns exactly the text that a client has put. Keys and values can be any strings.", "never-put");
+
+    public static readonly Rule RefusalIsFinal = Rule.Safety(
+        "refusal-is-final", "all", "A put that returns `Ok` was executed once. A put that is refused is never executed.", "done-or-not");
+
+    public static readonly Rule Linearizable = Rule.Safety(
+        "linearizable",
+        "all",
+        "All clients see one order: each operation takes effect at one instant between its call and its return.",
+        "not-linearizable");
+
+    // 0.10 s
+    public static readonly TimeRule Operation = Rule.Within(
+        "fast-operation",
+        "A",
+        "An operation that meets no fault takes at most {}, even while earlier operations of its clerk still wait.",
+        1.Seconds(),
+        "no-answer");
+
+    // 3.99 s
+    public static readonly TimeRule SlowOperation = Rule.Within(
+        "slow-operation", "A", "If a message takes up to 2 s each way, an operation takes at most {}.", 15.Seconds(), "no-answer");
+
+    public static readonly AmountRule OneRequest = Rule.AtMost(
+        "one-request", "A", "While nothing is wrong, an operation takes {} request, even a put that is refused.", 1, "budget");
+
+    public static readonly AmountRule PutBytes = Rule.AtMost(
+        "put-bytes", "A", "A put of 1,000 bytes costs at most {} bytes for request and reply, even if it is refused.", 1200, "budget");
+
+    public static readonly Rule NeedsReply = Rule.Safety(
+        "needs-reply", "B", "An operation returns only after a reply has come, however long that takes.", "answer-from-nowhere");
+
+    public static readonly Rule Maybe = Rule.Safety(
+        "maybe",
+        "B",
+        "A put returns `Maybe` if a resend has found another version, and the clerk can't know the result. Otherwise it never does.");
+
+    // 0.47 s
+    public static readonly TimeRule UnreliableOperation = Rule.Within(
+        "lossy-operation",
+        "B",
+        "If one message in ten is lost each way, and calls return soon after a loss, an operation takes at most {}.",
+        30.Seconds(),
+        "no-answer");
+
+    // 10.4 s
+    public static readonly TimeRule AfterFaults = Rule.Within(
+        "after-faults",
+        "B",
+        "When all faults end, the operations under way return within {}. So does one that has lost its first request on a slow link.",
+        35.Seconds(),
+        "no-answer");
+
+    // In six trials: 760 in 30 s, and 483 in 10 s in which each call returns immediately.
+    public static readonly AmountRule RequestsWhileCutOff = Rule.AtMost(
+        "few-resends",
+        "B",
+        "While no message arrives, two operations send at most {} requests in 30 s, or in 10 s if each call returns immediately.",
+        3000,
+        "budget");
+
+    public static readonly AmountRule Quiet = Rule.AtMost(
+        "quiet", "B", "From 15 s after the last call of a clerk or a lock has returned, the clients send {} requests.", 0, "budget");
+
+    // 0
+    public static readonly AmountRule IdleTurns = Rule.AtMost(
+        "idle-work",
+        "B",
+        "Operations leave no timers behind. After many of them, idle nodes have at most three times as many events in 2 s, plus {}.",
+        20,
+        "budget");
+
+    public static readonly TimeRule BadLinks = Rule.Within(
+        "bad-links",
+        "B",
+        "If a client's link stays slow, or keeps losing half of its messages, it still gets an answer or a free lock within {}.",
+        120.Seconds(),
+        "no-answer") with
+    {
+        IsAdvice = true,
+    };
+
+    public static readonly Rule OneHolder = Rule.Safety(
+        "one-holder", "C", "A lock has at most one holder, even if that holder is slow or has crashed.", "two-holders");
+
+    public static readonly Rule Released = Rule.Safety(
+        "released", "C", "`ReleaseAsync` returns only after the server has executed the release.", "no-lock");
+
+    // 0.002 s for a free lock
+    public static readonly TimeRule FreeLock = Rule.Within(
+        "fast-lock",
+        "C",
+        "Without faults, each of these takes at most {}: acquiring a free lock that no other client wants, releasing a lock, and the time "
+            + "from a release until a waiting client has the lock.",
+        5.Seconds(),
+        "no-lock");
+
+    // 2.95 s
+    public static readonly TimeRule EverybodysTurn = Rule.Within(
+        "every-turn",
+        "C",
+        "Up to ten waiting clients get the lock once each within {}, even if messages are lost, or other waiting clients have crashed.",
+        60.Seconds(),
+        "no-lock");
+
+    // About 675
+    public static readonly AmountRule RequestsWhileWaiting = Rule.AtMost(
+        "few-reads", "C", "Clients that wait 10 s for a lock send at most {} requests each, on average.", 3000, "budget");
+
+    /// <summary>Returns the rule that a check of the history belongs to.</summary>
+    public static Rule OfHistory(string check) => check switch
+    {
+        "lost-keys" => KeysStay,
+        "one-version-one-value" => OneValue,
+        "old-values" => NewestValue,
+        "never-put" => OnlyPutValues,
+        "done-or-not" => RefusalIsFinal,
+        "not-linearizable" => Linearizable,
+        "no-answer" => Operation,
+        "answer-from-nowhere" => NeedsReply,
+        "maybe" => Maybe,
+        _ => RightAnswer,
+    };
+}
