@@ -104,17 +104,15 @@ public sealed class EventualCluster : Cluster<Server>
     // ---- What must hold ------------------------------------------------------------------------------------------------------
 
     /// <summary>Waits until all servers have the same set, with all confirmed elements and without any that were never added.</summary>
-    public Task AgreeOnSetAsync(TimeSpan? within = null) =>
-        AgreeAsync(within, "all servers to hold the same set", "different-sets", ProblemOfSet);
+    public Task AgreeOnSetAsync(TimeSpan? within = null) => AgreeOnSetAsync(With(Rules.SameSet, within));
 
     /// <summary>Waits until all servers show the same total, and the total is possible.</summary>
-    public Task AgreeOnTotalAsync(TimeSpan? within = null) =>
-        AgreeAsync(within, "all servers to show the same total", "different-totals", ProblemOfTotal, ExpectedTotal);
+    public Task AgreeOnTotalAsync(TimeSpan? within = null) => AgreeOnTotalAsync(With(Rules.SameTotal, within));
 
     /// <summary>Waits until all servers show the same value of each key, and no confirmed put has a higher stamp.</summary>
     public async Task AgreeOnKeysAsync(TimeSpan? within = null)
     {
-        await AgreeAsync(within, "all servers to show the same values", "different-values", ProblemOfKeys);
+        await AgreeAsync(With(Rules.SameValues, within), "all servers to show the same values", ProblemOfKeys);
         History.CheckKeys();
     }
 
@@ -123,20 +121,38 @@ public sealed class EventualCluster : Cluster<Server>
     internal static string DescribePut(string key, string? value) =>
         value is null ? $"deletes \"{key}\"" : $"puts \"{value}\" in \"{key}\"";
 
-    // No majority is needed here. It is enough if one link works after the other.
-    protected override Exception TimedOut(TimeSpan within, string what, string see) =>
-        new FailureException(FailureKind.Liveness, $"timed out after {TraceText.Seconds(within)}, waiting for {what}{Describe()}; {see}");
+    internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
-    private Task AgreeAsync(TimeSpan? within, string what, string anchor, Func<string?> problem, Func<string>? expected = null)
+    internal Task AgreeOnSetAsync(TimeRule rule) => AgreeAsync(rule, "all servers to hold the same set", ProblemOfSet);
+
+    internal Task AgreeOnTotalAsync(TimeRule rule) => AgreeAsync(rule, "all servers to show the same total", ProblemOfTotal, ExpectedTotal);
+
+    /// <summary>Waits until all servers have the same elements, total and values. It asks only for what the trial has used, because later
+    /// parts may not be written yet.</summary>
+    internal async Task AgreeOnAllAsync()
+    {
+        await AgreeOnSetAsync();
+        if (_isCounting)
+            await AgreeOnTotalAsync();
+        await AgreeOnKeysAsync();
+    }
+
+    // No majority is needed here. It is enough if one link works after the other.
+    protected override Exception TimedOut(TimeRule rule, string what) =>
+        rule.Broken($"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what}{Describe()}");
+
+    protected override Exception TimedOut(TimeSpan within, string what, string see) => TimedOut(With(Rules.SameSet, within), what);
+
+    private Task AgreeAsync(TimeRule rule, string what, Func<string?> problem, Func<string>? expected = null)
     {
         _expected = expected;
-        return UntilAsync(within ?? Limits.Agreement, what, Name(Servers), () => (_problem = problem()) is null, Handout.See(anchor));
+        return UntilAsync(rule, what, Name(Servers), () => (_problem = problem()) is null);
     }
 
     private string? ProblemOfSet()
     {
         var invented = Servers.SelectMany(server => server.Elements ?? []).FirstOrDefault(element => !_attempted.Contains(element));
-        Expect.Safety(invented is null, $"a server has \"{invented}\", which no client added; {Handout.See("different-sets")}");
+        Rules.NothingInvented.Check(invented is null, $"a server has \"{invented}\", which no client added");
         return Convergence.ProblemOfSet([.. Servers.Select(server => server.Elements ?? [])], _confirmed, _attempted);
     }
 

@@ -4,12 +4,12 @@ namespace Labs.EventualLab.Tests;
 internal sealed class MergeSearch : ReplicaSearch
 {
     private const int CrowdMax = 300;
+    private const int AddPercent = 50;
 
     private readonly EventualCluster _cluster;
     private readonly Action<Server, string> _add;
     private readonly Action<Server, int> _addMany;
     private readonly Action<Server, int> _count;
-    private readonly Action<Server> _leaveOut;
     private Server? _absent;
 
     public MergeSearch(EventualCluster cluster)
@@ -26,7 +26,8 @@ internal sealed class MergeSearch : ReplicaSearch
             }));
         _count = Steps.Define("{} counts {}", servers, StepWord.Number(-int.MaxValue, int.MaxValue), (server, change) =>
             Operate(server, () => cluster.CountAsync(server, change)));
-        _leaveOut = Steps.Define("after the repair, the others must first agree without {}", servers, server => _absent = server);
+        // Saved plans can have this step. The search draws an ending in its place.
+        Steps.Define("after the repair, the others must first agree without {}", servers, server => _absent = server);
         DefineStart("two servers change the total, and exchange their changes", () =>
         {
             _count(cluster.Servers[0], 5);
@@ -35,14 +36,14 @@ internal sealed class MergeSearch : ReplicaSearch
             _count(cluster.Servers[0], -4);
             Time.Wait(300.Milliseconds());
         });
+        new StoreEndings(cluster, () => Operations).Define(Endings);
+        Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 
     protected override void DrawOperation()
     {
         var server = Dice.Pick(_cluster.Servers);
-        if (_absent is null && Dice.Chance(2))
-            _leaveOut(server);
-        else if (Dice.Chance(50))
+        if (Dice.Chance(AddPercent))
             _add(server, DrawValue());
         else
             _count(server, DrawChange());
@@ -78,11 +79,10 @@ internal sealed class MergeSearch : ReplicaSearch
         foreach (var server in rest)
             await AddAsync(server, $"of {server} without {absent}");
         await _cluster.UntilAsync(
-            Limits.Agreement,
+            Rules.SameSet,
             "the connected servers to have each other's elements",
             $"{absent} is cut off",
-            () => rest.All(server => rest.All(other => server.Elements?.Contains($"of {other} without {absent}") == true)),
-            Handout.See("different-sets"));
+            () => rest.All(server => rest.All(other => server.Elements?.Contains($"of {other} without {absent}") == true)));
         _cluster.EndFaults();
     }
 
@@ -90,8 +90,8 @@ internal sealed class MergeSearch : ReplicaSearch
     {
         int life = server.Node.Incarnation;
         await _cluster.AddAsync(server, element);
-        Expect.Safety(
+        Rules.Alone.Check(
             server.Node.Incarnation != life || server.Elements?.Contains(element) != false,
-            $"{server} has added \"{element}\", but doesn't have it; {Handout.See("alone")}");
+            $"{server} has added \"{element}\", but doesn't have it");
     }
 }

@@ -3,12 +3,9 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The base of this lab's searches: servers can meet every fault, and each plan mixes operations, pauses and faults.</summary>
 internal abstract class ReplicaSearch : PlanSearch
 {
-    private static readonly IReadOnlyList<IReadOnlyList<string>> KeySets = [["k"], ["k"], ["k", "l"], ["k", "l"], ["", "k", "K", "k l"]];
-
     private readonly IReadOnlyList<SimulatedNode> _servers;
-    private readonly Action<int> _sleep;
     private IReadOnlyList<string> _keys = [];
-    private int _equalPercent;
+    private ReplicaOdds _odds = new(0, 0, 0);
     private int _values;
 
     protected ReplicaSearch(Cluster cluster, IEnumerable<NodeHandle> servers)
@@ -17,7 +14,8 @@ internal abstract class ReplicaSearch : PlanSearch
         _servers = [.. servers.Select(server => server.Node)];
         Faults.Allow(Harm.All, _servers);
         RandomFaults.Timeout = 600.Milliseconds();
-        _sleep = Steps.Define("all machines sleep for {} minutes", StepWord.Number(1, 120), Sleep);
+        // Saved plans can have this step. Large trials let time pass in its place.
+        Steps.Define("all machines sleep for {} minutes", StepWord.Number(1, 120), Sleep);
         Sometimes("a server crashes while a message to it is held", _ => Messages.Held.Any(message => !message.To.IsUp));
         Sometimes("two servers hear of each other only through a third", _ => _servers.Any(one => _servers.Any(other =>
             !World.Network.IsConnected(one, other)
@@ -26,21 +24,21 @@ internal abstract class ReplicaSearch : PlanSearch
 
     protected sealed override void Draw()
     {
-        (_keys, _equalPercent) = (Dice.Pick(KeySets), Dice.OneOf(0, 0, 30, 60, 80));
-        var (waitPercent, faultPercent) = (Dice.OneOf(15, 35, 60), Dice.OneOf(5, 15, 30));
+        _keys = Dice.Chance(ReplicaOdds.UnusualKeysPercent) ? Dice.Pick(UnusualTexts.Groups) : Dice.OneOf<string[]>(["k"], ["k", "l"]);
+        _odds = ReplicaOdds.Draw(Dice);
         RandomFaults.DrawStyle();
         DrawStyle();
         // In a short plan, no later operation covers the damage.
         int length = Dice.Between(4, Dice.OneOf(8, 30, 30));
-        int split = Dice.Chance(35) ? Dice.Between(1, length) : 0;
+        int split = Dice.Chance(ReplicaOdds.SplitPercent) ? Dice.Between(1, length) : 0;
         for (int left = length; left > 0; left--)
         {
             if (--split == 0)
                 DrawSplit(Dice.Pick(_servers));
             DrawOperation();
-            if (Dice.Chance(faultPercent))
+            if (Dice.Chance(_odds.Fault))
                 DrawFault(Dice.Pick(_servers));
-            if (Dice.Chance(waitPercent))
+            if (Dice.Chance(_odds.Wait))
                 Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(60, 150, 150, 500).Milliseconds()));
         }
     }
@@ -58,7 +56,7 @@ internal abstract class ReplicaSearch : PlanSearch
 
     protected string DrawKey() => Dice.Pick(_keys);
 
-    protected string DrawValue() => Dice.Chance(_equalPercent) ? Dice.OneOf("x", "x", "X", "") : $"v{++_values}";
+    protected string DrawValue() => Dice.Chance(_odds.Equal) ? Dice.OneOf("x", "x", "X", "") : $"v{++_values}";
 
     // Nothing may be forgotten because it is old. While all nodes are paused, time costs nothing.
     private void Sleep(int minutes)
@@ -76,8 +74,7 @@ internal abstract class ReplicaSearch : PlanSearch
     // One server is apart, and all work on. Much time or many changes may tempt a server to forget some, or to refuse them.
     private void DrawSplit(SimulatedNode apart)
     {
-        // The split may cut an exchange in two: some of these changes have got through, and others haven't.
-        if (Dice.Chance(50))
+        if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
             DrawOperations(Dice.OneOf(2, 4, 6));
             Time.Wait(Dice.Between(1.Milliseconds(), 150.Milliseconds()));
@@ -85,11 +82,12 @@ internal abstract class ReplicaSearch : PlanSearch
 
         Faults.Separate([apart], _servers, SearchFaults.Forever);
         DrawOperations(Dice.OneOf(0, 0, 4));
-        if (Dice.Chance(30))
+        if (Dice.Chance(ReplicaOdds.LongSplitPercent))
             Time.Wait(Dice.OneOf(6, 12, 25).Seconds());
         DrawOperations(Dice.OneOf(0, 4, 8, 12));
-        if (Dice.Chance(15))
+        if (Dice.Chance(ReplicaOdds.CrowdPercent))
             DrawCrowd();
+        Scale.DrawNow();
         Faults.Recover(apart);
     }
 
@@ -101,13 +99,11 @@ internal abstract class ReplicaSearch : PlanSearch
 
     private void DrawFault(SimulatedNode server)
     {
-        if (Dice.Chance(10))
-            _sleep(Dice.OneOf(2, 15, 120));
-        else if (Dice.Chance(20) && RandomFaults.OldMessage(server) is { } old)
+        if (Dice.Chance(ReplicaOdds.OldMessagePercent) && RandomFaults.OldMessage(server) is { } old)
             Messages.Deliver(old);
-        else if (Dice.Chance(25))
+        else if (Dice.Chance(ReplicaOdds.RestartPercent))
             Faults.Crash(server, TimeSpan.Zero);
-        else if (Dice.Chance(25))
+        else if (Dice.Chance(ReplicaOdds.SomeLinksPercent))
             Faults.Separate([server], [.. Dice.SomeOf(_servers)], RandomFaults.Duration());
         else
             RandomFaults.HarmNode(server);

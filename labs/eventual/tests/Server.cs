@@ -20,7 +20,7 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
     {
         var told = elements.ToHashSet();
         var problem = Convergence.ProblemOfSet([Elements ?? []], told, told)?.Replace("server 0", "it", StringComparison.Ordinal);
-        Expect.Safety(problem is null, $"{this} could reach no other server, but {problem}; {Handout.See("alone")}");
-        Expect.Safety(Total == total, $"{this} could reach no other server and counted {total}, but shows {Total}; {Handout.See("alone")}");
+        Rules.Alone.Check(problem is null, $"{this} could reach no other server, but {problem}");
+        Rules.Alone.Check(Total == total, $"{this} could reach no other server and counted {total}, but shows {Total}");
     }
 }

@@ -38,11 +38,10 @@ public sealed class SessionClient : NodeHandle
 
     /// <summary>Asks a server repeatedly until it has everything that this session has seen.</summary>
     public Task<Answer> GetsAsync(Server server, string key, Func<Answer, bool>? isExpected = null) => _cluster.UntilAsync(
-        Limits.Agreement,
+        Rules.CatchUp,
         "a server to answer a session",
         () => GetAsync(server, key),
         answer => answer.Status == AnswerStatus.Ok && isExpected?.Invoke(answer) != false,
-        Handout.See("no-answer"),
         answer => $"{this} gets \"{key}\" from {server}, and the last answer is {answer}");
 
     /// <summary>Puts a key on a server repeatedly until the server has accepted the put.</summary>
@@ -51,11 +50,10 @@ public sealed class SessionClient : NodeHandle
         // A put without an answer may still be executed later, so the next attempt has another value.
         var lost = 0;
         await _cluster.UntilAsync(
-            Limits.Agreement,
+            Rules.CatchUp,
             "a server to accept a put",
             () => PutAsync(server, key, lost == 0 ? value : $"{value}, again {lost}"),
             answer => IsDone(answer.Status),
-            Handout.See("no-answer"),
             answer => $"{this} puts \"{key}\" on {server}, and the last answer is {answer}");
 
         bool IsDone(AnswerStatus status)
@@ -68,7 +66,8 @@ public sealed class SessionClient : NodeHandle
     private async Task<Answer> AskAsync(string what, Func<ISession, Task<Answer>> ask)
     {
         var coming = Node.InvokeAsync(ask);
-        await _cluster.WithinAsync(Limits.Answer, "the end of an operation", what, coming, Handout.See("no-answer"));
-        return await coming ?? throw Expect.Unsafe(_cluster.World, $"{what} and is told null instead of an answer; {Handout.See("no-answer")}");
+        await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "the end of an operation", what, coming);
+        return await coming
+            ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");
     }
 }

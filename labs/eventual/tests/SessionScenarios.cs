@@ -195,8 +195,8 @@ public sealed class SessionScenarios
     {
         var put = await client.PutAsync(server, "stayed", value);
         var get = await client.GetAsync(server, "stayed");
-        Expect.Safety(
+        Rules.Behind.Check(
             put.Status == AnswerStatus.Ok && get.Status == AnswerStatus.Ok,
-            $"{server} has all that {client} has seen, but told it {put.Status} and {get.Status}; {Handout.See("behind")}");
+            $"{server} has all that {client} has seen, but told it {put.Status} and {get.Status}");
     }
 }

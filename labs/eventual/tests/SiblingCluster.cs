@@ -4,6 +4,8 @@ namespace Labs.EventualLab.Tests;
 /// left.</summary>
 public sealed class SiblingCluster : Cluster<SiblingServer>
 {
+    private static readonly Rule NothingInvented = Rules.NothingInvented.WithHints("different-siblings");
+
     private readonly Dictionary<string, SiblingHistory> _keys = [];
     private string? _problem;
 
@@ -56,17 +58,19 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
 
     /// <summary>Waits until all servers have exactly the values that no write has replaced.</summary>
     public Task AgreeAsync(TimeSpan? within = null) => UntilAsync(
-        within ?? Limits.Agreement,
+        EventualCluster.With(Rules.SameSiblings, within),
         "all servers to have the values that no write has replaced",
         Name(Servers),
-        () => (_problem = Problem()) is null,
-        Handout.See("different-siblings"));
+        () => (_problem = Problem()) is null);
 
     public override string Describe() => _problem is null ? "" : $": {_problem}";
 
     // No majority is needed here.
+    protected override Exception TimedOut(TimeRule rule, string what) =>
+        rule.Broken($"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what}{Describe()}");
+
     protected override Exception TimedOut(TimeSpan within, string what, string see) =>
-        new FailureException(FailureKind.Liveness, $"timed out after {TraceText.Seconds(within)}, waiting for {what}{Describe()}; {see}");
+        TimedOut(EventualCluster.With(Rules.SameSiblings, within), what);
 
     private string? Problem()
     {
@@ -99,7 +103,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     private static void Check(SiblingHistory history, SiblingServer server, IReadOnlyList<string> values)
     {
         var invented = history.InventedIn(values);
-        Expect.Safety(invented is null, $"{server} has \"{invented}\", which no client wrote; {Handout.See("different-siblings")}");
+        NothingInvented.Check(invented is null, $"{server} has \"{invented}\", which no client wrote");
     }
 
     private static Siblings Write(ISiblingStore store, string key, string value, string context)
@@ -117,7 +121,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         {
             var answer = await server.Node.InvokeAsync(call);
             if (answer is not { Values: not null, Context: not null })
-                throw Expect.Unsafe(World, $"{what}, and the answer is null or contains null; {Handout.See("different-siblings")}");
+                throw NothingInvented.Fail(World, $"{what}, and the answer is null or contains null");
             if (World.Tester.IsLogging)
                 World.NoteOperation(server.Node, "return", describe(answer), key, begun);
             return answer;

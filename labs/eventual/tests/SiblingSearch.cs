@@ -4,6 +4,11 @@ namespace Labs.EventualLab.Tests;
 internal sealed class SiblingSearch : ReplicaSearch
 {
     private const int Clients = 3;
+    private const int WritePercent = 80;
+
+    // Crossing writes of equal texts find merges that take two values for one.
+    private const int CrossingPercent = 5;
+    private const int EqualCrossingPercent = 80;
 
     private readonly SiblingCluster _cluster;
     private readonly Action<int, string, SiblingServer> _read;
@@ -21,6 +26,13 @@ internal sealed class SiblingSearch : ReplicaSearch
         _write = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
             Operate(server, () => cluster.WriteAsync(server, key, value, Seen(client, key))));
         Sometimes("a server has three siblings", _ => cluster.Servers.Any(server => server.ValuesOf("k").Count >= 3));
+        Endings.Quiet(percent: 30, async () =>
+        {
+            await Operations;
+            await cluster.AgreeAsync();
+        });
+        // The check of siblings takes cubic time in the number of equal writes, so steps are not repeated.
+        Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargePercent);
     }
 
     // Some clients read before they write, and others keep what they have read after their last write.
@@ -29,13 +41,13 @@ internal sealed class SiblingSearch : ReplicaSearch
     protected override void DrawOperation()
     {
         var (client, key, server) = (Dice.Between(0, Clients - 1), DrawKey(), Dice.Pick(_cluster.Servers));
-        if (Dice.Chance(5))
+        if (Dice.Chance(CrossingPercent))
             DrawCrossing(key, [server, Dice.Pick(_cluster.Servers)]);
         if (Dice.Chance(_readPercent))
             _read(client, key, Dice.Pick(_cluster.Servers));
-        if (Dice.Chance(80))
+        if (Dice.Chance(WritePercent))
             _write(client, DrawValue(), key, server);
-        if (Dice.Chance(80 - _readPercent))
+        if (Dice.Chance(WritePercent - _readPercent))
             _read(client, key, server);
     }
 
@@ -54,7 +66,7 @@ internal sealed class SiblingSearch : ReplicaSearch
         string value = DrawValue();
         for (int client = 0; client < 2; client++)
         {
-            _write(client, Dice.Chance(80) ? value : DrawValue(), key, servers[client]);
+            _write(client, Dice.Chance(EqualCrossingPercent) ? value : DrawValue(), key, servers[client]);
             _read(client, key, servers[client]);
         }
 

@@ -27,8 +27,10 @@ public sealed class SpreadScenarios
         }
 
         cluster.ConnectOnly();
-        await cluster.AgreeOnSetAsync(TimeSpan.Zero);
-        await cluster.AgreeOnTotalAsync(TimeSpan.Zero);
+        // Each link has had its time.
+        var now = EventualCluster.With(Rules.Link, TimeSpan.Zero);
+        await cluster.AgreeOnSetAsync(now);
+        await cluster.AgreeOnTotalAsync(now.WithHints("different-totals"));
     }
 
     /// <summary>Two halves that were separated for half a minute soon agree, and send only the elements that differ.</summary>
@@ -54,11 +56,8 @@ public sealed class SpreadScenarios
         await cluster.AgreeOnSetAsync();
         await cluster.PassAsync(1.Seconds());
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
-        Expect.Budget(
-            cluster.World,
-            cluster.Network.Bytes - bytes,
-            (2 * Each * Limits.BytesPerElement) + (seconds * Limits.QuietBytes),
-            "bytes until two halves agreed that differed in 20 elements");
+        Rules.BytesPerElement.Times(2 * Each).Plus(seconds * Limits.QuietBytes).Check(
+            cluster.World, cluster.Network.Bytes - bytes, "bytes until two halves agreed that differed in 20 elements");
     }
 
     /// <summary>Servers that agree send few messages and few bytes.</summary>
@@ -70,8 +69,8 @@ public sealed class SpreadScenarios
         await cluster.PassAsync(1.Seconds());
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
         await cluster.PassAsync(5.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, 5 * Limits.QuietCalls, "requests in 5 s in which nothing changed");
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, 5 * Limits.QuietBytes, "bytes in 5 s in which nothing changed");
+        Rules.QuietCalls.Times(5).Check(cluster.World, cluster.Network.Calls - calls, "requests in 5 s in which nothing changed");
+        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes in 5 s in which nothing changed");
 
         await cluster.AddAsync(cluster.Servers[0], "after the pause");
         await cluster.AgreeOnSetAsync();

@@ -64,8 +64,13 @@ internal sealed class StoreHistory(World world)
 
     /// <summary>Checks that all sessions have kept their guarantees.</summary>
     /// <param name="least">The minimum number of gets that could have shown a violation.</param>
-    public void Check(int least) =>
-        Expect.Progress(world, Check(_operations) + _leftOut, least, "gets that had to show something", Handout.See("no-answer"));
+    public void Check(int least)
+    {
+        if (Check(_operations) + _leftOut is var gets && gets >= least)
+            return;
+        string seen = $"only {gets} gets had a result that could show a broken guarantee, but this scenario leads to at least {least}";
+        throw new FailureException(FailureKind.Liveness, Rules.CatchUp.Describe(seen)) { DependsOnEarlierFaults = true };
+    }
 
     /// <summary>Checks the values and stamps of each key separately, because only part C demands an order between keys.</summary>
     public void CheckKeys()
@@ -85,7 +90,7 @@ internal sealed class StoreHistory(World world)
                     Note(shown.Call, "conflict", anomaly.Summary, shown.Ended);
             }
 
-            throw Expect.Unsafe(world, $"{anomaly.InOneSentence(Time, NameOf)}; {Handout.See(AnchorOf(anomaly.Guarantee))}");
+            throw RuleOf(anomaly.Guarantee).Fail(world, anomaly.InOneSentence(Time, NameOf));
         }
 
         return result.Tested;
@@ -100,17 +105,18 @@ internal sealed class StoreHistory(World world)
         _operations.Add(operation);
         if (!world.Tester.IsLogging)
             return;
-        var told = operation.IsUncertain ? "no answer" : $"{(operation.Value is { } value ? $"\"{value}\"" : "nothing")}, stamp {operation.Version}";
+        var told = operation.IsUncertain
+            ? "no answer" : $"{(operation.Value is { } value ? $"\"{value}\"" : "nothing")}, stamp {operation.Version}";
         _shown.Add(operation, (call, Note(call, "return", told)));
     }
 
     private int Note(StoreCall call, string kind, string text, int cause = 0) =>
         world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
 
-    private static string AnchorOf(SessionGuarantee guarantee) => guarantee switch
+    private static Rule RuleOf(SessionGuarantee guarantee) => guarantee switch
     {
-        SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => "older-values",
-        SessionGuarantee.HonestStamps => "stamps",
-        _ => "something-is-missing",
+        SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => Rules.OlderValues,
+        SessionGuarantee.HonestStamps => Rules.Stamps,
+        _ => Rules.SomethingIsMissing,
     };
 }

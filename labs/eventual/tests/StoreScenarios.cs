@@ -133,7 +133,8 @@ public sealed class StoreScenarios
         for (var round = 0; round < 40; round++)
         {
             var random = cluster.RandomFor(round);
-            await cluster.PutAsync(others[random.Next(others.Count)], $"key {random.Next(10)}", random.Next(5) == 0 ? null : $"value {round}");
+            await cluster.PutAsync(
+                others[random.Next(others.Count)], $"key {random.Next(10)}", random.Next(5) == 0 ? null : $"value {round}");
             await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds()));
         }
 
@@ -156,7 +157,7 @@ public sealed class StoreScenarios
         await cluster.PassAsync(1.Seconds());
         var bytes = cluster.Network.Bytes;
         await cluster.PassAsync(5.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, 5 * Limits.QuietBytes, "bytes in 5 s in which no key was put");
+        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes in 5 s in which no key was put");
     }
 
     /// <summary>All servers agree on keys, set and total after a random mix of all faults.</summary>
@@ -200,11 +201,8 @@ public sealed class StoreScenarios
 
         await cluster.AgreeOnKeysAsync();
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
-        Expect.Budget(
-            cluster.World,
-            cluster.Network.Bytes - bytes,
-            (Puts * Limits.BytesPerPut) + (seconds * Limits.QuietBytes),
-            "bytes while 20 short values were put");
+        Rules.BytesPerPut.Times(Puts).Plus(seconds * Limits.QuietBytes).Check(
+            cluster.World, cluster.Network.Bytes - bytes, "bytes while 20 short values were put");
     }
 
     // Another server puts the key several times, so its stamps are clearly higher. This server gets these puts, and then crashes.
@@ -219,7 +217,8 @@ public sealed class StoreScenarios
         server.Restart();
         var stamp = await cluster.PutAsync(server, "key", "newest");
         if (stamp <= seen)
-            throw Expect.Unsafe(cluster.World, $"{server} had \"key\" with stamp {seen}, crashed, and gave its next put only stamp {stamp}; {Handout.See("stamps")}");
+            throw Rules.Stamps.Fail(
+                cluster.World, $"{server} had \"key\" with stamp {seen}, crashed, and gave its next put only stamp {stamp}");
 
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();

@@ -3,6 +3,15 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The search of parts B and C: puts and deletions, directly on servers or by sessions that move.</summary>
 internal sealed class StoreSearch : ReplicaSearch
 {
+    private const int AddPercent = 10;
+    private const int DeletePercent = 25;
+    private const int SessionGetPercent = 55;
+    private const int SessionDeletePercent = 30;
+
+    // A server that restarts between two operations of a session may have forgotten what it has shown.
+    private const int CrashBetweenPercent = 15;
+    private const int StayPercent = 50;
+
     private readonly EventualCluster _cluster;
     private readonly IReadOnlyList<SessionClient> _clients;
     private readonly Action<Server, string, string> _put;
@@ -37,6 +46,8 @@ internal sealed class StoreSearch : ReplicaSearch
             cluster.Servers.Select(server => server.Find(key)?.Stamp).Where(stamp => stamp > 0).Distinct().Count() > 1));
         if (clients > 0)
             Sometimes("a session meets a server that is behind", _ => _wasBehind);
+        new StoreEndings(cluster, () => Operations).Define(Endings);
+        Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 
     protected override void DrawOperation()
@@ -45,9 +56,9 @@ internal sealed class StoreSearch : ReplicaSearch
         if (_clients.Count == 0)
         {
             // The set and the store must not mix, even if an element is also a key.
-            if (Dice.Chance(10))
+            if (Dice.Chance(AddPercent))
                 _add(server, key);
-            else if (Dice.Chance(25))
+            else if (Dice.Chance(DeletePercent))
                 _delete(server, key);
             else
                 _put(server, DrawValue(), key);
@@ -58,15 +69,15 @@ internal sealed class StoreSearch : ReplicaSearch
         // Several operations in a row make one put depend on another.
         for (int left = Dice.OneOf(1, 2, 2, 3); left > 0 && IsReady(client); left--)
         {
-            if (Dice.Chance(55))
+            if (Dice.Chance(SessionGetPercent))
                 _sessionGets(client, key, server);
-            else if (Dice.Chance(30))
+            else if (Dice.Chance(SessionDeletePercent))
                 _sessionDeletes(client, key, server);
             else
                 _sessionPuts(client, DrawValue(), key, server);
-            if (left > 1 && Dice.Chance(15))
+            if (left > 1 && Dice.Chance(CrashBetweenPercent))
                 Faults.Crash(server.Node, TimeSpan.Zero);
-            (server, key) = (Dice.Chance(50) ? server : Dice.Pick(_cluster.Servers), DrawKey());
+            (server, key) = (Dice.Chance(StayPercent) ? server : Dice.Pick(_cluster.Servers), DrawKey());
         }
     }
 
@@ -89,9 +100,9 @@ internal sealed class StoreSearch : ReplicaSearch
     {
         var status = (await ask()).Status;
         _wasBehind |= status == AnswerStatus.Behind;
-        Expect.Safety(
+        Rules.Behind.Check(
             status != AnswerStatus.Behind || (_homes.TryGetValue(client, out var home) && home != server),
-            $"{server} has all that {client} has seen, but told it Behind; {Handout.See("behind")}");
+            $"{server} has all that {client} has seen, but told it Behind");
         if (status != AnswerStatus.Behind)
             _homes[client] = status == AnswerStatus.Ok ? server : null;
     });
