@@ -53,7 +53,7 @@ public record Rule
     public static Rule Safety(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
         new(FailureKind.Safety, id, table, sentence, hints ?? id, path);
 
-    /// <summary>Creates a rule about something that must happen, but has no limit of its own.</summary>
+    /// <summary>Creates a rule about something that must happen, but has no separate limit.</summary>
     /// <inheritdoc cref="Safety"/>
     public static Rule Progress(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
         new(FailureKind.Liveness, id, table, sentence, hints ?? id, path);

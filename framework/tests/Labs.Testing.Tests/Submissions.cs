@@ -76,14 +76,14 @@ internal static class Submissions
         [.. HostReferences.Select(type => MetadataReference.CreateFromFile(type.Assembly.Location))]);
 
     /// <summary>Compiles and loads a suite for the toy lab whose lab.json lists these scenarios.</summary>
-    public static Suite LoadSuite(string source, string[] listed)
+    public static Suite LoadSuite(string source, string[] listed, string demands = "")
     {
         var image = CompileSuite("Suite", source);
         string path = Path.Combine(Directory.CreateTempSubdirectory("labs-").FullName, Lab.FileName);
         string scenarios = string.Join(',', listed.Select(name => $$"""{ "name": "{{name}}", "points": 1, "trials": 20 }"""));
         File.WriteAllText(path, $$"""
             {
-              "name": "toy", "title": "A toy", "assembly": "Labs.Toy", "owns": [],
+              "name": "toy", "title": "A toy", "assembly": "Labs.Toy", "owns": [], "demands": [{{demands}}],
               "parts": [{ "name": "A", "title": "A" }], "scenarios": [{{scenarios}}]
             }
             """);

@@ -49,7 +49,7 @@ internal sealed class LargeSteps
         search.Gate.Passes = message => !IsLost(message) && passes(message);
     }
 
-    /// <summary>What differs between the repetitions of a step.</summary>
+    /// <summary>The difference between the repetitions of a step.</summary>
     public enum Change
     {
         Nothing,
