@@ -14,6 +14,9 @@ internal sealed record ChildKind(string Verb, JsonSerializerContext Json)
     /// <summary>The runtime's settings of sizes in bytes, by the names of their environment variables.</summary>
     public IReadOnlyList<(string Name, long Bytes)> Sizes { get; init; } = [];
 
+    /// <summary>The number of calls after which the runtime optimizes a method; null for its default.</summary>
+    public int? CallsBeforeOptimizing { get; init; }
+
     /// <summary>The access that the process keeps in its sandbox.</summary>
     public SandboxAccess Access { get; init; } = SandboxAccess.Reading();
 }

@@ -74,6 +74,8 @@ internal static class ChildStart
             command.Environment[name] = "0";
         foreach (var (name, bytes) in kind.Sizes.Append(("DOTNET_GCHeapHardLimit", memory)))
             command.Environment[name] = bytes.ToString("x", CultureInfo.InvariantCulture);
+        if (kind.CallsBeforeOptimizing is { } calls)
+            command.Environment["DOTNET_TC_CallCountThreshold"] = calls.ToString("x", CultureInfo.InvariantCulture);
         kind.Access.WriteTo(command.Environment);
         return command;
     }

@@ -12,7 +12,9 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
     public const string Verb = "compiler";
 
     /// <summary>The process that compiles.</summary>
-    public static readonly ChildKind Compiling = new(Verb, CompilerJson.Default);
+    /// <remarks>By default, the runtime would optimize thousands of Roslyn's methods during the first compilations, which takes much longer
+    /// than these do.</remarks>
+    public static readonly ChildKind Compiling = new(Verb, CompilerJson.Default) { CallsBeforeOptimizing = 10_000 };
 
     /// <summary>The process that reads submissions with archives, because a damaged archive can fill the memory.</summary>
     public static readonly ChildKind Unpacking = Compiling with { Access = new SandboxAccess(Readable: null) };
