@@ -4,8 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// guarantees are lost and which remain.</summary>
 public sealed class AsynchronousScenarios
 {
-    // The handout says that a reply can take 100 ms.
-    private static readonly TimeSpan Way = 45.Milliseconds();
+    private static readonly TimeSpan Way = Durations.SlowLink;
 
     /// <summary>An asynchronous append is faster than a synchronous one by the round trip to the backup.</summary>
     /// <remarks>Each message between primary and backup takes 45 ms. Usual bugs: the asynchronous primary waits for its backup; the
@@ -33,15 +32,14 @@ public sealed class AsynchronousScenarios
 
         var (synchronous, asynchronous) = (waits[0], waits[1]);
         cluster.World.Note($"an append takes {synchronous.TotalMilliseconds:0.0} ms synchronously and {asynchronous.TotalMilliseconds:0.0} ms asynchronously");
-        Expect.Safety(
+        Rules.Consent.Check(
             synchronous >= 2 * Way,
-            $"a synchronous append took {synchronous.TotalMilliseconds:0.0} ms, but a message to the backup and its reply take {2 * Way.TotalMilliseconds} ms: it was answered before the backup had it; {Handout.See("answer-without-backup")}");
-        Expect.Budget(
+            $"a synchronous append took {synchronous.TotalMilliseconds:0.0} ms, but a message to the backup and its reply take {2 * Way.TotalMilliseconds} ms: it was answered before the backup had it");
+        Rules.FastAppend.Check(
             cluster.World,
             (long)asynchronous.TotalMicroseconds,
-            Limits.AsynchronousAppend,
             "microseconds of an asynchronous append",
-            $"check what an append waits for; {Handout.See("budget")}");
+            "check what an append waits for");
     }
 
     /// <summary>In asynchronous mode, an answered append is lost if the primary crashes before its backup has it; in synchronous mode,
@@ -64,7 +62,7 @@ public sealed class AsynchronousScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
             cluster.Network.Cut(primary, backup);
             var isAsynchronous = mode == ReplicationMode.Asynchronous;
-            cluster.Patience = isAsynchronous ? Limits.Operation : null;
+            cluster.PatienceRule = isAsynchronous ? Rules.Operation : null;
             var write = writer.AppendAsync("k", Appends.Text(writer.Id, 1));
             if (isAsynchronous)
                 await write;
@@ -74,7 +72,7 @@ public sealed class AsynchronousScenarios
             await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
             cluster.Patience = null;
             await service.FinishAsync(write);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             var value = await reader.GetAsync("k");
             if (!isAsynchronous)
             {
@@ -83,9 +81,9 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
-            Expect.Safety(
+            Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
-                $"an append was answered while its primary could not reach its backup, the primary crashed, but the next one returns \"{value}\", which it can't have received; {Handout.See("nothing-lost")}");
+                $"an append was answered while its primary could not reach its backup, the primary crashed, but the next one returns \"{value}\", which it can't have received");
         }
     }
 
@@ -115,22 +113,22 @@ public sealed class AsynchronousScenarios
                 service.Cut(old, service.Node(view.Backup));
             await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
             writer.ReachOnly(service.Node(view.Backup));
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", "new");
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 500.Milliseconds()));
             if (mode == ReplicationMode.Asynchronous)
             {
                 // However long it hears nothing, it believes that it is the primary.
                 await cluster.PassAsync(10.Seconds());
-                cluster.Patience = Limits.Operation;
+                cluster.PatienceRule = Rules.Operation;
                 var value = await asker.GetAsync("k");
-                Expect.Safety(
+                Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                     value == "old" && !service.IsLinearizable(),
-                    $"a replaced primary that doesn't know it returned \"{value}\", but it has only \"old\"; {Handout.See("nothing-lost")}");
+                    $"a replaced primary that doesn't know it returned \"{value}\", but it has only \"old\"");
                 cluster.EndFaults();
                 // Now it learns that it is idle, and refuses.
                 await cluster.PassAsync(3 * Pace.Ping);
-                cluster.Patience = Limits.Failover;
+                cluster.PatienceRule = Rules.Failover;
                 await asker.GetsAsync("k", "new", "old-primary");
                 continue;
             }
@@ -166,7 +164,7 @@ public sealed class AsynchronousScenarios
             cluster.Network.SetLatency(primary, backup, 1.Milliseconds(), 60.Milliseconds());
             if (random.Next(2) == 0)
                 cluster.Profile = cluster.Unreliable;
-            cluster.Patience = Limits.UnreliableOperation;
+            cluster.PatienceRule = Rules.UnreliableOperation;
             var first = number + 1;
             var count = random.Next(5, 25);
             for (var append = 0; append < count; append++)
@@ -190,12 +188,12 @@ public sealed class AsynchronousScenarios
             primary.Crash();
             cluster.Profile = cluster.Reliable;
             await service.ViewAsync("the backup as primary", now => now.Primary == last.Backup);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             var told = await client.GetAsync(key);
             var all = string.Concat(Enumerable.Range(first, count).Select(n => Appends.Text(client.Id, n)));
-            Expect.Safety(
+            Rules.OnlyLatestLost.Check(
                 all.StartsWith(told, StringComparison.Ordinal),
-                $"the primary crashed, and an append of {client} is missing before later ones: \"{key}\" is {TraceText.Difference(told, all)}; {Handout.See("hole")}");
+                $"the primary crashed, and an append of {client} is missing before later ones: \"{key}\" is {TraceText.Difference(told, all)}");
         }
 
         if (!isShown)
@@ -220,12 +218,12 @@ public sealed class AsynchronousScenarios
         }
 
         await SucceedAsync(service, view);
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         var told = await client.GetAsync("k");
         var due = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
-        Expect.Safety(
+        Rules.OnlyLatestLost.Check(
             told.StartsWith(due, StringComparison.Ordinal),
-            $"the primary crashed more than a second after it had answered the appends {due}, but the next one has only \"{told}\"; {Handout.See("hole")}");
+            $"the primary crashed more than a second after it had answered the appends {due}, but the next one has only \"{told}\"");
 
         cluster.EndFaults();
         view = await service.SettleAsync();
@@ -242,9 +240,9 @@ public sealed class AsynchronousScenarios
         await cluster.PassAsync(25.Milliseconds());
         await SucceedAsync(service, view);
         var (x, y) = (await client.GetAsync("x"), await client.GetAsync("y"));
-        Expect.Safety(
+        Rules.OnlyLatestLost.Check(
             x.Length - y.Length is 0 or 1,
-            $"a client put values in \"x\" and \"y\" in turn, and the primary crashed; the next one has put {x.Length} of \"x\", but put {y.Length} of \"y\"; {Handout.See("hole")}");
+            $"a client put values in \"x\" and \"y\" in turn, and the primary crashed; the next one has put {x.Length} of \"x\", but put {y.Length} of \"y\"");
     }
 
     // The backup has an append whose client got no answer. When it is the primary, and the client repeats the append, it must recognize it.
@@ -261,11 +259,11 @@ public sealed class AsynchronousScenarios
         var append = client.AppendAsync("k", Appends.Text(client.Id, 1));
         await cluster.PassAsync(10.Milliseconds());
         client.ReachOnly();
-        await cluster.PassAsync(Limits.Lag);
+        await cluster.PassAsync(Durations.Lag);
         await SucceedAsync(service, view);
         cluster.EndFaults();
         await service.FinishAsync(append);
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
@@ -281,7 +279,7 @@ public sealed class AsynchronousScenarios
         var (writer, reader, waiting) = (clients[0], clients[1], clients[2]);
         var number = 0;
         // A client may have to find the new primary first.
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         for (var round = 0; round < 2; round++)
         {
             var key = $"key {round}";
@@ -290,7 +288,7 @@ public sealed class AsynchronousScenarios
             var kept = Appends.Text(writer.Id, ++number);
             await writer.AppendAsync(key, kept);
             await waiting.GetAsync(key);
-            await cluster.PassAsync(Limits.Lag);
+            await cluster.PassAsync(Durations.Lag);
 
             service.Cut(old, [service.ViewService, successor]);
             writer.ReachOnly(old);
@@ -301,7 +299,7 @@ public sealed class AsynchronousScenarios
             var repeated = waiting.AppendAsync($"repeated {round}", "once");
             await cluster.PassAsync(10.Milliseconds());
             service.Cut(waiting.Node, [service.ViewService, .. service.Servers]);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             for (var lost = cluster.RandomFor(round).Next(1, 5); lost > 0; lost--)
                 await writer.AppendAsync(key, Appends.Text(writer.Id, ++number));
             // The other server never has this key.
@@ -396,9 +394,9 @@ public sealed class AsynchronousScenarios
             await client.AppendAsync("k", Appends.Text(client.Id, number));
         }
         cluster.EndFaults();
-        await cluster.PassAsync(Limits.Settled);
+        await cluster.PassAsync(Rules.Settled.Limit);
         await SucceedAsync(service, view);
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
@@ -410,7 +408,7 @@ public sealed class AsynchronousScenarios
         var client = (await service.StartAsync(servers: 1, clients: 1))[0];
         for (var number = 1; number <= 300; number++)
             await client.AppendAsync("k", Appends.Text(client.Id, number));
-        await cluster.PassAsync(Limits.Lag);
+        await cluster.PassAsync(Durations.Lag);
         service.AddServers(1);
         var (primary, backup) = (service.Servers[0], service.Servers[1]);
         cluster.Network.SetLatency(primary, backup, Way, Way + 1.Milliseconds());
@@ -424,9 +422,9 @@ public sealed class AsynchronousScenarios
 
         var view = await service.SettleAsync();
         await client.AppendAsync("k", Appends.Text(client.Id, 301));
-        await cluster.PassAsync(Limits.Lag);
+        await cluster.PassAsync(Durations.Lag);
         await SucceedAsync(service, view);
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
@@ -458,7 +456,7 @@ public sealed class AsynchronousScenarios
     private static async Task WaitForAnotherBackupAsync(Service service, ServerId? backup)
     {
         var world = service.Cluster.World;
-        for (var end = world.Now + Limits.NextView; world.Now < end; await service.Cluster.PassAsync(Pace.Ping))
+        for (var end = world.Now + Rules.NextView.Limit; world.Now < end; await service.Cluster.PassAsync(Pace.Ping))
         {
             if ((await service.ViewAsync()).Backup is { } now && now != backup)
                 return;

@@ -1,20 +1,24 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Checks a history against the guarantees that remain in asynchronous mode.</summary>
-/// <remarks>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Reign"/>: a time in which
-/// no other server can have believed that it is the primary.</remarks>
+/// <remarks>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Tenure"/>: a time in
+/// which no other server can have believed that it is the primary.</remarks>
 internal sealed class AsynchronousWatch(Service service)
 {
-    private readonly List<Reign> _reigns = [new() { From = TimeSpan.Zero }];
+    private readonly List<Tenure> _tenures = [new() { From = TimeSpan.Zero }];
     private View _view = View.None;
     private TimeSpan _viewSince;
 
     // The time at which the last fault of the servers or the view service ended; null while there is one. A server that stays down doesn't
     // count.
-    private TimeSpan? _calmSince = -Limits.Settled;
+    private TimeSpan? _calmSince = -Rules.Settled.Limit;
 
     /// <summary>Whether the first primary has not been replaced, as far as the observer knows.</summary>
-    public bool HasOnePrimary => _reigns.Count == 1;
+    public bool HasOnePrimary => _tenures.Count == 1;
+
+    /// <summary>The time after the end of all faults in which the primary sends all that its backup lacks.</summary>
+    /// <remarks>A large trial adds 25 ms for each repeated operation. A staged scenario allows as much for each of its 600.</remarks>
+    public TimeSpan CatchUp => Rules.Settled.Limit + Durations.Lag + (service.Cluster.Grace / 16);
 
     /// <summary>Records that a fault has begun or ended.</summary>
     /// <param name="isAnyLeft">Whether any fault is in force now.</param>
@@ -25,17 +29,17 @@ internal sealed class AsynchronousWatch(Service service)
     {
         // It takes three views until a replaced primary is the primary again.
         if (view.Number > _view.Number + 2 || (view.Primary != _view.Primary && _view.Number > 0))
-            _reigns.Add(new Reign());
-        var reign = _reigns[^1];
+            _tenures.Add(new Tenure());
+        var tenure = _tenures[^1];
         // The backup of a new view gets all data.
         if (view != _view)
-            (_view, _viewSince, reign.CopiedUntil) = (view, service.Cluster.World.Now, reign.To);
-        reign.To = asked;
+            (_view, _viewSince, tenure.CopiedUntil) = (view, service.Cluster.World.Now, tenure.To);
+        tenure.To = asked;
         // By now, every server has pinged, and knows the view.
         if (asked - _calmSince >= Pace.Death && asked - _viewSince >= Pace.Death)
-            reign.From ??= asked;
-        if (asked - _calmSince >= Limits.Settled + Limits.Lag && asked - Limits.Lag > reign.CopiedUntil)
-            reign.CopiedUntil = asked - Limits.Lag;
+            tenure.From ??= asked;
+        if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
+            tenure.CopiedUntil = asked - Durations.Lag;
     }
 
     /// <summary>Checks all answers so far.</summary>
@@ -43,7 +47,7 @@ internal sealed class AsynchronousWatch(Service service)
     {
         // The observer may not have seen the last change yet.
         var operations = service.History.Operations;
-        if (HasOnePrimary && operations.All(operation => !(operation.Returned > _reigns[0].To)))
+        if (HasOnePrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
         {
             service.CheckHistory();
             return;
@@ -57,7 +61,7 @@ internal sealed class AsynchronousWatch(Service service)
         List<Reading> readings = [.. operations
             .Where(get => get is { Kind: OperationKind.Get, Returned: not null } && clear.ContainsKey(get.Key))
             .Select(get => Read(get, clear[get.Key]))
-            .Where(reading => reading.Reign >= 0)];
+            .Where(reading => reading.Tenure >= 0)];
         foreach (var reading in readings)
         {
             foreach (var lost in reading.Lost)
@@ -81,42 +85,42 @@ internal sealed class AsynchronousWatch(Service service)
         // A write that is missing may have been overwritten, unless it began after the put that the value starts with.
         var put = kept is [{ Kind: OperationKind.Put } first, ..] ? first : null;
         var lost = writes.Except(kept).Where(write => write.Returned < get.Called && (put is null || put.Returned < write.Called));
-        return new(get, ReignOf(get), kept, [.. lost]);
+        return new(get, TenureOf(get), kept, [.. lost]);
     }
 
     private void CheckLoss(ClientOperation lost, Reading reading, List<Reading> readings)
     {
-        var (reign, get) = (ReignOf(lost), reading.Get);
-        if (reign == reading.Reign)
+        var (tenure, get) = (TenureOf(lost), reading.Get);
+        if (tenure == reading.Tenure)
             throw service.History.Unsafe($"{lost}, and the primary stays the same, but {Say(get)}", "lost", lost, get);
-        if (reign >= 0 && lost.Returned <= _reigns[reign].CopiedUntil)
+        if (tenure >= 0 && lost.Returned <= _tenures[tenure].CopiedUntil)
             throw service.History.Unsafe($"{lost}, and its primary must have sent it to the backup, but {Say(get)}", "hole", lost, get);
         if (readings.Find(later => later.Get.Called > get.Returned && later.Kept.Contains(lost)) is { } back)
             throw service.History.Unsafe(
                 $"{lost}, which is lost: {Say(get)}; but it comes back: {Say(back.Get)}", "hole", lost, get, back.Get);
 
         // A later write of the same primary can't have survived, whatever its key is.
-        var after = readings.Where(other => other.Reign >= reading.Reign).SelectMany(other => other.Kept)
-            .FirstOrDefault(write => reign >= 0 && ReignOf(write) == reign && write.Called > lost.Returned);
+        var after = readings.Where(other => other.Tenure >= reading.Tenure).SelectMany(other => other.Kept)
+            .FirstOrDefault(write => tenure >= 0 && TenureOf(write) == tenure && write.Called > lost.Returned);
         if (after is not null)
             throw service.History.Unsafe(
                 $"{lost}, which is lost: {Say(get)}; but a later write is not lost: {after}", "hole", lost, get, after);
     }
 
-    private int ReignOf(ClientOperation operation) =>
-        _reigns.FindIndex(reign => reign.From <= operation.Returned && operation.Returned <= reign.To);
+    private int TenureOf(ClientOperation operation) =>
+        _tenures.FindIndex(tenure => tenure.From <= operation.Returned && operation.Returned <= tenure.To);
 
     private static string Say(ClientOperation get) => $"{get} and is told \"{get.Value}\"";
 
     /// <summary>The answer to a get, with the writes that it contains, and the answered ones that it certainly lacks.</summary>
-    private sealed record Reading(ClientOperation Get, int Reign, List<ClientOperation> Kept, List<ClientOperation> Lost);
+    private sealed record Reading(ClientOperation Get, int Tenure, List<ClientOperation> Kept, List<ClientOperation> Lost);
 
-    private sealed class Reign
+    private sealed class Tenure
     {
         /// <summary>The time from which all earlier primaries certainly know that they were replaced, if any.</summary>
         public TimeSpan? From { get; set; }
 
-        /// <summary>The last time at which the primary certainly was in office.</summary>
+        /// <summary>The last time at which the primary certainly had its role.</summary>
         public TimeSpan To { get; set; }
 
         /// <summary>The time up to which all answered operations must reach any backup that takes over.</summary>

@@ -29,13 +29,13 @@ public sealed class FailoverScenarios
             other.ReachOnly();
             service.Cut(other.Node, service.ViewService);
             cluster.Network.Join(primary, backup);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await client.GetAsync("k");
             primary.Crash();
             service.CheckAppends("k", await client.GetAsync("k"));
             cluster.EndFaults();
             await service.FinishAsync(append);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -68,11 +68,11 @@ public sealed class FailoverScenarios
         var (get, before) = (clients[0].GetAsync("k"), clients[1].Node.Calls);
         var append = clients[1].AppendAsync("k", "more");
         await cluster.PassAsync(10.Seconds());
-        Expect.Safety(
+        Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted && !append.IsCompleted,
-            $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}; {Handout.See("answer-without-data")}");
+            $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}");
         foreach (var calls in new[] { clients[1].Node.Calls - before, empty.Operator.Node.Calls })
-            Expect.Budget(cluster.World, calls, Limits.RequestsWithoutPrimary, "requests of a client in 10 s without a primary");
+            Rules.RequestsWithoutPrimary.Check(cluster.World, calls, "requests of a client in 10 s without a primary");
         service.CheckHistory();
     }
 
@@ -90,11 +90,11 @@ public sealed class FailoverScenarios
             var view = await service.SettleAsync();
             service.Node(random.Next(2) == 0 ? view.Primary : view.Backup).Crash();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 600.Milliseconds()));
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await Task.WhenAll(clients[0].PutAsync("k", $"{round}"), clients[1].AppendAsync("l", Appends.Text(clients[1].Id, round + 1)));
             await clients[1].GetsAsync("k", $"{round}");
             service.CheckAppends("l", await clients[0].GetAsync("l"));
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             cluster.EndFaults();
         }
 
@@ -206,7 +206,6 @@ public sealed class FailoverScenarios
 
         cluster.EndFaults();
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Done, 50, "operations between crashes", Handout.See("no-answer"));
         await service.ConcludeAsync();
     }
 }

@@ -80,11 +80,10 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         isOver = true;
         await service.FinishAsync(loops);
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AfterFaults;
         service.CheckAppends("k", await clients[0].GetAsync("k"));
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Durations.LateMessages);
         service.CheckAppends("k", await clients[1].GetAsync("k"));
-        Expect.Progress(cluster.World, appends.Count, 20, "appends", Handout.See("no-answer"));
         await service.ConcludeAsync();
     }
 
@@ -101,7 +100,7 @@ public sealed class FaultScenarios
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         await cluster.PassAsync(20.Seconds());
-        Expect.Progress(cluster.World, load.Done, 20, "operations in 20 s", Handout.See("no-answer"));
+        Rules.SilentLosses.Check(cluster.World, load.Done, "operations in 20 s");
         cluster.EndFaults();
         await load.FinishAsync();
         await service.ConcludeAsync();
@@ -130,7 +129,6 @@ public sealed class FaultScenarios
         }
 
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Done, 30, "operations", Handout.See("no-answer"));
         await service.ConcludeAsync();
     }
 
@@ -155,7 +153,7 @@ public sealed class FaultScenarios
         }
 
         await load.FinishAsync();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Durations.LateMessages);
         await service.ConcludeAsync();
     }
 }

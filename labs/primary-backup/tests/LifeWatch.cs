@@ -9,7 +9,7 @@ internal sealed class LifeWatch(World world)
     private static readonly TimeSpan HarmlessGap = 350.Milliseconds();
 
     // A view service may take as long to notice anything as the handout allows for a new view, by a clock that runs slow.
-    private static readonly TimeSpan Notice = Limits.NextView + Pace.Death;
+    private static readonly TimeSpan Notice = Rules.NextView.Limit + Pace.Death;
 
     private readonly Dictionary<ServerId, Life> _lives = [];
     private readonly Dictionary<long, TimeSpan> _lastAsked = [];
@@ -53,20 +53,20 @@ internal sealed class LifeWatch(World world)
 
     /// <summary>Returns what is wrong with a view that has just been told for the first time; <see langword="null"/> if nothing
     /// is.</summary>
-    public (string Mistake, string Anchor)? FindMistake(View before, View after)
+    public (string Mistake, Rule Rule)? FindMistake(View before, View after)
     {
         // The view has changed between this time and now.
         var since = _lastAsked[before.Number];
         ServerId[] were = Members(before), are = Members(after);
         if (were.Except(are).FirstOrDefault(server => IsAlive(server, since)) is { } removed)
-            return ($"the pings of {ViewWatch.Say(removed)} have arrived in time", "no-reason");
+            return ($"the pings of {ViewWatch.Say(removed)} have arrived in time", Rules.Reason);
         if (are.FirstOrDefault(server => (server == after.Primary || !were.Contains(server)) && IsDead(server, since)) is { } dead)
-            return ($"{ViewWatch.Say(dead)} has been dead for seconds", "wrong-view");
+            return ($"{ViewWatch.Say(dead)} has been dead for seconds", Rules.NextServers);
         if (after is { Number: > 1, Backup: null } && after.Primary != before.Primary
             && _lives.Keys.Except(were).FirstOrDefault(server => IsAlive(server, since) && _lives[server].FirstSent < since - Pace.Death)
                 is { } idle)
         {
-            return ($"{ViewWatch.Say(idle)} is idle and alive, so it must become the backup in the same view", "wrong-view");
+            return ($"{ViewWatch.Say(idle)} is idle and alive, so it must become the backup in the same view", Rules.NextServers);
         }
 
         return null;

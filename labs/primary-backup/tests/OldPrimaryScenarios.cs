@@ -30,7 +30,7 @@ public sealed class OldPrimaryScenarios
             // In the other rounds, the old primary is busy with this client's request.
             if (round % 2 == 0)
                 service.Cut(writer.Node, old);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
 
             cluster.Patience = null;
@@ -43,15 +43,12 @@ public sealed class OldPrimaryScenarios
             };
             var before = old.Calls;
             await service.StaysOpenAsync(asked, "its client could reach only an old primary", asker);
-            Expect.Budget(
-                cluster.World,
-                old.Calls - before,
-                Limits.RequestsOfAReplacedPrimary,
-                "requests of a replaced primary in 3 s, while its former backup refuses them");
+            Rules.ReplacedPrimaryRequests.Check(
+                cluster.World, old.Calls - before, "requests of a replaced primary in 3 s, while its former backup refuses them");
             await writer.GetsAsync("k", $"new {round}", "old-primary");
             cluster.EndFaults();
             await service.FinishAsync(asked);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -83,13 +80,13 @@ public sealed class OldPrimaryScenarios
             await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
             // Its request would keep the old primary busy, and the get would wait behind it.
             service.Cut(writer.Node, old);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
             cluster.Patience = null;
             await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
             cluster.EndFaults();
             await service.FinishAsync(get);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await AskDuringAConfirmationAsync(cluster, service, clients);
@@ -125,7 +122,7 @@ public sealed class OldPrimaryScenarios
             // After its restart, the client asks the view service first, so it doesn't wait for the old primary.
             writer.Crash();
             writer.Restart();
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"after {round}");
             isOver = true;
             cluster.Patience = null;
@@ -133,7 +130,7 @@ public sealed class OldPrimaryScenarios
             await service.StaysOpenAsync(late, "its client could reach only an old primary", asker);
             cluster.EndFaults();
             await service.FinishAsync(late, load);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
     }
 
@@ -166,7 +163,7 @@ public sealed class OldPrimaryScenarios
             var next = await service.ViewAsync(
                 "the second server as primary, and the third as backup",
                 now => now.Primary == view.Backup && now.Backup is { } backup && service.Node(backup) != first);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
             await cluster.PassAsync(3 * Pace.Ping);
             second.Crash();
@@ -185,7 +182,7 @@ public sealed class OldPrimaryScenarios
                 Task.WhenAny(asked, last), "its client could reach only a primary that was cut off and replaced", asker, latecomer);
             cluster.EndFaults();
             await service.FinishAsync(asked, last);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -214,14 +211,14 @@ public sealed class OldPrimaryScenarios
             asker.ReachOnly(old);
             service.Cut(asker.Node, service.ViewService);
             await service.ViewAsync("a primary without a backup", now => now.Primary == view.Backup && now.Backup is null);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
             cluster.Patience = null;
             var asked = cluster.RandomFor(round).Next(3) == 0 ? asker.AppendAsync("k", $"[late{round}]") : asker.GetAsync("k");
             await service.StaysOpenAsync(asked, "its client could reach only a backup that was removed from the view", asker);
             cluster.EndFaults();
             await service.FinishAsync(asked);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -264,7 +261,7 @@ public sealed class OldPrimaryScenarios
                 primary.Crash();
             cluster.EndFaults();
             await service.FinishAsync(asked);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -292,7 +289,6 @@ public sealed class OldPrimaryScenarios
         }
 
         await load.FinishAsync();
-        Expect.Progress(cluster.World, load.Done, 50, "operations", Handout.See("no-answer"));
         await service.ConcludeAsync();
     }
 }

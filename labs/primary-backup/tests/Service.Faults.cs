@@ -78,6 +78,6 @@ public sealed partial class Service
         // Late pings keep a dead server in the view for a while. If the other server were cut off meanwhile, the view service would remove
         // that one, which has the only copy of the data.
         var dead = view.Primary is { } primary && Node(primary) == victim ? view.Primary : view.Backup;
-        await ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Limits.LateView);
+        await ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
     }
 }

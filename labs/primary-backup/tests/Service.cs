@@ -15,8 +15,8 @@ public sealed partial class Service
     {
         (Cluster, _subject, _observer, _mode) = (cluster, subject, observer, mode);
         _suffix = number == 0 ? "" : $"-{number}";
-        cluster.Patience = Limits.Operation;
-        History = new ClientHistory(World, anchor => Handout.See(anchor));
+        cluster.PatienceRule = Rules.Operation;
+        History = new ClientHistory(World, RuleOf);
         ViewService = World.AddGroup($"view{_suffix}", 1, (node, _) => subject.Create<IViewService>(node))[0];
     }
 
@@ -74,7 +74,7 @@ public sealed partial class Service
         AddServers(servers);
         await SettleAsync(hasBackup: servers > 1);
         await FinishAsync(early);
-        Cluster.Patience = Limits.Operation;
+        Cluster.PatienceRule = Rules.Operation;
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await Operator.PutAsync("greeting", value);
         foreach (var client in _clients)
@@ -95,23 +95,25 @@ public sealed partial class Service
     /// <param name="isRight">Whether a view meets the condition.</param>
     /// <param name="within">The time limit, if late pings may keep a dead server in the view for longer.</param>
     public Task<View> ViewAsync(string what, Func<View, bool> isRight, TimeSpan? within = null) =>
-        Cluster.UntilAsync(within ?? Limits.NextView, what, ViewAsync, isRight, Handout.See("no-view"));
+        Cluster.UntilAsync(Rules.NextView.Plus((within - Rules.NextView.Limit) ?? TimeSpan.Zero), what, ViewAsync, isRight);
 
     /// <summary>Waits, on a network without faults, for a stable view whose primary and backup both have the data.</summary>
     /// <param name="hasBackup">Whether a server is available as the backup.</param>
     public async Task<View> SettleAsync(bool hasBackup = true)
     {
         var settled = new TaskCompletionSource<View>();
-        var patience = Cluster.Patience;
+        var (patience, rule) = (Cluster.Patience, Cluster.PatienceRule);
         Cluster.Patience = null;
         _ = Cluster.RunAsync(async () => settled.SetResult(await FindSettledAsync(hasBackup)));
         await Cluster.WithinAsync(
-            Limits.Settled,
+            Rules.Settled,
             hasBackup ? "a primary and a backup that answer requests" : "a primary that answers requests",
             ViewService.Address,
-            settled.Task,
-            Handout.See("no-view"));
-        Cluster.Patience = patience;
+            settled.Task);
+        if (rule is null)
+            Cluster.Patience = patience;
+        else
+            Cluster.PatienceRule = rule;
         return await settled.Task;
     }
 
@@ -155,11 +157,7 @@ public sealed partial class Service
 
     /// <summary>Waits for operations that were under way at the end of the faults.</summary>
     public Task FinishAsync(params IReadOnlyList<Task> underWay) => Cluster.WithinAsync(
-        Limits.AfterFaults,
-        "the pending operations",
-        "after the end of all faults",
-        Task.WhenAll(underWay),
-        Handout.See("no-answer"));
+        Rules.AfterFaults, "the pending operations", "after the end of all faults", Task.WhenAll(underWay));
 
     /// <summary>Checks for some time that an operation doesn't return, because no answer could be right.</summary>
     /// <param name="operation">The operation, or the first one of several.</param>
@@ -167,8 +165,8 @@ public sealed partial class Service
     /// <param name="clients">The clients of these operations.</param>
     public async Task StaysOpenAsync(Task operation, string why, params IReadOnlyList<KvClient> clients)
     {
-        await Cluster.PassAsync(Limits.NoAnswer);
-        Expect.Safety(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}; {Handout.See("answer-without-backup")}");
+        await Cluster.PassAsync(Durations.NoAnswer);
+        Rules.Consent.Check(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}");
     }
 
     /// <summary>Ends all faults, and crashes two primaries, one after the other. Each backup must have everything that the clients were
@@ -182,10 +180,10 @@ public sealed partial class Service
             var view = await SettleAsync();
             var backup = view.Backup;
             if (_mode == ReplicationMode.Asynchronous)
-                await Cluster.PassAsync(Limits.Lag);
+                await Cluster.PassAsync(Durations.Lag);
             Node(view.Primary).Crash();
             await ViewAsync("the backup as primary", now => now.Primary == backup);
-            Cluster.Patience = Limits.Failover;
+            Cluster.PatienceRule = Rules.Failover;
             foreach (var key in History.Keys)
                 await Operator.GetAsync(key);
             Cluster.Patience = null;
@@ -229,4 +227,11 @@ public sealed partial class Service
     }
 
     private World World => Cluster.World;
+
+    private Rule RuleOf(string check) => check switch
+    {
+        "no-answer" => Rules.Operation,
+        "hole" => Rules.OnlyLatestLost,
+        _ => (_mode == ReplicationMode.Synchronous ? Rules.Linearizable : Rules.SamePrimary).WithHints(check),
+    };
 }

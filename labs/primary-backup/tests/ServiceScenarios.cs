@@ -49,11 +49,11 @@ public sealed class ServiceScenarios
             await client.PutAsync("while it comes", $"{round}");
             var view = await service.SettleAsync();
             service.Node(view.Primary).Crash();
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             for (var key = 0; key < 5; key++)
                 await client.GetsAsync($"key {key}", string.Concat(Enumerable.Range(0, round + 1).Select(n => $"[{n}]")), "lost");
             await client.GetsAsync("while it comes", $"{round}", "lost");
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         // The data must reach a new backup even if no client sends anything.
@@ -61,7 +61,7 @@ public sealed class ServiceScenarios
         var last = await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(2.Seconds());
         service.Node(last.Primary).Crash();
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         await client.GetsAsync("while it comes", "2", "lost");
 
         await CutOffNewBackupAsync(cluster, service);
@@ -79,7 +79,7 @@ public sealed class ServiceScenarios
         await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(50.Seconds());
         cluster.Network.Heal();
-        await cluster.PassAsync(Limits.Settled);
+        await cluster.PassAsync(Rules.Settled.Limit);
         service.Node(view.Primary).Crash();
     }
 
@@ -104,41 +104,7 @@ public sealed class ServiceScenarios
             cluster.EndFaults();
         }
 
-        var view = await service.SettleAsync();
-        var idle = service.ViewService.Turns;
-        await cluster.PassAsync(10.Seconds());
-        idle = service.ViewService.Turns - idle;
-
-        var (calls, start) = (service.Servers.ToDictionary(node => node, node => node.Calls), cluster.World.Now);
-        var (before, turns) = (client.Node.Calls, service.ViewService.Turns);
-        for (var number = 0; number < 50; number++)
-        {
-            await client.PutAsync("k", $"{number}");
-            await client.GetsAsync("k", $"{number}");
-        }
-
-        Expect.Budget(
-            cluster.World,
-            Math.Max(0, client.Node.Calls - before - 100),
-            Limits.RequestsBeyond100Operations,
-            "requests of a client for 100 operations, beyond one each");
-        await cluster.PassAsync(10.Seconds() - (cluster.World.Now - start));
-        Expect.Budget(
-            cluster.World,
-            Math.Max(0, service.ViewService.Turns - turns - idle),
-            Limits.TurnsFor100Operations,
-            "extra turns of the view service in 10 s with 100 operations, compared with 10 s without any");
-        foreach (var server in service.Servers)
-        {
-            // The primary sends an operation, or its backup asks for it.
-            var own = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
-            Expect.Budget(
-                cluster.World,
-                Math.Max(0, server.Calls - calls[server] - own),
-                Limits.RequestsOfAServerIn10s,
-                "requests of a server in 10 s, beyond two for each operation of primary and backup");
-        }
-
+        await ServiceLimits.CheckRequestsAsync(service, client);
         service.CheckHistory();
     }
 
@@ -151,7 +117,7 @@ public sealed class ServiceScenarios
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
         cluster.Profile = cluster.Unreliable;
-        cluster.Patience = Limits.UnreliableOperation;
+        cluster.PatienceRule = Rules.UnreliableOperation;
         var appends = new Appends(service, "k");
         for (var number = 1; number <= 100; number++)
             await appends.NextAsync(client);
@@ -175,7 +141,6 @@ public sealed class ServiceScenarios
             load.Start(clients);
             await cluster.PassAsync(2.Seconds());
             await load.FinishAsync();
-            Expect.Progress(cluster.World, load.Done, 15, "operations in 2 s", Handout.See("no-answer"));
             await service.ConcludeAsync();
         }
     }
@@ -196,7 +161,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);
-        cluster.Patience = isUnreliable ? Limits.UnreliableOperation : Limits.Operation;
+        cluster.Patience = isUnreliable ? Rules.UnreliableOperation.Limit : Rules.Operation.Limit;
         if (isUnreliable)
             cluster.Profile = cluster.Unreliable;
         var appends = new Appends(service, "k");
@@ -211,7 +176,7 @@ public sealed class ServiceScenarios
         cluster.EndFaults();
         var view = await service.SettleAsync();
         service.Node(view.Primary).Crash();
-        cluster.Patience = Limits.Failover;
+        cluster.PatienceRule = Rules.Failover;
         await clients[1].GetsAsync("k", value, "lost");
         service.CheckHistory();
     }

@@ -25,59 +25,59 @@ internal sealed partial class ServiceSearch
     }
 
     // A write is on its way to the backup. Others may see it, but then it must survive the primary.
-    private void Doubt()
+    private void CrashDuringWrite()
     {
         AwaitSuccessor();
-        if (Role(_view.Primary) is not { } primary)
+        if (Primary is not { } primary)
             return;
         AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
         for (var left = Dice.Between(1, 2); left > 0; left--)
-            DrawOperation(AnyReady(), isWrite: Dice.Chance(25));
+            DrawOperation(AnyReady(), isWrite: Dice.Chance(ServiceOdds.WriteDuringOpenWrite));
         // Otherwise the writer would repeat its request.
-        foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(70)))
+        foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
             Faults.Crash(client.Node, TimeSpan.Zero);
         Crash(primary, TimeSpan.Zero);
-        _awaitView(Limits.NextView);
-        DrawReads(Newcomer());
+        AwaitView();
+        DrawReads(RestartedClient());
     }
 
     // A primary answers writes that it can't send, and is replaced. Then it becomes the backup, and takes over again.
-    private void Comeback()
+    private void ReplaceAndReturn()
     {
         AwaitSuccessor();
-        if (Role(_view.Primary) is not { } primary)
+        if (Primary is not { } primary)
             return;
         Faults.Separate([primary], [_service.ViewService, .. _service.Except(primary)], SearchFaults.Forever);
         for (var left = Dice.Between(1, 3); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
-        _awaitView(Limits.NextView);
+        AwaitView();
         DrawRecovery(100);
         Time.Wait(2 * Pace.Death);
-        if (Dice.Chance(30))
-            DrawOperation(Newcomer(), isWrite: true, Pace.Death);
-        DrawReads(Newcomer());
-        Audit();
+        if (Dice.Chance(ServiceOdds.WriteAfterReturn))
+            DrawOperation(RestartedClient(), isWrite: true, Pace.Death);
+        DrawReads(RestartedClient());
+        FailOver();
     }
 
     // Backups come and go. Clients write while the data is under way, and all transfers but the last may break off.
     private void Transfers()
     {
-        if (Role(_view.Primary) is not { } primary)
+        if (Primary is not { } primary)
             return;
-        for (var left = Dice.OneOf(1, 2, 2, 3); left > 0 && Role(_view.Backup) is { } backup; left--)
+        for (var left = Dice.OneOf(1, 2, 2, 3); left > 0 && Backup is { } backup; left--)
         {
-            var (last, isSlow) = (left > 1 ? Dice.OneOf(1, 1, 1, 2) : int.MaxValue, Dice.Chance(70));
+            var (last, isSlow) = (left > 1 ? Dice.OneOf(1, 1, 1, 2) : int.MaxValue, Dice.Chance(ServiceOdds.SlowTransfer));
             AtCopies(primary, (request, number) => Disturb(request, number, last, isSlow), () => ReplaceBackup(backup));
         }
 
-        if (_asynchronous is null || Dice.Chance(30))
-            Audit();
+        if (_asynchronous is null || Dice.Chance(ServiceOdds.AsynchronousFailoverAfterTransfers))
+            FailOver();
     }
 
     private void ReplaceBackup(SimulatedNode backup)
     {
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
-        _awaitView(Limits.NextView);
+        AwaitView();
         DrawRecovery(100);
         for (var left = Dice.OneOf(0, 2, 3); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
@@ -98,19 +98,16 @@ internal sealed partial class ServiceSearch
         }
     }
 
-    // The backup falls behind, for a moment or for long. The primary may crash while it sends what is missing.
+    // The backup falls behind. The primary may crash while it sends what is missing.
     private void Backlog()
     {
-        if ((Role(_view.Primary), Role(_view.Backup)) is not ({ } primary, { } backup))
+        if ((Primary, Backup) is not ({ } primary, { } backup))
             return;
         Faults.CutLink(primary, backup, SearchFaults.Forever);
         for (var left = Dice.Between(3, 8); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
-        var isLong = Dice.Chance(35);
-        if (isLong)
-            Strain();
         Faults.Recover(primary);
-        var last = isLong ? 0 : Dice.Between(1, 4);
+        var last = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, 4);
         AtCopies(primary, CrashAt, () => Time.Wait(3 * Pace.Ping));
 
         void CrashAt(SearchMessage request, int number)
@@ -123,24 +120,24 @@ internal sealed partial class ServiceSearch
     // A new backup never gets the data, and is removed. Later, it may get another chance, and take over.
     private void BreakTransfer()
     {
-        if (Role(_view.Primary) is not { } primary)
+        if (Primary is not { } primary)
             return;
         Faults.Separate([primary], _service.Except(primary), SearchFaults.Forever);
-        for (var left = 2; left > 0 && Role(_view.Backup) is { } backup; left--)
+        for (var left = 2; left > 0 && Backup is { } backup; left--)
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
-            _awaitView(Limits.NextView);
+            AwaitView();
             Faults.Recover(backup);
             Time.Wait(4 * Pace.Ping);
         }
 
-        Audit();
+        FailOver();
     }
 
-    // The primary never gets a rest, until it crashes.
-    private void Stream()
+    // Clients write without a long pause, until the primary crashes.
+    private void WriteWithoutPause()
     {
-        var (pause, end) = (Dice.OneOf(30, 70).Milliseconds(), World.Now + Limits.Lag + (4 * Pace.Ping));
+        var (pause, end) = (Dice.OneOf(30, 70).Milliseconds(), World.Now + Durations.Lag + (4 * Pace.Ping));
         // Late in a long run, a wait lets no time pass, so the number of operations needs a limit, too.
         for (var left = 60; left > 0 && World.Now < end; left--)
         {
@@ -148,6 +145,6 @@ internal sealed partial class ServiceSearch
             Time.Wait(pause);
         }
 
-        Crash(Role(_view.Primary) ?? Pick(), TimeSpan.Zero);
+        Crash(Primary ?? Pick(), TimeSpan.Zero);
     }
 }

@@ -4,41 +4,73 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// view.</content>
 internal sealed partial class ServiceSearch
 {
-    private bool _isReckless;
+    private bool _allowsAnyCrash;
     private int _hinderPercent;
     private long _lastCrashView;
 
     protected override void Draw()
     {
-        // A service that has stopped shows few bugs, so most rounds spare a primary that may have the only copy of the data.
-        Faults.Permits = (harm, node, _) => harm != Harm.Crash || node != Role(_view.Primary) || _isReckless || HasSuccessor();
+        // A repeated step must do the same when it is replayed, and a replay has no such condition.
+        if (Scale.Drawn != Dimensions.Repetitions)
+            Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
         DrawInput(mayRepeat: _asynchronous is null);
-        // Some servers come later.
-        foreach (var server in _service.Servers.Skip(1).Where(_ => Dice.Chance(8)))
+        foreach (var server in _service.Servers.Skip(1).Where(_ => Dice.Chance(ServiceOdds.ServerComesLate)))
             Faults.Crash(server, Dice.Between(Pace.Ping, 3.Seconds()));
-        if (Dice.Chance(93))
+        if (Dice.Chance(ServiceOdds.WaitAtStart))
             Time.Wait(Dice.OneOf(150, 450, 450, 450).Milliseconds());
+        if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
+            DrawLargeRound();
         for (var rounds = Dice.Between(1, 3); rounds > 0; rounds--)
-        {
-            DrawStyle();
-            (_isReckless, _hinderPercent, RandomFaults.Pivot) = (Dice.Chance(rounds == 1 ? 40 : 3), Dice.OneOf(0, 50, 90), Pick());
-            if (_asynchronous is not null && Dice.Chance(25))
-                Dice.OneOf<Action>(Backlog, Backlog, Backlog, Stream)();
-            else if (Dice.Chance(4))
-                BreakTransfer();
-            else if (Dice.Chance(_asynchronous is null ? 20 : 45))
-                Dice.OneOf<Action>(Transfers, _asynchronous is null ? Doubt : Comeback)();
-            else
-                Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes, Strain)))();
-            DrawRecovery(90);
-            Time.Wait((_asynchronous is null ? Dice.OneOf(1, 450, 800) : Dice.OneOf(450, 1200, 1200)).Milliseconds());
-            if (Dice.Chance(_asynchronous is null ? 30 : 80))
-                DrawReads();
-        }
+            DrawRound(isLast: rounds == 1);
 
         DrawNothingAtPoints();
         for (var left = _asynchronous is null ? Dice.OneOf(0, 1) : Dice.OneOf(0, 1, 1, 2); left > 0; left--)
-            Audit();
+            FailOver();
+        Faults.Permits = null;
+        if (_asynchronous is null && Dice.Chance(ServiceOdds.EndingWithFaultLimits))
+            _checkFaultsAtEnd();
+    }
+
+    private void DrawRound(bool isLast)
+    {
+        var isSynchronous = _asynchronous is null;
+        DrawStyle();
+        _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRound : ServiceOdds.AnyCrashEarlier);
+        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.Hinder), Pick());
+        if (!isSynchronous && Dice.Chance(ServiceOdds.Backlog))
+            Dice.OneOf<Action>(Backlog, Backlog, Backlog, WriteWithoutPause)();
+        else if (Dice.Chance(ServiceOdds.BrokenTransfer))
+            BreakTransfer();
+        else if (Dice.Chance(isSynchronous ? ServiceOdds.Copies : ServiceOdds.AsynchronousCopies))
+            Dice.OneOf<Action>(Transfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
+        else
+            Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes)))();
+        DrawRecovery(ServiceOdds.Recovery);
+        Time.Wait((isSynchronous ? Dice.OneOf(1, 450, 800) : Dice.OneOf(450, 1200, 1200)).Milliseconds());
+        if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReads))
+            DrawReads();
+    }
+
+    // The long time or the many operations come before a retry, or while the backup falls behind.
+    private void DrawLargeRound()
+    {
+        AwaitSuccessor();
+        if (_asynchronous is not null && (Primary, Backup) is ({ } primary, { } backup))
+        {
+            Faults.CutLink(primary, backup, SearchFaults.Forever);
+            DrawOperation(AnyReady(), isWrite: true);
+            Scale.DrawNow();
+            Faults.Recover(primary);
+            Time.Wait(_asynchronous.CatchUp + (2 * Pace.Ping));
+        }
+        else
+        {
+            DrawLateRetry();
+        }
+
+        // The first successor has got single operations, and the second one all data at once.
+        FailOver();
+        FailOver();
     }
 
     // Operations and faults in any order.
@@ -49,7 +81,7 @@ internal sealed partial class ServiceSearch
             HinderServers,
             DrawClientFault,
             DrawClientFault,
-            () => RandomFaults.HarmNode(Dice.Chance(80) ? Pick() : _service.ViewService),
+            () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServer) ? Pick() : _service.ViewService),
             () => DrawOldMessages(Pick()),
             () => DrawSlowLink(_service.ViewService, Pick()))];
         for (var left = Dice.Between(6, 16); left > 0; left--)
@@ -63,18 +95,20 @@ internal sealed partial class ServiceSearch
             DrawOperation(client);
         var sleeper = Reserved = AnyReady();
         // The first primary may stay cut off from the view service during all changes, and never learn of them.
-        Change(Dice.Chance(45) ? Depose : Dice.Chance(30) ? Surprise : Replace);
+        Change(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViews
+            : Dice.Chance(ServiceOdds.ViewDuringOperation) ? ChangeViewDuringOperation
+            : Replace);
         for (var left = Dice.OneOf(0, 0, 1, 1, 1, 2); left > 0; left--)
         {
             Time.Wait(Dice.Between(2 * Pace.Ping, 5 * Pace.Ping));
             Change();
         }
 
-        if (Dice.Chance(40))
+        if (Dice.Chance(ServiceOdds.WaitAtChange))
             DrawWait();
         for (var left = Dice.Between(1, 2); left > 0; left--)
             DrawOperation(sleeper, within: 3 * Pace.Ping);
-        DrawReads(Newcomer());
+        DrawReads(RestartedClient());
         Reserved = null;
     }
 
@@ -87,82 +121,82 @@ internal sealed partial class ServiceSearch
             HinderServers();
         for (var left = Dice.OneOf(0, 1, 2, 3, 5); left > 0; left--)
             DrawOperation();
-        if (Dice.Chance(3))
-            Strain();
-        else if (Dice.Chance(40))
+        if (Dice.Chance(ServiceOdds.WaitAtChange))
             DrawWait();
         replace();
-        if (Dice.Chance(30))
+        if (Dice.Chance(ServiceOdds.OperationDuringChange))
             DrawOperation();
         // The view service has decided, but the servers may not know it yet.
-        var before = _view;
-        if (Dice.Chance(20))
+        var before = _views.Newest;
+        if (Dice.Chance(ServiceOdds.LateView))
             DrawSlowLink(_service.ViewService, Pick());
-        _awaitView(Limits.NextView);
-        if (Dice.Chance(30) && (Role(before.Primary), Role(before.Backup)) is ({ } primary, { } backup))
+        AwaitView();
+        if (Dice.Chance(ServiceOdds.LateConsent) && (Role(before.Primary), Role(before.Backup)) is ({ } primary, { } backup))
         {
             DrawSlowLink(backup, primary);
             DrawOperation();
         }
 
-        if (Dice.Chance(25))
+        if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
             DrawOldMessages(Pick());
-        if (Dice.Chance(80))
+        if (Dice.Chance(ServiceOdds.NewClientWrites))
         {
-            var client = Newcomer();
-            if (Dice.Chance(60))
+            var client = RestartedClient();
+            if (Dice.Chance(ServiceOdds.NewClientReadsFirst))
                 DrawOperation(client, isWrite: false, Pace.Death);
             DrawOperation(client, isWrite: true, Pace.Death);
         }
 
-        if (Dice.Chance(25))
+        if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
             DrawOldMessages(Pick());
     }
 
-    private void Depose()
+    private void CutPrimaryFromViews()
     {
-        var primary = Role(_view.Primary) ?? Pick();
-        var isAlone = Dice.Chance(_asynchronous is null ? 10 : 60);
+        var primary = Primary ?? Pick();
+        var isAlone = Dice.Chance(_asynchronous is null ? ServiceOdds.PrimaryIsAlone : ServiceOdds.AsynchronousPrimaryIsAlone);
         Faults.Separate([primary], [_service.ViewService, .. isAlone ? _service.Except(primary) : []], SearchFaults.Forever);
     }
 
     // A server hears of the next view just when it works on an operation of the last one.
-    private void Surprise()
+    private void ChangeViewDuringOperation()
     {
-        Depose();
+        CutPrimaryFromViews();
         Time.Wait(Pace.Death - (2 * Pace.Ping));
-        RandomFaults.Ambush(_service.ViewService, Dice.Chance(80) ? Role(_view.Backup) ?? Pick() : Pick());
-        _awaitView(Limits.NextView);
+        RandomFaults.Ambush(_service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackup) ? Backup ?? Pick() : Pick());
+        AwaitView();
         Time.Wait(Pace.Ping);
         DrawOperation(AnyReady(), isWrite: true, Pace.Ping);
-        if (_asynchronous is null && Dice.Chance(50))
-            Audit();
+        if (_asynchronous is null && Dice.Chance(ServiceOdds.FailoverAfterSurprise))
+            FailOver();
     }
 
-    // The view service must take a server for dead. If it isn't, it may go on in its old role.
+    // The view service must count a server as dead. If the server is alive, it may go on in its old role.
     private void Replace()
     {
         var server = Pick();
-        if (Dice.Chance(55) && Faults.Allows(Harm.Crash, server))
+        if (Dice.Chance(ServiceOdds.ReplacedByCrash) && Faults.Allows(Harm.Crash, server))
         {
             Crash(server, Dice.OneOf(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever));
             return;
         }
 
         var time = Dice.OneOf(700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever);
-        if (Dice.Chance(15) && Faults.Allows(Harm.Pause, server))
+        if (Dice.Chance(ServiceOdds.ReplacedByPause) && Faults.Allows(Harm.Pause, server))
             Faults.Pause(server, time);
         else
-            Faults.Separate([server], [_service.ViewService, .. _service.Except(server).Where(_ => Dice.Chance(15))], time);
+            Faults.Separate([server], [_service.ViewService, .. Others()], time);
+
+        IEnumerable<SimulatedNode> Others() => _service.Except(server).Where(_ => Dice.Chance(ServiceOdds.AlsoCutFromServer));
     }
 
     // Messages between the primary and other servers are late or lost, in one direction or both.
     private void HinderServers()
     {
-        var primary = Role(_view.Primary) ?? Pick();
+        var primary = Primary ?? Pick();
         if (_service.Except(primary) is not { Count: > 0 } others)
             return;
-        var other = Dice.Chance(50) ? Role(_view.Backup) ?? others[0] : Dice.Pick(others);
+        var other = Dice.Chance(ServiceOdds.BackupIsHindered) ? Backup ?? others[0] : Dice.Pick(others);
         var time = Dice.OneOf(150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever);
         Dice.OneOf(
             () => DrawSlowLink(primary, other),
@@ -173,43 +207,38 @@ internal sealed partial class ServiceSearch
             () => Faults.Separate([primary], others, time))();
     }
 
-    private void Strain()
-    {
-        if (Dice.Chance(60))
-            DrawLongWait();
-        else
-            DrawCrowd(Dice.OneOf(20, 120, 120, 600));
-    }
-
     // A client that has restarted asks the view service first.
-    private KvClient Newcomer()
+    private KvClient RestartedClient()
     {
         var client = AnyReady() ?? Dice.Pick([.. Clients.Where(one => one != Reserved)]);
         Faults.Crash(client.Node, TimeSpan.Zero);
         return client;
     }
 
-    // The backup must have what the primary has.
-    private void Audit()
+    // The primary crashes when it has a successor, which must then have all data.
+    private void FailOver()
     {
         DrawRecovery(100);
-        _isReckless = false;
+        _allowsAnyCrash = false;
         AwaitSuccessor();
-        if (Dice.Chance(60))
+        if (Dice.Chance(ServiceOdds.ReadsBeforeFailover))
             DrawReads();
-        if (Dice.Chance(40))
-            DrawOldMessages(Role(_view.Backup) ?? Pick());
-        Crash(Role(_view.Primary) ?? Pick(), TimeSpan.Zero);
-        _awaitView(Limits.NextView);
+        if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailover))
+            DrawOldMessages(Backup ?? Pick());
+        Crash(Primary ?? Pick(), TimeSpan.Zero);
+        AwaitView();
     }
 
     private void Crash(SimulatedNode server, TimeSpan duration)
     {
-        if (!Faults.Allows(Harm.Crash, server, duration))
+        if (!MayCrash(server) || !Faults.Allows(Harm.Crash, server, duration))
             return;
         Faults.Crash(server, duration);
-        _lastCrashView = server == Role(_view.Primary) || server == Role(_view.Backup) ? _view.Number : _lastCrashView;
+        _lastCrashView = server == Primary || server == Backup ? _views.Newest.Number : _lastCrashView;
     }
+
+    // A service that has stopped shows few bugs, so most rounds spare a primary that may have the only copy of the data.
+    private bool MayCrash(SimulatedNode node) => node != Primary || _allowsAnyCrash || HasSuccessor();
 
     private void AwaitSuccessor()
     {
@@ -218,9 +247,9 @@ internal sealed partial class ServiceSearch
     }
 
     private bool HasSuccessor() =>
-        Role(_view.Backup) is { IsUp: true } && _view.Number > _lastCrashView && World.Now - _viewSince >= 3 * Pace.Ping;
+        Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= 3 * Pace.Ping;
 
-    // Mostly a server of the view.
+    // Returns a server, usually one of the current view.
     private SimulatedNode Pick() =>
-        Role(Dice.OneOf(_view.Primary, _view.Primary, _view.Primary, _view.Backup, _view.Backup, null)) ?? Dice.Pick(_service.Servers);
+        Dice.OneOf(Primary, Primary, Primary, Backup, Backup, null) ?? Dice.Pick(_service.Servers);
 }

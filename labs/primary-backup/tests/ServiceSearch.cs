@@ -8,10 +8,9 @@ internal sealed partial class ServiceSearch : KvSearch
     private readonly Service _service;
     private readonly AsynchronousWatch? _asynchronous;
     private readonly Action<TimeSpan> _awaitView;
-
-    // The newest view that the observer was told, and when it was first told.
-    private View _view = View.None;
-    private TimeSpan _viewSince;
+    private readonly Action _checkFaultsAtEnd = () => { };
+    private readonly ViewObserver _views;
+    private readonly ServiceEndings _endings;
 
     private ServiceSearch(Service service, ReplicationMode mode)
         : base(service.Cluster, service.Servers, service.Clients, service.History)
@@ -37,28 +36,39 @@ internal sealed partial class ServiceSearch : KvSearch
             };
         }
 
+        _views = new ViewObserver(service, _asynchronous);
         _awaitView = Steps.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
-            var before = _view;
-            Time.WaitUntil(time, () => _view != before);
+            var before = _views.Newest;
+            Time.WaitUntil(time, () => _views.Newest != before);
         });
-        _ = service.Cluster.RunAsync(ObserveAsync);
+        _ = service.Cluster.RunAsync(_views.RunAsync);
         DefineStart("a client appends, and its primary is cut off", () =>
         {
             Time.Wait(Pace.Ping);
             Append(Clients[0], "[1]", "k");
-            _awaitView(Limits.NextView);
+            AwaitView();
             Time.Wait(3 * Pace.Ping);
             Append(Clients[0], "[2]", "k");
-            Faults.CutOff(Role(_view.Primary) ?? service.Servers[0], SearchFaults.Forever);
-            _awaitView(Limits.NextView);
+            Faults.CutOff(Primary ?? service.Servers[0], SearchFaults.Forever);
+            AwaitView();
         });
-        Sometimes("the service has had five views", _ => _view.Number >= 5);
+        Sometimes("the service has had five views", _ => _views.Newest.Number >= 5);
         Sometimes("a request of a client reaches a replaced primary", point => point?.Message is { IsReply: false } message
-            && IsClient(message.From) && service.Servers.Contains(message.To) && message.To != Role(_view.Primary) && _view.Number > 2);
+            && IsClient(message.From) && service.Servers.Contains(message.To) && message.To != Primary && _views.Newest.Number > 2);
         Sometimes("a server that has restarted is the primary", _ =>
-            Role(_view.Primary) is { Incarnation: > 1, IsUp: true } && _view.Number > 4);
+            Primary is { Incarnation: > 1, IsUp: true } && _views.Newest.Number > 4);
+
+        _endings = new ServiceEndings(service, _views, _asynchronous, () => Operations, ReadAllAsync);
+        _endings.Define(Endings);
+        if (_asynchronous is null)
+            _checkFaultsAtEnd = Steps.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
+        Scale.Allow(Dimensions.All, ServiceOdds.Large);
     }
+
+    private SimulatedNode? Primary => Role(_views.Newest.Primary);
+
+    private SimulatedNode? Backup => Role(_views.Newest.Backup);
 
     /// <summary>Starts a service with four clients, and searches it.</summary>
     public static Task RunAsync(PbCluster cluster, ReplicationMode mode)
@@ -69,74 +79,11 @@ internal sealed partial class ServiceSearch : KvSearch
         return new ServiceSearch(service, mode).RunAsync();
     }
 
-    protected override async Task FinishAsync()
-    {
-        Check();
-        Repair();
-        // Until then, a replaced primary may still answer.
-        if (_asynchronous is not null)
-            await _service.Cluster.PassAsync(3 * Pace.Death);
-        if (!await TryReadAllAsync() || _asynchronous is not { HasOnePrimary: true } || _service.Servers.Count == 1)
-            return;
+    protected override Task FinishAsync() => _endings.FinishAsync(Repair);
 
-        // Nothing is lost if the primary has had time to send everything.
-        await _service.Cluster.PassAsync(Limits.Settled + Limits.Lag);
-        if (!_asynchronous.HasOnePrimary || MayHaveStopped())
-            return;
-        var primary = _service.Node(_view.Primary);
-        primary.Crash();
-        await _service.ViewAsync("the backup as primary", view => _service.Node(view.Primary) != primary);
-        await _service.FinishAsync(ReadAllAsync());
-        _service.CheckHistory();
-    }
-
-    private async Task<bool> TryReadAllAsync()
-    {
-        var reads = _service.Cluster.RunAsync(ReadAllAsync);
-        await _service.FinishAsync(Task.WhenAny(reads, StopAsync()));
-        // The observer must have seen the view of the last answers.
-        if (_asynchronous is not null)
-            await _service.Cluster.PassAsync(2 * Pace.Ping);
-        Check();
-        return reads.IsCompleted;
-
-        async Task StopAsync()
-        {
-            do
-                await _service.Cluster.PassAsync(Limits.NextView);
-            while (!reads.IsCompleted && !MayHaveStopped());
-        }
-    }
-
-    // The life in the view may be the one that has crashed.
-    private bool MayHaveStopped() => Role(_view.Primary) is { Incarnation: > 1 };
-
-    private void Check()
-    {
-        if (_asynchronous is null)
-            _service.CheckHistory();
-        else
-            _asynchronous.Check();
-    }
-
-    private async Task ObserveAsync()
-    {
-        while (true)
-        {
-            var asked = World.Now;
-            var view = await _service.ViewAsync();
-            if (view != _view)
-            {
-                World.Tell(ViewWatch.Say(view));
-                (_view, _viewSince) = (view, World.Now);
-            }
-
-            _asynchronous?.NoteView(view, asked);
-            await _service.Cluster.PassAsync(Pace.Ping);
-        }
-    }
+    private void AwaitView() => _awaitView(Rules.NextView.Limit);
 
     private bool IsClient(SimulatedNode node) => Clients.Any(client => client.Node == node);
 
-    private SimulatedNode? Role(ServerId? server) => _service.Servers.FirstOrDefault(node => node.Address == server?.Address);
+    private SimulatedNode? Role(ServerId? server) => _views.NodeOf(server);
 }

@@ -30,11 +30,10 @@ public sealed class TransferScenarios
             var append = clients[0].AppendAsync("k", Appends.Text(clients[0].Id, round));
             var get = clients[2].GetAsync("k");
             await cluster.UntilAsync(
-                Limits.Operation,
+                Rules.Operation,
                 "the request of an append to arrive",
                 () => clients[1].GetAsync("k"),
-                value => value.Contains(Appends.Text(clients[0].Id, round), StringComparison.Ordinal),
-                Handout.See("no-answer"));
+                value => value.Contains(Appends.Text(clients[0].Id, round), StringComparison.Ordinal));
             // By now the get has been executed, too. Neither client can reach the new server.
             await cluster.PassAsync(10.Milliseconds());
             service.AddServers(1);
@@ -56,9 +55,9 @@ public sealed class TransferScenarios
 
             cluster.EndFaults();
             await service.FinishAsync(append, get);
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             service.CheckAppends("k", await clients[1].GetAsync("k"));
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
@@ -80,13 +79,13 @@ public sealed class TransferScenarios
             // The backup stays alive, and doesn't learn that it was removed from the view.
             service.Cut(backup, [service.ViewService, primary]);
             await service.ViewAsync("a primary without a backup", now => now.Backup is null);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await client.AppendAsync("k", Appends.Text(client.Id, (2 * round) + 2));
             cluster.EndFaults();
             await service.SettleAsync();
             primary.Crash();
             service.CheckAppends("k", await client.GetAsync("k"));
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             cluster.EndFaults();
         }
 
@@ -198,12 +197,12 @@ public sealed class TransferScenarios
                 service.Cut(backup, service.ViewService);
             else
                 backup.Crash();
-            await service.ViewAsync("a primary without a backup", now => now.Backup is null, Limits.LateView);
+            await service.ViewAsync("a primary without a backup", now => now.Backup is null, Durations.LateView);
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));
             if (!backup.IsUp)
                 backup.Start();
             cluster.Network.Heal();
-            await service.ViewAsync("a new backup", now => now.Backup is not null, Limits.LateView);
+            await service.ViewAsync("a new backup", now => now.Backup is not null, Durations.LateView);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             cluster.Profile = cluster.Reliable;
             await service.SettleAsync();
@@ -215,7 +214,7 @@ public sealed class TransferScenarios
         }
 
         await load.FinishAsync();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Durations.LateMessages);
         await service.ConcludeAsync();
     }
 
@@ -239,7 +238,7 @@ public sealed class TransferScenarios
             // The primary learns of the view, and sends the data.
             await cluster.PassAsync(random.Between(200.Milliseconds(), 400.Milliseconds()));
             await TakeOutAsync(service, backup, random);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             await client.AppendAsync("k", Appends.Text(client.Id, (2 * round) + 2));
             // Messages under way still arrive, but no new ones.
             cluster.Network.Cut(primary, backup);
@@ -249,7 +248,7 @@ public sealed class TransferScenarios
             await service.SettleAsync();
             primary.Crash();
             service.CheckAppends("k", await client.GetAsync("k"));
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             cluster.EndFaults();
         }
 
@@ -355,9 +354,9 @@ public sealed class TransferScenarios
             service.Node(view.Primary).Crash();
             isOver = true;
             await service.FinishAsync(loops);
-            cluster.Patience = Limits.Failover;
+            cluster.PatienceRule = Rules.Failover;
             service.CheckAppends("k", await clients[0].GetAsync("k"));
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             cluster.EndFaults();
         }
 

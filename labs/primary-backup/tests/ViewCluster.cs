@@ -39,25 +39,27 @@ public sealed class ViewCluster : Cluster
 
     /// <summary>Waits for a view with these servers in their current lives.</summary>
     public Task<View> BecomesAsync(Pinger primary, Pinger? backup) => UntilAsync(
-        Limits.NextView,
+        Rules.NextView,
         $"a view with {primary} as primary and {backup?.ToString() ?? "no server"} as backup",
         ViewAsync,
         view => view.Primary == primary.Id && view.Backup == backup?.Id,
-        Handout.See("no-view"),
         view => $"the last answer: {ViewWatch.Say(view)}; the expected primary is {ViewWatch.Say(primary.Id)}, and the expected backup {ViewWatch.Say(backup?.Id)}");
 
     /// <summary>Checks for some time that the view doesn't change.</summary>
     /// <param name="time">The length of the check.</param>
     /// <param name="why">The reason why the view must not change, for the message.</param>
-    /// <param name="anchor">The handout's section that explains this failure.</param>
-    public async Task StaysAsync(TimeSpan time, string why, string anchor)
+    /// <param name="anchor">The section of the hints that explains this failure.</param>
+    public Task StaysAsync(TimeSpan time, string why, string anchor) => StaysAsync(time, why, Rules.Reason.WithHints(anchor));
+
+    /// <summary>Checks for some time that the view doesn't change, because that would break a rule.</summary>
+    public async Task StaysAsync(TimeSpan time, string why, Rule rule)
     {
         var before = await ViewAsync();
         for (var end = World.Now + time; World.Now < end;)
         {
             await PassAsync(20.Milliseconds());
             var now = await ViewAsync();
-            Expect.Safety(now == before, $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(now)}, although {why}; {Handout.See(anchor)}");
+            rule.Check(now == before, $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(now)}, although {why}");
         }
     }
 

@@ -18,11 +18,10 @@ public sealed class ViewFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             cluster.Network.Cut(cluster.ViewService, primary.Node);
-            await cluster.StaysAsync(1.Seconds(), "the primary's pings arrive", "no-reason");
+            await cluster.StaysAsync(1.Seconds(), "the primary's pings arrive", Rules.Reason);
             backup.IsPinging = idle.IsPinging = true;
-            var view = await cluster.UntilAsync(
-                Limits.NextView, "a view with a backup", cluster.ViewAsync, view => view.Backup is not null, Handout.See("no-view"));
-            await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view", "not-acknowledged");
+            var view = await cluster.UntilAsync(Rules.NextView, "a view with a backup", cluster.ViewAsync, view => view.Backup is not null);
+            await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view", Rules.Acknowledged);
             cluster.Network.Join(cluster.ViewService, primary.Node);
             await cluster.AcknowledgedAsync();
             backup.IsPinging = idle.IsPinging = false;
@@ -69,14 +68,10 @@ public sealed class ViewFaultScenarios
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             cluster.Profile = cluster.Reliable;
             // All late pings have arrived, and the service knows which servers are dead.
-            await cluster.PassAsync(Limits.LateMessages);
+            await cluster.PassAsync(Durations.LateMessages);
             var view = await cluster.UntilAsync(
-                Limits.NextView,
-                "a view of servers that are alive",
-                cluster.ViewAsync,
-                view => IsAlive(cluster, view),
-                Handout.See("no-view"));
-            await cluster.StaysAsync(1.Seconds(), "all servers ping", "no-reason");
+                Rules.NextView, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view));
+            await cluster.StaysAsync(1.Seconds(), "all servers ping", Rules.Reason);
             var primary = cluster.Servers.Single(server => server.Id == view.Primary);
             var backup = cluster.Servers.Single(server => server.Id == view.Backup);
             order = [primary, backup, cluster.Servers.Single(server => server != primary && server != backup)];
@@ -86,11 +81,11 @@ public sealed class ViewFaultScenarios
         order[2].IsPinging = false;
         await cluster.PassAsync(1.Seconds());
         cluster.Network.SetLatency(order[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
-        await cluster.PassAsync(Limits.Silence);
+        await cluster.PassAsync(Durations.Silence);
         order[1].Restart();
         cluster.Network.Heal();
         await cluster.BecomesAsync(order[0], order[1]);
-        await cluster.StaysAsync(5.Seconds(), "primary and backup ping, and only pings of an earlier life are late", "no-reason");
+        await cluster.StaysAsync(5.Seconds(), "primary and backup ping, and only pings of an earlier life are late", Rules.Reason);
     }
 
     /// <summary>The rules hold in a random mix of lost messages, silent and crashed servers, one-way cuts and pauses of the view service,
@@ -133,14 +128,13 @@ public sealed class ViewFaultScenarios
         }
 
         Calm(cluster);
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Durations.LateMessages);
         await cluster.UntilAsync(
-            Limits.NextView,
+            Rules.NextView,
             "a view of servers that are alive",
             cluster.ViewAsync,
-            view => IsAlive(cluster, view) || IsStuck(cluster, view),
-            Handout.See("no-view"));
-        await cluster.StaysAsync(2.Seconds(), "all servers ping", "no-reason");
+            view => IsAlive(cluster, view) || IsStuck(cluster, view));
+        await cluster.StaysAsync(2.Seconds(), "all servers ping", Rules.Reason);
     }
 
     private static bool IsAlive(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }

@@ -12,21 +12,24 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task The_first_server_that_pings_is_the_primary(ViewCluster cluster)
     {
-        await cluster.StaysAsync(1.Seconds(), "no server has pinged", "no-reason");
+        await cluster.StaysAsync(1.Seconds(), "no server has pinged", Rules.Reason);
         var view = await cluster.ViewAsync();
-        Expect.Safety(view == View.None, $"before the first ping the view is {view} instead of {View.None}; {Handout.See("wrong-view")}");
+        Rules.ViewNumbers.WithHints("wrong-view").Check(
+            view == View.None, $"before the first ping the view is {view} instead of {View.None}");
 
         var first = cluster.Servers[cluster.RandomFor(0).Next(3)];
         first.Freeze(0);
         first.IsPinging = true;
         view = await cluster.BecomesAsync(first, null);
-        Expect.Safety(view.Number == 1, $"the first view with a primary is {view}, but its number must be 1; {Handout.See("wrong-view")}");
-        await cluster.StaysAsync(2.Seconds(), "the primary pings, and no other server does", "no-reason");
+        Rules.ViewNumbers.WithHints("wrong-view").Check(
+            view.Number == 1, $"the first view with a primary is {view}, but its number must be 1");
+        await cluster.StaysAsync(2.Seconds(), "the primary pings, and no other server does", Rules.Reason);
 
         first.Node.Crash();
         foreach (var server in cluster.Servers)
             server.IsPinging = true;
-        await cluster.StaysAsync(3.Seconds(), "the first primary crashed before it acknowledged the view, and may have answered clients", "not-acknowledged");
+        await cluster.StaysAsync(
+            3.Seconds(), "the first primary crashed before it acknowledged the view, and may have answered clients", Rules.Acknowledged);
     }
 
     /// <summary>The second server that pings becomes the backup, and a third one stays idle.</summary>
@@ -38,9 +41,9 @@ public sealed class ViewScenarios
         await cluster.StartAsync(primary);
         backup.IsPinging = true;
         var view = await cluster.BecomesAsync(primary, backup);
-        Expect.Safety(view.Number == 2, $"the second view is {view}, but its number must be 2; {Handout.See("wrong-view")}");
+        Rules.ViewNumbers.WithHints("wrong-view").Check(view.Number == 2, $"the second view is {view}, but its number must be 2");
         idle.IsPinging = true;
-        await cluster.StaysAsync(2.Seconds(), "primary and backup ping", "no-reason");
+        await cluster.StaysAsync(2.Seconds(), "primary and backup ping", Rules.Reason);
     }
 
     /// <summary>When the primary crashes, the backup takes its place after half a second and no sooner.</summary>
@@ -53,7 +56,7 @@ public sealed class ViewScenarios
         await cluster.PassAsync(cluster.RandomFor(0).Between(TimeSpan.Zero, 3.Seconds()));
         primary.Node.Crash();
         await cluster.BecomesAsync(backup, null);
-        await cluster.StaysAsync(2.Seconds(), "only the new primary pings", "no-reason");
+        await cluster.StaysAsync(2.Seconds(), "only the new primary pings", Rules.Reason);
     }
 
     /// <summary>A former primary that returns becomes the backup, and not the primary.</summary>
@@ -78,7 +81,7 @@ public sealed class ViewScenarios
             else
                 first.IsPinging = true;
             await cluster.BecomesAsync(second, first);
-            await cluster.StaysAsync(1.Seconds(), "both ping", "no-reason");
+            await cluster.StaysAsync(1.Seconds(), "both ping", Rules.Reason);
             (first, second) = (second, first);
         }
     }
@@ -103,11 +106,11 @@ public sealed class ViewScenarios
             victim.Node.Crash();
             order = isPrimary ? [order[1], order[2], victim] : [order[0], order[2], victim];
             var view = await cluster.BecomesAsync(order[0], order[1]);
-            Expect.Safety(
+            Rules.NextServers.Check(
                 view.Number == before.Number + 1,
-                $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(view)}: an idle server was available, so one new view is enough; {Handout.See("wrong-view")}");
+                $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(view)}: an idle server was available, so one new view is enough");
             victim.Node.Start();
-            await cluster.StaysAsync(500.Milliseconds(), "all servers ping", "no-reason");
+            await cluster.StaysAsync(500.Milliseconds(), "all servers ping", Rules.Reason);
         }
     }
 
@@ -131,13 +134,12 @@ public sealed class ViewScenarios
             // The view service chooses the backup, because both the third server and the restarted one are idle and alive.
             var (primary, third) = (order[isPrimary ? 1 : 0], order[2]);
             var view = await cluster.UntilAsync(
-                Limits.NextView,
+                Rules.NextView,
                 "a view in which the restarted server counts as a new one",
                 cluster.ViewAsync,
-                now => now.Primary == primary.Id && (now.Backup == third.Id || now.Backup == victim.Id),
-                Handout.See("no-view"));
+                now => now.Primary == primary.Id && (now.Backup == third.Id || now.Backup == victim.Id));
             order = view.Backup == third.Id ? [primary, third, victim] : [primary, victim, third];
-            await cluster.StaysAsync(1.Seconds(), "all servers ping, and the restarted one counts as new", "no-reason");
+            await cluster.StaysAsync(1.Seconds(), "all servers ping, and the restarted one counts as new", Rules.Reason);
         }
     }
 
@@ -151,7 +153,7 @@ public sealed class ViewScenarios
         await cluster.PassAsync(cluster.RandomFor(0).Between(TimeSpan.Zero, 1.Seconds()));
         backup.Node.Crash();
         await cluster.BecomesAsync(primary, null);
-        await cluster.StaysAsync(1.Seconds(), "only the primary pings", "no-reason");
+        await cluster.StaysAsync(1.Seconds(), "only the primary pings", Rules.Reason);
         idle.IsPinging = true;
         await cluster.BecomesAsync(primary, idle);
     }
@@ -167,23 +169,25 @@ public sealed class ViewScenarios
         primary.IsPinging = true;
         await cluster.BecomesAsync(primary, null);
         backup.IsPinging = true;
-        await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the first view", "not-acknowledged");
+        await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the first view", Rules.Acknowledged);
         primary.Freeze(1);
         await cluster.BecomesAsync(primary, backup);
 
         idle.IsPinging = true;
         await cluster.PassAsync(1.Seconds());
         primary.Node.Crash();
-        await cluster.StaysAsync(3.Seconds(), "the primary crashed before it acknowledged the view, so its backup may have no data", "not-acknowledged");
+        await cluster.StaysAsync(
+            3.Seconds(), "the primary crashed before it acknowledged the view, so its backup may have no data", Rules.Acknowledged);
         // Time doesn't change that.
         await cluster.PassAsync(70.Seconds());
         // After its restart, the primary counts as another server, so its pings acknowledge nothing.
         primary.Thaw();
         primary.Node.Start();
-        await cluster.StaysAsync(2.Seconds(), "the primary has restarted without data, and can't acknowledge the view of its earlier life", "not-acknowledged");
+        await cluster.StaysAsync(
+            2.Seconds(), "the primary has restarted without data, and can't acknowledge the view of its earlier life", Rules.Acknowledged);
         // The only exception requires a living primary.
         backup.Node.Crash();
-        await cluster.StaysAsync(2.Seconds(), "primary and backup have both crashed", "no-reason");
+        await cluster.StaysAsync(2.Seconds(), "primary and backup have both crashed", Rules.Reason);
     }
 
     /// <summary>A backup that dies before the primary has acknowledged the view is removed, and the new view must be acknowledged,
@@ -207,7 +211,7 @@ public sealed class ViewScenarios
             view = await cluster.BecomesAsync(primary, null);
             primary.Thaw();
             await cluster.AcknowledgedAsync();
-            await cluster.StaysAsync(500.Milliseconds(), "only the primary pings", "no-reason");
+            await cluster.StaysAsync(500.Milliseconds(), "only the primary pings", Rules.Reason);
         }
 
         idle.IsPinging = true;
@@ -218,7 +222,7 @@ public sealed class ViewScenarios
         idle.IsPinging = false;
         await cluster.BecomesAsync(primary, null);
         backup.IsPinging = true;
-        await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view without a backup", "not-acknowledged");
+        await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view without a backup", Rules.Acknowledged);
         primary.Thaw();
         await cluster.BecomesAsync(primary, backup);
     }
@@ -234,21 +238,17 @@ public sealed class ViewScenarios
         var random = cluster.RandomFor(0);
         primary.IsPinging = false;
         backup.IsPinging = false;
-        await cluster.PassAsync(Limits.NextView);
+        await cluster.PassAsync(Rules.NextView.Limit);
         // If the view service noticed one death before the other, it has removed that server.
         var left = await cluster.ViewAsync();
         var last = left.Backup is null ? cluster.Servers.Single(server => server.Id == left.Primary) : cluster.Servers[random.Next(2)];
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
-        await cluster.StaysAsync(3.Seconds(), "no running server has the data", "empty-primary");
+        await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData);
         last.IsPinging = true;
         await cluster.UntilAsync(
-            Limits.NextView,
-            "the server that pings again as primary",
-            cluster.ViewAsync,
-            view => view.Primary == last.Id,
-            Handout.See("no-view"));
+            Rules.NextView, "the server that pings again as primary", cluster.ViewAsync, view => view.Primary == last.Id);
 
         // The same, but none of the servers can return with its data.
         await cluster.AcknowledgedAsync();
@@ -258,7 +258,7 @@ public sealed class ViewScenarios
         await cluster.PassAsync(2.Seconds());
         foreach (var server in cluster.Servers)
             server.Node.Start();
-        await cluster.StaysAsync(3.Seconds(), "all servers crashed, and those that came back have no data", "empty-primary");
+        await cluster.StaysAsync(3.Seconds(), "all servers crashed, and those that came back have no data", Rules.PrimaryHasData);
         // Time doesn't change that.
         await cluster.PassAsync(70.Seconds());
     }
@@ -279,7 +279,7 @@ public sealed class ViewScenarios
             await cluster.PassAsync(random.Between(1.Seconds(), 2.Seconds()));
             backup.Node.Crash();
             await cluster.BecomesAsync(primary, null);
-            await cluster.StaysAsync(1.Seconds(), "only the primary is running", "no-reason");
+            await cluster.StaysAsync(1.Seconds(), "only the primary is running", Rules.Reason);
             backup.Node.Start();
             await cluster.BecomesAsync(primary, backup);
             await cluster.AcknowledgedAsync();
@@ -296,7 +296,8 @@ public sealed class ViewScenarios
         var (primary, backup) = (cluster.Servers[0], cluster.Servers[1]);
         await cluster.StartAsync(primary, backup);
         cluster.Servers[2].IsPinging = true;
-        var steady = cluster.RunAsync(() => cluster.StaysAsync(10.Seconds(), "every server pinged at least every half second", "no-reason"));
+        var steady = cluster.RunAsync(() => cluster.StaysAsync(
+            10.Seconds(), "every server pinged at least every half second", Rules.Reason));
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
@@ -305,7 +306,7 @@ public sealed class ViewScenarios
             foreach (var server in cluster.Servers.Take(2))
                 server.IsPinging = random.Next(2) == 0;
             // Less than half a second passes between the ping before the silence and the one after it, including the delay of messages.
-            await cluster.PassAsync(Limits.Silence);
+            await cluster.PassAsync(Durations.Silence);
             foreach (var server in cluster.Servers)
                 server.IsPinging = true;
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));

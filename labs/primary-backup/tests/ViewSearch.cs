@@ -43,6 +43,10 @@ internal sealed class ViewSearch : PlanSearch
             Newest is { Primary: not null } view && !_all.Any(one => one.Id == view.Primary) && !cluster.Watch.IsAcknowledged(view));
         Sometimes("a view has two lives of one server", _ => Newest.Backup is { } backup && backup.Address == Newest.Primary?.Address);
 
+        // The usual end is already a quiet one, and servers that have stopped pinging stay away in it.
+        Endings.HealthyAgain(ViewOdds.HealthyEnding, HealthyAsync);
+        Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.Large);
+
         static bool Delays(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
     }
 
@@ -59,7 +63,7 @@ internal sealed class ViewSearch : PlanSearch
         for (var rounds = Dice.Between(1, 3); rounds > 0; rounds--)
         {
             RandomFaults.DrawStyle();
-            (RandomFaults.PerMille, RandomFaults.Left) = (Dice.OneOf(0, 15, 80), Dice.OneOf(1, 3));
+            (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(ViewOdds.FaultsPerMille), Dice.Pick(ViewOdds.FaultCounts));
             List<Action> moves = [() => _start(Dice.Pick(_all)), .. Dice.SomeOf<Action>(
                 () => _stop(Pick()),
                 () => _stop(Pick()),
@@ -78,14 +82,18 @@ internal sealed class ViewSearch : PlanSearch
                 _oldPings.AddRange(Messages.All.TakeLast(12)
                     .Where(message => message is { Type: nameof(Ping), IsReply: false }).DistinctBy(ping => ping.From));
                 Dice.Pick(moves)();
-                if (Dice.Chance(30))
-                    _awaitView(Limits.NextView);
-                else if (Dice.Chance(60))
+                if (Dice.Chance(ViewOdds.WaitForView))
+                    _awaitView(Rules.NextView.Limit);
+                else if (Dice.Chance(ViewOdds.ShortWait))
                     Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(150, 400, 900).Milliseconds()));
-                else if (Dice.Chance(40))
-                    Time.Wait((Dice.Chance(6) ? 65_000 : 3300).Milliseconds());
+                else if (Dice.Chance(ViewOdds.LongWait))
+                    Time.Wait(3300.Milliseconds());
             }
         }
+
+        // By now, the view often must not change anymore, however much time passes.
+        if (Scale.Drawn == Dimensions.Durations)
+            Scale.DrawNow();
     }
 
     protected override async Task FinishAsync()
@@ -96,12 +104,24 @@ internal sealed class ViewSearch : PlanSearch
         // Late pings can keep a dead server alive for a moment. Then one change can make up to two more necessary.
         await _cluster.PassAsync(Pace.Death);
         await _cluster.UntilAsync(
-            3 * Limits.NextView,
+            Rules.NextView.Plus(2 * Rules.NextView.Limit),
             "a view that needs no change",
             _cluster.ViewAsync,
             view => DueChange(view) is null,
-            Handout.See("no-view"),
             view => $"{ViewWatch.Say(view)}, but {DueChange(view)}");
+    }
+
+    // The usual end allows time for three changes. A single one must be as quick as before the faults.
+    private async Task HealthyAsync()
+    {
+        await _cluster.PassAsync(Rules.NextView.Limit);
+        var view = await _cluster.ViewAsync();
+        var alive = _all.Where(server => server.IsPinging).ToList();
+        if (!alive.Exists(server => server.Id == view.Primary) || alive.Find(server => server.Id == view.Backup) is not { } backup)
+            return;
+        backup.IsPinging = false;
+        await _cluster.UntilAsync(
+            Rules.NextView, "a view without the dead backup", _cluster.ViewAsync, now => now.Backup != view.Backup, ViewWatch.Say);
     }
 
     private string? DueChange(View view)
@@ -117,7 +137,7 @@ internal sealed class ViewSearch : PlanSearch
         return alive.Count > 1 && (primary.IsAcknowledging || _cluster.Watch.Lives.IsAcknowledged(view)) ? "an idle server is alive" : null;
     }
 
-    // Mostly a server of the view.
+    // Returns a server, usually one of the current view.
     private Pinger Pick() => Dice.OneOf(Newest.Primary, Newest.Primary, Newest.Backup, Newest.Backup, null) is { } id
         ? _all.Single(server => server.Node.Address == id.Address)
         : Dice.Pick(_all);
@@ -128,4 +148,23 @@ internal sealed class ViewSearch : PlanSearch
         foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.OneOf(1, 3, 6)))
             Messages.Deliver(old);
     }
+}
+
+/// <summary>The probabilities with which <see cref="ViewSearch"/> draws, in percent unless the name says otherwise.</summary>
+internal static class ViewOdds
+{
+    // A service that notices a death later and later.
+    public const int HealthyEnding = 12;
+
+    // Acknowledgements and waits that expire, and tables that hold only some lives.
+    public const int Large = 10;
+
+    // The waits after a move, in this order: the next move hits a new view, comes around a death, or after all deaths are certain.
+    public const int WaitForView = 30;
+    public const int ShortWait = 60;
+    public const int LongWait = 40;
+
+    // Lost, late and repeated pings. Each round draws one value from each list.
+    public static readonly int[] FaultsPerMille = [0, 15, 80];
+    public static readonly int[] FaultCounts = [1, 3];
 }

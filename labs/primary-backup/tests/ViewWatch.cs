@@ -44,11 +44,13 @@ internal sealed class ViewWatch(World world)
     {
         Lives.Told(view, asked);
         if (view.Number < floor)
-            throw Unsafe($"{to} was told view {view.Number}, but view {floor} had been told to a caller before {to} asked", "views-go-back");
+            throw Broken(
+                $"{to} was told view {view.Number}, but view {floor} had been told to a caller before {to} asked",
+                Rules.ViewNumbers.WithHints("views-go-back"));
         if (_views.TryGetValue(view.Number, out var known))
         {
             if (known != view)
-                throw Unsafe($"view number {view.Number} was given to two views: {Say(known)}, and {Say(view)}", "two-views-with-one-number");
+                throw Broken($"view number {view.Number} was given to two views: {Say(known)}, and {Say(view)}", Rules.ViewNumbers);
             return;
         }
 
@@ -60,8 +62,8 @@ internal sealed class ViewWatch(World world)
         if (_views.TryGetValue(view.Number - 1, out var before))
         {
             CheckStep(before, view);
-            if (Lives.FindMistake(before, view) is var (mistake, anchor))
-                throw Unsafe($"{SayStep(before, view)}, but {mistake}", anchor);
+            if (Lives.FindMistake(before, view) is var (mistake, rule))
+                throw Broken($"{SayStep(before, view)}, but {mistake}", rule);
         }
 
         if (_views.TryGetValue(view.Number + 1, out var after))
@@ -71,15 +73,17 @@ internal sealed class ViewWatch(World world)
     private void CheckAlone(View view)
     {
         if (view.Number == 0 && (view.Primary ?? view.Backup) is not null)
-            throw Unsafe("view 0 names a server, but it must be empty: it is the view before the first primary", "empty-primary");
+            throw Broken(
+                "view 0 names a server, but it must be empty: it is the view before the first primary",
+                Rules.ViewNumbers.WithHints("wrong-view"));
         if (view is { Number: > 0, Primary: null })
-            throw Unsafe($"{Say(view)}: it has no primary", "no-primary");
+            throw Broken($"{Say(view)}: it has no primary", Rules.PrimaryHasData.WithHints("no-primary"));
         if (view.Primary is not null && view.Primary == view.Backup)
-            throw Unsafe($"{Say(view)}: one server is both primary and backup", "no-primary");
+            throw Broken($"{Say(view)}: one server is both primary and backup", Rules.PrimaryHasData.WithHints("no-primary"));
         foreach (var server in new[] { view.Primary, view.Backup })
         {
             if (server is not null && !_pinged.Contains(server))
-                throw Unsafe($"{Say(view)}: {Say(server)} has never pinged", "empty-primary");
+                throw Broken($"{Say(view)}: {Say(server)} has never pinged", Rules.PrimaryHasData);
         }
     }
 
@@ -89,19 +93,19 @@ internal sealed class ViewWatch(World world)
             return;
         var step = SayStep(before, after);
         if (before.Primary == after.Primary && before.Backup == after.Backup)
-            throw Unsafe($"{step}, but neither server has changed", "no-reason");
+            throw Broken($"{step}, but neither server has changed", Rules.Reason);
         if (after.Primary != before.Primary && after.Primary != before.Backup)
-            throw Unsafe($"{step}, but the new primary was neither primary nor backup, so it has no data", "empty-primary");
+            throw Broken($"{step}, but the new primary was neither primary nor backup, so it has no data", Rules.PrimaryHasData);
 
         // A dead backup may be removed without an acknowledgement.
         var isRemoval = after.Primary == before.Primary && after.Backup is null;
         if (isRemoval || IsAcknowledged(before))
             return;
         var isReplacement = after.Primary == before.Primary && before.Backup is not null;
-        throw Unsafe(
+        throw Broken(
             $"{step}, but the primary never acknowledged view {before.Number}"
             + (isReplacement ? ": until it does, a crashed backup can be removed, but not replaced" : ""),
-            "not-acknowledged");
+            Rules.Acknowledged);
     }
 
     /// <summary>Describes a view, with the last digits of each server's life.</summary>
@@ -117,5 +121,5 @@ internal sealed class ViewWatch(World world)
     public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life % 10_000}";
 
     // No fault excuses this failure, so it is valid even if a shrunk run leaves faults out.
-    private FailureException Unsafe(string what, string anchor) => Expect.Unsafe(world, $"{what}; {Handout.See(anchor)}");
+    private FailureException Broken(string what, Rule rule) => rule.Fail(world, what);
 }

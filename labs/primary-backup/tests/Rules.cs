@@ -1,0 +1,169 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <summary>The rules of the handout. The comments give the worst value of correct solutions in the staged scenarios. Each limit is at
+/// least three times that value.</summary>
+internal static class Rules
+{
+    // ---- Part A --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule ViewNumbers = Rule.Safety(
+        "view-numbers",
+        "A",
+        "View 0 has no servers, and the first server that pings is the primary of view 1. Each change gets the next number, and the service never returns to an older view.",
+        "two-views-with-one-number");
+
+    public static readonly Rule Reason = Rule.Safety(
+        "reason",
+        "A",
+        "A view changes only if its primary or its backup is dead, or if it has no backup and an idle server is alive. Three missing pings are not yet a death.",
+        "no-reason");
+
+    public static readonly Rule NextServers = Rule.Safety(
+        "next-servers",
+        "A",
+        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings.",
+        "wrong-view");
+
+    public static readonly Rule PrimaryHasData = Rule.Safety(
+        "primary-has-data",
+        "A",
+        "Each later view has a primary, which was the primary or the backup of the previous view in the same life. No server has both roles.",
+        "empty-primary");
+
+    public static readonly Rule Acknowledged = Rule.Safety(
+        "acknowledged",
+        "A",
+        "A view changes only after its primary has acknowledged it, by a ping with the view's number. There is one exception: if the primary is alive, a dead backup is still removed, but no server takes its place.",
+        "not-acknowledged");
+
+    // 0.61 s; 4.36 s with late pings
+    public static readonly TimeRule NextView = Rule.Within(
+        "next-view",
+        "A",
+        "A change that these rules allow happens within {}. If pings can be late, the tests wait longer.",
+        2500.Milliseconds(),
+        "no-view");
+
+    // ---- Part B --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule Linearizable = Rule.Safety(
+        "linearizable",
+        "B",
+        "Each operation is executed once, at one instant between its call and its return, however often it is sent. Keys and values can be any strings.",
+        "not-linearizable");
+
+    public static readonly Rule Consent = Rule.Safety(
+        "consent",
+        "B",
+        "Only the primary answers, and only with its backup's consent to this operation, even a get. If both servers with the data are dead, no server answers.",
+        "answer-without-backup");
+
+    public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
+
+    // 0.14 s
+    public static readonly TimeRule Operation = Rule.Within(
+        "operation",
+        "B",
+        "While nothing is wrong, an operation returns within {}, even if a reply of the backup takes 100 ms.",
+        1.Seconds(),
+        "no-answer");
+
+    // 0.82 s
+    public static readonly TimeRule UnreliableOperation = Rule.Within(
+        "unreliable-operation", "B", "If one message in ten is lost each way, an operation returns within {}.", 15.Seconds(), "no-answer");
+
+    // 1.05 s
+    public static readonly TimeRule Failover = Rule.Within(
+        "failover", "B", "An operation during which a server dies, or is replaced, returns within {}.", 8.Seconds(), "no-answer");
+
+    // 1.54 s
+    public static readonly TimeRule AfterFaults = Rule.Within(
+        "after-faults",
+        "B",
+        "Operations that faults have delayed return within {} after their end, unless the service has stopped forever. This also holds if one server stays dead.",
+        20.Seconds(),
+        "no-answer");
+
+    // 3.06 s
+    public static readonly TimeRule Settled = Rule.Within(
+        "settled",
+        "B",
+        "Within {} after the end of all faults, the primary answers, and has acknowledged a view whose backup has the data. The backup gets them even if no client sends anything.",
+        15.Seconds(),
+        "no-view");
+
+    public static readonly AmountRule SilentLosses = Rule.AtLeast(
+        "silent-losses",
+        "B",
+        "If one message in ten is lost each way, and no caller is told, three clients complete at least {} operations in 20 s.",
+        20,
+        "no-answer");
+
+    public static readonly TimeRule BadLinks = Rule.Within(
+        "bad-links",
+        "B",
+        "Operations also return within {} if the links of one server stay slow, or keep losing up to half of their messages.",
+        40.Seconds(),
+        "no-answer") with
+    {
+        IsAdvice = true,
+    };
+
+    // 0
+    public static readonly AmountRule ClientRequests = Rule.AtMost(
+        "client-requests",
+        "B",
+        "For 100 operations, a client sends one request each, and at most {} more. So it asks the view service only if something is wrong.",
+        10,
+        "budget");
+
+    // 399
+    public static readonly AmountRule RequestsWithoutPrimary = Rule.AtMost(
+        "requests-without-primary", "B", "While there is no primary, a client sends at most {} requests in 10 s.", 2000, "budget");
+
+    // 100. The limit allows three for each ping interval.
+    public static readonly AmountRule ServerRequests = Rule.AtMost(
+        "server-requests",
+        "B",
+        "While nothing is wrong, a server sends at most {} requests in 10 s. Primary and backup may send two more for each operation.",
+        300,
+        "budget");
+
+    // 330
+    public static readonly AmountRule ReplacedPrimaryRequests = Rule.AtMost(
+        "replaced-primary-requests",
+        "B",
+        "While its former backup refuses them, a replaced primary sends at most {} requests in 3 s.",
+        2000,
+        "budget");
+
+    // 0
+    public static readonly AmountRule ViewServiceWork = Rule.AtMost(
+        "view-service-work",
+        "B",
+        "With 100 operations, the code of the view service runs at most {} times more often than without them.",
+        30,
+        "budget");
+
+    // ---- Part C --------------------------------------------------------------------------------------------------------------
+
+    // 775. A round trip to the backup takes 90,000.
+    public static readonly AmountRule FastAppend = Rule.AtMost(
+        "fast-append",
+        "C",
+        "While nothing else is wrong, an append takes at most {} microseconds on average, however slow the backup is.",
+        10_000,
+        "budget");
+
+    public static readonly Rule OnlyLatestLost = Rule.Safety(
+        "only-latest-lost",
+        "C",
+        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. These are only its latest ones, without gaps before them. While nothing is wrong, the backup has each operation a second after the answer.",
+        "hole");
+
+    public static readonly Rule SamePrimary = Rule.Safety(
+        "same-primary",
+        "C",
+        "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable.",
+        "not-linearizable");
+}

@@ -1,0 +1,164 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <summary>The ways in which the search of parts B and C ends. None demands an answer if crashes may have stopped the service.</summary>
+/// <param name="service">The service.</param>
+/// <param name="views">The observer of its views.</param>
+/// <param name="asynchronous">The checks of part C; <see langword="null"/> in part B.</param>
+/// <param name="operations">Returns the operations under way.</param>
+/// <param name="readAll">Waits for them, and then gets each key.</param>
+internal sealed class ServiceEndings(
+    Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
+{
+    private Task _last = Task.CompletedTask;
+    private bool _checksFaults;
+    private bool _works;
+
+    private PbCluster Cluster => service.Cluster;
+
+    private SimulatedNode? Primary => views.NodeOf(views.Newest.Primary);
+
+    /// <summary>Defines the endings in which the handout promises progress.</summary>
+    public void Define(SearchEndings endings)
+    {
+        endings.Quiet(ServiceOdds.QuietEnding, QuietAsync);
+        endings.WithoutMinority(
+            ServiceOdds.EndingWithoutServer,
+            service.Servers,
+            away => away.Count == 1 && service.Servers.Count > 1,
+            away => ServeAsync(Rules.AfterFaults, away[0]));
+        // The checks of part C must know of each lost message.
+        if (asynchronous is null)
+            endings.OverBadLinks(ServiceOdds.EndingOverBadLinks, service.Servers, Durations.SlowLink, _ => ServeAsync(Rules.BadLinks));
+        endings.HealthyAgain(ServiceOdds.HealthyEnding, HealthyAsync);
+    }
+
+    /// <summary>Lets the usual end check the limits under single faults, too.</summary>
+    public void CheckFaultsAtEnd() => _checksFaults = true;
+
+    /// <summary>Runs the usual end.</summary>
+    /// <param name="repair">Ends all faults.</param>
+    public async Task FinishAsync(Action repair)
+    {
+        Check();
+        repair();
+        // Until then, a replaced primary may still answer.
+        if (asynchronous is not null)
+            await Cluster.PassAsync(3 * Pace.Death);
+        _works = await TryReadAllAsync();
+        if (_checksFaults && service.Servers.Count > 1 && await CalmDownAsync())
+        {
+            _works = false;
+            await ServiceLimits.CheckFaultsAsync(service);
+        }
+
+        if (!_works || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
+            return;
+
+        // Nothing is lost if the primary has had time to send everything.
+        await Cluster.PassAsync(asynchronous.CatchUp);
+        if (!asynchronous.HasOnePrimary || MayHaveStopped())
+            return;
+        var primary = service.Node(views.Newest.Primary);
+        primary.Crash();
+        await service.ViewAsync("the backup as primary", view => service.Node(view.Primary) != primary);
+        await service.FinishAsync(readAll());
+        service.CheckHistory();
+    }
+
+    // The backup must get the data without a client's help. Only its takeover shows that it has them.
+    private async Task QuietAsync()
+    {
+        if (!await TryAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
+            return;
+        await Cluster.PassAsync((asynchronous?.CatchUp ?? (Rules.Settled.Limit + (Cluster.Grace / 16))) + (2 * Pace.Ping));
+        if (MayHaveStopped() || Primary is not { } primary)
+            return;
+        primary.Crash();
+        await Cluster.UntilAsync(
+            Rules.Settled,
+            "the backup as primary, after a long time without faults and operations",
+            service.ViewAsync,
+            view => service.Node(view.Primary) != primary,
+            ViewWatch.Say);
+        primary.Start();
+        // The observer must have seen the new view.
+        await Cluster.PassAsync(2 * Pace.Ping);
+    }
+
+    private async Task ServeAsync(TimeRule rule, SimulatedNode? away = null)
+    {
+        if (!await TryAsync(rule, operations(), away))
+            return;
+        // If the service has stopped, this get stays under way, so it needs a client that the usual end doesn't use.
+        var client = service.Clients[^1];
+        await TryAsync(rule, _last = Cluster.RunAsync(() => client.GetAsync("k")), away);
+    }
+
+    private async Task HealthyAsync()
+    {
+        if (!await CalmDownAsync())
+            return;
+        if (asynchronous is null)
+        {
+            Cluster.PatienceRule = Rules.Operation;
+            await ServiceLimits.CheckRequestsAsync(service, service.Operator);
+            service.CheckHistory();
+        }
+        else if (service.Servers.Count > 1)
+        {
+            var time = await ServiceLimits.TimeAppendsAsync(service);
+            Rules.FastAppend.Check(
+                Cluster.World, (long)time.TotalMicroseconds, "microseconds of an asynchronous append", "check what an append waits for");
+        }
+    }
+
+    // Returns whether the service works. Right after the repair, a primary that was replaced may have answered.
+    private async Task<bool> CalmDownAsync()
+    {
+        if (!_works)
+            return false;
+        Cluster.EndFaults();
+        await Cluster.PassAsync(Durations.CalmDown);
+        var get = Cluster.RunAsync(() => service.Operator.GetAsync("k"));
+        return _works = await TryAsync(Rules.AfterFaults, Task.WhenAll(_last, get), null);
+    }
+
+    // Returns whether the task has ended. A view whose primary stays away may never be acknowledged.
+    private async Task<bool> TryAsync(TimeRule rule, Task task, SimulatedNode? away)
+    {
+        var of = away is null ? "all clients" : $"without {away.Address}";
+        await Cluster.WithinAsync(rule, "the pending operations", of, Task.WhenAny(task, UntilStoppedAsync(task, away)));
+        return task.IsCompleted;
+    }
+
+    private async Task<bool> TryReadAllAsync()
+    {
+        var reads = Cluster.RunAsync(readAll);
+        await service.FinishAsync(Task.WhenAny(reads, UntilStoppedAsync(reads, null)));
+        // The observer must have seen the view of the last answers.
+        if (asynchronous is not null)
+            await Cluster.PassAsync(2 * Pace.Ping);
+        Check();
+        return reads.IsCompleted;
+    }
+
+    private async Task UntilStoppedAsync(Task task, SimulatedNode? away)
+    {
+        do
+            await Cluster.PassAsync(Rules.NextView.Limit);
+        while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
+    }
+
+    // The life in the view may be the one that has crashed.
+    private bool MayHaveStopped() => Primary is { Incarnation: > 1 };
+
+    private void Check()
+    {
+        var saver = service.Servers.FirstOrDefault(server => server.Saves > 0);
+        Rules.NoDisk.Check(saver is null, $"{saver?.Address} has saved its state, but the servers of this lab have no disk");
+        if (asynchronous is null)
+            service.CheckHistory();
+        else
+            asynchronous.Check();
+    }
+}

@@ -1,0 +1,81 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent.</summary>
+internal static class ServiceOdds
+{
+    // A transfer that waits for an operation, and a primary that waits for a server that stays away.
+    public const int QuietEnding = 20;
+    public const int EndingWithoutServer = 12;
+    public const int EndingOverBadLinks = 6;
+
+    // Loops and pauses that outlive a fault, and timeouts that are too short or too long.
+    public const int HealthyEnding = 6;
+    public const int EndingWithFaultLimits = 6;
+
+    // Filters for duplicates that expire or overflow, and transfers or queues that hold only some entries.
+    public const int Large = 12;
+
+    // Servers that come late, and clients that ask before there is a view.
+    public const int ServerComesLate = 8;
+    public const int WaitAtStart = 93;
+
+    // A crash of the only copy finds servers that answer without data. But it ends all progress, so it is rare before the last round.
+    public const int AnyCrashInLastRound = 40;
+    public const int AnyCrashEarlier = 3;
+
+    // The kinds of round, in this order: a backlog in part C, a transfer that never arrives, and disturbed transfers or copies.
+    public const int Backlog = 25;
+    public const int BrokenTransfer = 4;
+    public const int Copies = 20;
+    public const int AsynchronousCopies = 45;
+
+    // After a round, most faults end, and reads show what is lost. Part C can check only what was read.
+    public const int Recovery = 90;
+    public const int Reads = 30;
+    public const int AsynchronousReads = 80;
+
+    // The other faults hit the view service.
+    public const int FaultHitsServer = 80;
+
+    // A replaced primary that doesn't know it, and a server that learns of a view in the middle of an operation.
+    public const int PrimaryMissesViews = 45;
+    public const int ViewDuringOperation = 30;
+    public const int ViewSurprisesBackup = 80;
+    public const int FailoverAfterSurprise = 50;
+    public const int PrimaryIsAlone = 10;
+    public const int AsynchronousPrimaryIsAlone = 60;
+
+    // Around a change of the view: old consents, old views and old data that arrive late, and clients that ask either primary.
+    public const int WaitAtChange = 40;
+    public const int OperationDuringChange = 30;
+    public const int LateView = 20;
+    public const int LateConsent = 30;
+    public const int OldMessagesAtChange = 25;
+    public const int NewClientWrites = 80;
+    public const int NewClientReadsFirst = 60;
+
+    // A server is replaced because of a crash, a pause or a cut. Only in the last two cases can it go on in its old role.
+    public const int ReplacedByCrash = 55;
+    public const int ReplacedByPause = 15;
+    public const int AlsoCutFromServer = 15;
+    public const int BackupIsHindered = 50;
+
+    // Before a failover, reads fix what the backup must have, and old messages try to overwrite it.
+    public const int ReadsBeforeFailover = 60;
+    public const int OldMessagesBeforeFailover = 40;
+    public const int AsynchronousFailoverAfterTransfers = 30;
+
+    // Gets that see a write which only the primary has. The writer must often crash, or its retry would repair the loss.
+    public const int WriteDuringOpenWrite = 25;
+    public const int WriterCrashes = 70;
+
+    // Writes that meet what a returning primary has kept, or that fall between the parts of a transfer.
+    public const int WriteAfterReturn = 30;
+    public const int SlowTransfer = 70;
+
+    // A backlog that the primary sends completely. In the other cases, it crashes after a part of it.
+    public const int BacklogArrives = 35;
+
+    // Faults between primary and backup before a change. Each round draws one of these values.
+    public static readonly int[] Hinder = [0, 50, 90];
+}
