@@ -9,10 +9,10 @@ public sealed class MyScenarios
     [Scenario(Part = "A", Servers = 3)]
     public async Task A_new_leader_has_a_higher_term(RaftCluster cluster)
     {
-        var first = await cluster.LeaderAsync(Limits.Election);
+        var first = await cluster.LeaderAsync(Rules.Election);
         int term = first.Term;
         first.Crash();
-        var second = await cluster.LeaderAsync(Limits.Election, cluster.Except(first));
+        var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
         Expect.Safety(second.Term > term, $"{second} leads in term {second.Term}, after {first} in term {term}");
     }
 }

@@ -30,19 +30,19 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 2; round++)
         {
             // (a) One follower gets an entry from the first leader.
-            var first = await cluster.LeaderAsync(Limits.Election);
+            var first = await cluster.LeaderAsync(Rules.Election);
             var ally = cluster.Except(first)[cluster.RandomFor(round).Next(4)];
             await ReachOnlyAsync(cluster, first, ally);
             // (b) Another leader, in a newer term, has a different entry at that index.
             cluster.ConnectOnly(cluster.Except(first, ally));
-            var rival = await cluster.LeaderAsync(Limits.Election, cluster.Except(first, ally));
+            var rival = await cluster.LeaderAsync(Rules.Election, cluster.Except(first, ally));
             cluster.Isolate(rival);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeAsync(rival);
             // (c) A leader copies the first entry to a majority, in a term without new commands.
             var third = cluster.Except(first, ally, rival)[0];
             cluster.ConnectOnly([first, ally, third]);
-            await cluster.LeaderAsync(Limits.LongElection, [first, ally, third]);
+            await cluster.LeaderAsync(Rules.LongElection, [first, ally, third]);
             await cluster.PassAsync(1.Seconds());
             // (d) The rival's log is newer than those of the servers that it now reaches, so its entry wins.
             cluster.ConnectOnly(cluster.Except(first, ally));
@@ -62,7 +62,7 @@ public sealed class AgreementFaultScenarios
         {
             await cluster.AgreeAsync();
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[random.Next(4)];
             await ReachOnlyAsync(cluster, leader, follower);
 
@@ -115,7 +115,7 @@ public sealed class AgreementFaultScenarios
         {
             // A server that was cut off may still replace the leader, so all of them agree first.
             await cluster.AgreeAsync();
-            var first = await cluster.LeaderAsync(Limits.Election);
+            var first = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(first).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (slow, left, right) = (others[0], others[1], others[2]);
@@ -123,7 +123,7 @@ public sealed class AgreementFaultScenarios
             cluster.ConnectOnly([first, slow]);
             if (round % 2 == 0)
                 cluster.Network.SetLatency(slow.Node, first.Node, 6.Seconds(), 9.Seconds());
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeAsync(first, 8);
             await cluster.PassAsync(150.Milliseconds());
             // Meanwhile, entries of another leader replace them.
@@ -137,16 +137,16 @@ public sealed class AgreementFaultScenarios
             await cluster.PassUntilAsync(3.Seconds(), () => first.Leads);
             // With one follower, it no longer has a majority.
             cluster.ConnectOnly([first, left]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             cluster.RequireMinority(cluster.Servers);
             var before = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync([first], 12);
             var calls = cluster.Network.Calls;
             await cluster.PassAsync(8.Seconds());
-            Expect.Budget(cluster.World, cluster.Network.Calls - calls, 2000, "requests of five servers in 8 s without agreement");
-            Expect.Safety(
+            Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests of five servers in 8 s without agreement");
+            Rules.Majority.Check(
                 cluster.LastCommitted == before || cluster.World.IsFaultSuppressed,
-                $"index {cluster.LastCommitted} was applied while two of five servers could talk; {Handout.See("not-committed")}");
+                $"index {cluster.LastCommitted} was applied while two of five servers could talk");
             cluster.EndFaults();
         }
 
@@ -163,7 +163,7 @@ public sealed class AgreementFaultScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 10; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (good, ally) = (others[0], others[1]);
@@ -174,7 +174,7 @@ public sealed class AgreementFaultScenarios
             foreach (var server in cluster.Servers)
                 server.ClockDrift = server == good ? -drift : drift;
             // Wrong servers mostly elect a leader in the end, so a longer limit would miss them.
-            await cluster.LeaderAsync(Limits.Election, cluster.Except(leader, ally));
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(leader, ally));
             cluster.EndFaults();
         }
 
@@ -190,7 +190,7 @@ public sealed class AgreementFaultScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var slow = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
             // They receive heartbeats in time, so they start no election. Only their replies are slow.
             foreach (var server in slow)
@@ -202,7 +202,7 @@ public sealed class AgreementFaultScenarios
             for (var i = 0; i < 10; i++)
             {
                 var proposal = await cluster.ProposeAsync(leader);
-                await cluster.CommittedAsync(proposal, Limits.Commit, cluster.Except(slow), "a command while a minority is slow");
+                await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(slow), "a command while a minority is slow");
                 await cluster.PassAsync(50.Milliseconds());
             }
 
@@ -262,7 +262,7 @@ public sealed class AgreementFaultScenarios
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.ProposeAsync(leader, random.Next(1, 4));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Milliseconds()));
             leader.Node.Pause();
@@ -289,7 +289,7 @@ public sealed class AgreementFaultScenarios
         }
 
         cluster.EndFaults();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
     }
 

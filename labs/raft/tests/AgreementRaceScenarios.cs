@@ -17,9 +17,9 @@ public sealed class AgreementRaceScenarios
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (candidate, voter) = (cluster.Except(leader)[round % 2], cluster.Except(leader)[1 - (round % 2)]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             cluster.Separate(leader, candidate);
             cluster.Network.SetLatency(candidate.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
             var calls = candidate.Node.Calls;

@@ -15,15 +15,15 @@ public sealed class AgreementScenarios
     [Scenario(Part = "B")]
     public async Task All_servers_apply_commands_in_the_order_of_their_indexes(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         string[] commands = ["x", "", "\0\u0001\u00FF", .. Enumerable.Range(0, 17).Select(_ => cluster.NextCommand())];
         for (var index = 1; index <= commands.Length; index++)
         {
             var proposal = await leader.ProposeAsync(commands[index - 1]);
-            Expect.Safety(
+            Rules.Proposals.Check(
                 proposal is { } at && at.Index == index,
-                $"Propose returned {proposal?.ToString() ?? "null"} for command number {index} of a group without faults; {Handout.See("proposals")}");
-            await cluster.CommittedAsync(proposal!, Limits.Commit, cluster.Servers);
+                $"Propose returned {proposal?.ToString() ?? "null"} for command number {index} of a group without faults");
+            await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
 
         await ProposeLargeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
@@ -37,16 +37,15 @@ public sealed class AgreementScenarios
     {
         const int commands = 10, size = 5000;
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var before = cluster.Network.Bytes;
         for (var i = 0; i < commands; i++)
         {
             var proposal = await leader.ProposeAsync(cluster.NextCommand(size));
-            await cluster.CommittedAsync(proposal!, Limits.Commit, cluster.Servers);
+            await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
 
-        Expect.Budget(
-            cluster.World, cluster.Network.Bytes - before, 4 * commands * size, "bytes for 10 commands of 5,000 and 3 servers");
+        Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes for 10 commands of 5,000 and 3 servers");
     }
 
     /// <summary>A leader with one of its two followers commits commands; without both, it commits nothing (5.3).</summary>
@@ -56,19 +55,19 @@ public sealed class AgreementScenarios
     public async Task A_leader_needs_one_follower_of_two_but_not_both(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
         cluster.Isolate(followers[0]);
         for (var i = 0; i < 5; i++)
         {
             var proposal = await cluster.ProposeAsync(leader);
-            await cluster.CommittedAsync(proposal, Limits.Commit, [leader, followers[1]]);
+            await cluster.CommittedAsync(proposal, Rules.Commit, [leader, followers[1]]);
         }
 
         cluster.Isolate(followers[1]);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         var lonely = await cluster.ProposeAsync(leader, 3);
-        await cluster.StaysUncommittedAsync(lonely, Limits.NoCommit);
+        await cluster.StaysUncommittedAsync(lonely, Waits.NoCommit);
         await cluster.ConvergeAsync();
     }
 
@@ -81,21 +80,21 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 3; round++)
         {
-            var first = await cluster.LeaderAsync(Limits.Election);
+            var first = await cluster.LeaderAsync(Rules.Election);
             cluster.Isolate(first);
             await cluster.AgreeAsync(cluster.Except(first));
             await cluster.AgreeAsync(cluster.Except(first));
 
-            var second = await cluster.LeaderAsync(Limits.Election, cluster.Except(first));
+            var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
             cluster.Isolate(second);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             cluster.RequireMinority(cluster.Servers);
             var before = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync();
-            await cluster.PassAsync(Limits.NoCommit);
-            Expect.Safety(
+            await cluster.PassAsync(Waits.NoCommit);
+            Rules.Majority.Check(
                 cluster.LastCommitted == before || cluster.World.IsFaultSuppressed,
-                $"index {cluster.LastCommitted} was applied although no majority was connected; {Handout.See("not-committed")}");
+                $"index {cluster.LastCommitted} was applied although no majority was connected");
             await cluster.ConvergeAsync();
         }
     }
@@ -109,7 +108,7 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
             cluster.Isolate(follower);
             for (var i = 0; i < 4; i++)
@@ -134,28 +133,28 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader).Skip(1).ToList();
             cluster.Isolate(away);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             var lonely = await cluster.ProposeAsync(leader, 3);
-            await cluster.StaysUncommittedAsync(lonely, Limits.NoCommit);
+            await cluster.StaysUncommittedAsync(lonely, Waits.NoCommit);
 
             var last = cluster.LastCommitted;
             cluster.Reconnect(away);
-            var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Limits.Election));
-            Expect.Safety(
+            var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Rules.Election));
+            Rules.Proposals.Check(
                 next.Index == last + 1 || next.Index == last + 4,
-                $"index {last} was committed, and a leader without a majority appended 3 more entries, but the next command got index {next.Index}; {Handout.See("proposals")}");
+                $"index {last} was committed, and a leader without a majority appended 3 more entries, but the next command got index {next.Index}");
             await cluster.AgreeAsync();
         }
 
-        var lastLeader = await cluster.LeaderAsync(Limits.Election);
+        var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.Isolate(cluster.Except(lastLeader).Skip(1));
         await cluster.PassAsync(30.Seconds());
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(8.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, 2000, "requests of five servers in 8 s without agreement");
+        Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests of five servers in 8 s without agreement");
         await cluster.ConvergeAsync();
     }
 
@@ -170,14 +169,14 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 5; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var commands = Enumerable.Range(0, 9).Select(_ => cluster.NextCommand()).ToList();
             var asked = commands.Append(commands[^1]).Select(command => leader.ProposeAsync(command)).ToList();
             foreach (var task in asked)
             {
                 var proposal = await task;
-                Expect.Safety(proposal is not null, $"{leader} was the leader, but its Propose returned null; {Handout.See("proposals")}");
-                await cluster.CommittedAsync(proposal!, Limits.Commit, cluster.Servers);
+                Rules.Proposals.Check(proposal is not null, $"{leader} was the leader, but its Propose returned null");
+                await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
             }
 
             await cluster.ProposeInsideApplyAsync(leader);
@@ -197,14 +196,14 @@ public sealed class AgreementScenarios
         // There is no agreement before, so in the first round the logs differ from their first entry on.
         for (var round = 0; round < 3; round++)
         {
-            var first = await cluster.LeaderAsync(Limits.Election);
+            var first = await cluster.LeaderAsync(Rules.Election);
             cluster.Isolate(first);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             string[] commands = [cluster.NextCommand(), cluster.NextCommand(), cluster.NextCommand()];
             foreach (var command in commands)
                 await cluster.ProposeAsync(first, command);
             // In one round the clients propose the same commands to the next leader.
-            var second = await cluster.LeaderAsync(Limits.Election, cluster.Except(first));
+            var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
             foreach (var command in commands.Where(_ => round == 1))
                 await cluster.ProposeAsync(second, command);
             await cluster.AgreeAsync(cluster.Except(first));
@@ -225,17 +224,17 @@ public sealed class AgreementScenarios
     public async Task Logs_that_differ_widely_soon_agree(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var first = await cluster.LeaderAsync(Limits.Election);
+        var first = await cluster.LeaderAsync(Rules.Election);
         var ally = cluster.Except(first)[0];
         var others = cluster.Except(first, ally);
         cluster.Partition([first, ally], [.. others]);
         await cluster.ProposeAsync(first, Many);
         await ProposeManyAsync(cluster, others);
 
-        var second = await cluster.LeaderAsync(Limits.Election, others);
+        var second = await cluster.LeaderAsync(Rules.Election, others);
         var left = others.First(server => server != second);
         cluster.Partition([first, ally, left], [.. cluster.Except(first, ally, left)]);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         await cluster.ProposeAsync(second, Many);
         await ProposeManyAsync(cluster, [first, ally, left]);
         await cluster.ConvergeAsync();
@@ -250,21 +249,21 @@ public sealed class AgreementScenarios
     public async Task Agreement_costs_few_messages(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var before = cluster.Network.Calls;
         var last = await cluster.ProposeAsync(leader, 12);
-        await cluster.CommittedAsync(last, Limits.Commit, cluster.Servers);
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, 42, "requests for 12 commands and 3 servers");
+        await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
+        Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests for 12 commands and 3 servers");
 
         before = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, 300, "requests in 5 s without commands");
+        Rules.IdleRequests.Times(3 * 5).Check(cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands");
 
         await LeadAgainAsync(cluster, leader);
         before = cluster.Network.Calls;
         await cluster.PassAsync(5.Seconds());
-        Expect.Budget(
-            cluster.World, cluster.Network.Calls - before, 300, "requests in 5 s without commands, after the same leader was elected again");
+        Rules.IdleRequests.Times(3 * 5).Check(
+            cluster.World, cluster.Network.Calls - before, "requests in 5 s without commands, after the same leader was elected again");
     }
 
     // Replaces the leader until it leads again. Only then do its last requests of the earlier term arrive.
@@ -277,7 +276,7 @@ public sealed class AgreementScenarios
             cluster.SlowDown(leader, 3.Seconds(), 4.Seconds());
             await cluster.AgreeAsync(cluster.Except(leader));
             cluster.EndFaults();
-            leader = await cluster.LeaderAsync(Limits.Election);
+            leader = await cluster.LeaderAsync(Rules.Election);
         }
         while (leader != first && cluster.World.Now < arrival);
     }
@@ -292,7 +291,7 @@ public sealed class AgreementScenarios
         await ProposeLargeAsync(cluster, cluster.Servers, before, size);
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
             cluster.Isolate(follower);
             await ProposeLargeAsync(cluster, cluster.Except(follower), lacking, size);
@@ -303,8 +302,7 @@ public sealed class AgreementScenarios
             cluster.Reconnect(follower);
             var bytes = cluster.Network.Bytes;
             await cluster.AgreeAsync(cluster.Except(leader));
-            Expect.Budget(
-                cluster.World, cluster.Network.Bytes - bytes, before * size / 2, "bytes to catch up with 3 commands of 300");
+            Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes to catch up with 3 commands of 300");
             cluster.EndFaults();
             await cluster.AgreeAsync();
         }
@@ -312,17 +310,17 @@ public sealed class AgreementScenarios
 
     private static async Task ProposeLargeAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among, int commands, int size)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election, among);
+        var leader = await cluster.LeaderAsync(Rules.Election, among);
         Proposal? last = null;
         for (var i = 0; i < commands; i++)
             last = await leader.ProposeAsync(cluster.NextCommand(size));
-        await cluster.CommittedAsync(last!, Limits.Commit, among, $"commands of {size} bytes on all servers");
+        await cluster.CommittedAsync(last!, Rules.Commit, among, $"commands of {size} bytes on all servers");
     }
 
     // A follower misses a command, and others follow. Although the leader still waits for a reply, the follower must soon hear from it.
     private static async Task MissCommandAsync(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         cluster.Isolate(follower);
         await cluster.ProposeToLeadersAsync([leader], 1);
@@ -344,7 +342,7 @@ public sealed class AgreementScenarios
     // New commands arrive faster than replies. The first one must be applied before they end.
     private static async Task ProposeSteadilyAsync(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         var first = await cluster.ProposeAsync(leader);
         var others = cluster.RunAsync(async () =>
@@ -355,7 +353,7 @@ public sealed class AgreementScenarios
                 await cluster.ProposeToLeadersAsync([leader], 1);
             }
         });
-        await cluster.CommittedAsync(first, Limits.Commit, cluster.Servers, "a command that others follow");
+        await cluster.CommittedAsync(first, Rules.Commit, cluster.Servers, "a command that others follow");
         await others;
         await cluster.ConvergeAsync();
     }
@@ -363,8 +361,8 @@ public sealed class AgreementScenarios
     private static async Task ProposeManyAsync(RaftCluster cluster, IReadOnlyList<RaftServer> majority)
     {
         await cluster.AgreeAsync(majority);
-        var leader = await cluster.LeaderAsync(Limits.Election, majority);
+        var leader = await cluster.LeaderAsync(Rules.Election, majority);
         var last = await cluster.ProposeAsync(leader, Many);
-        await cluster.CommittedAsync(last, Limits.Commit, majority);
+        await cluster.CommittedAsync(last, Rules.Commit, majority);
     }
 }

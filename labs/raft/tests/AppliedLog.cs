@@ -7,6 +7,9 @@ internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog) :
     /// <summary>The last index that was applied since the server's last start; 0 before the first one.</summary>
     public int Last { get; private set; }
 
+    /// <summary>The last index that was applied as an entry, and not by a snapshot.</summary>
+    public int LastEntry { get; private set; }
+
     /// <summary>Whether the server's constructor has returned. Before that, the service isn't ready.</summary>
     public bool IsReady { get; set; }
 
@@ -16,23 +19,23 @@ internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog) :
     public void Apply(ApplyMessage message)
     {
         CheckReady();
-        Expect.Safety(
+        Rules.InOrder.Check(
             message.Index == Last + 1,
-            $"{server} applied index {message.Index} {(Last == 0 ? "as its first index after it started" : $"right after index {Last}")}; {Handout.See("applied-out-of-order")}");
+            $"{server} applied index {message.Index} {(Last == 0 ? "as its first index after it started" : $"right after index {Last}")}");
         committedLog.Apply(server, message.Index, message.Term, Commands.Text(message.Command));
-        Last = message.Index;
+        Last = LastEntry = message.Index;
     }
 
     public void ApplySnapshot(SnapshotMessage message)
     {
         CheckReady();
-        Expect.Safety(
+        Rules.Snapshots.Check(
             message.LastIncludedIndex >= Last,
-            $"{server} applied a snapshot up to index {message.LastIncludedIndex} after index {Last}, which goes backwards; {Handout.See("snapshots")}");
+            $"{server} applied a snapshot up to index {message.LastIncludedIndex} after index {Last}, which goes backwards");
         committedLog.ApplySnapshot(server, message);
         Last = message.LastIncludedIndex;
     }
 
-    private void CheckReady() => Expect.Safety(
-        IsReady, $"{server} called its service from inside its constructor, before the service was ready; {Handout.See("snapshots")}");
+    private void CheckReady() => Rules.Snapshots.Check(
+        IsReady, $"{server} called its service from inside its constructor, before the service was ready");
 }

@@ -23,7 +23,7 @@ internal static class Commands
 
     /// <summary>Formats a command for a message.</summary>
     public static string Show(string command) =>
-        command.Any(char.IsControl) ? $"{command.Length} bytes that are not a command"
+        command.Any(char.IsControl) ? $"{command.Length} bytes with control characters"
         : command.Length > ShownMax ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
         : $"\"{command}\"";
 }

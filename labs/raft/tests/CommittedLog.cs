@@ -23,8 +23,8 @@ internal sealed class CommittedLog
     /// <summary>The number of proposals so far. No log can be longer.</summary>
     public int Offers { get; private set; }
 
-    /// <summary>The check of the disks; null if servers need not save their logs.</summary>
-    public SaveWatch? Saves { get; set; }
+    /// <summary>The check that enough servers can have each applied command; null outside the searches.</summary>
+    public CopyWatch? Copies { get; set; }
 
     public Entry this[int index] => _entries[index - 1];
 
@@ -34,7 +34,7 @@ internal sealed class CommittedLog
     public void Offer(string command)
     {
         Offers++;
-        Saves?.Offer(command);
+        Copies?.Offer(command);
         if (_proposed.TryGetValue(command, out var promises))
             promises.Add(null);
         else
@@ -51,17 +51,17 @@ internal sealed class CommittedLog
     {
         if (answer is not { } promise)
         {
-            Expect.Safety(!status.IsLeader || mayRefuse, $"{server} leads in term {status.Term}, but its Propose returned null; {Handout.See("proposals")}");
+            Rules.Proposals.Check(!status.IsLeader || mayRefuse, $"{server} leads in term {status.Term}, but its Propose returned null");
             return;
         }
 
         var (index, term) = promise;
-        Expect.Safety(
+        Rules.Proposals.Check(
             status == new RaftStatus(term, IsLeader: true),
-            $"Propose of {server} returned index {index} of term {term}, but its status was {status}; {Handout.See("proposals")}");
-        Expect.Safety(
+            $"Propose of {server} returned index {index} of term {term}, but its status was {status}");
+        Rules.Proposals.Check(
             _promised.TryAdd((index, term), command),
-            $"index {index} of term {term} was promised to {Commands.Show(_promised[(index, term)])}, but {server} also promised it to {Commands.Show(command)}; {Handout.See("proposals")}");
+            $"index {index} of term {term} was promised to {Commands.Show(_promised[(index, term)])}, but {server} also promised it to {Commands.Show(command)}");
         _proposed[command][_proposed[command].IndexOf(null)] = promise;
         CheckNext(server, promise);
         CheckComplete(server, promise);
@@ -74,8 +74,11 @@ internal sealed class CommittedLog
     public void AnswerLater(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
         _inner = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
 
-    /// <summary>Whether a server has accepted a proposal in this term.</summary>
-    public bool HasAccepted(RaftServer server, int term) => _lastPromised.ContainsKey((server, server.Node.Incarnation, term));
+    /// <summary>Whether the leader of a term has accepted a proposal.</summary>
+    public bool HasAccepted(int term) => _lastPromised.Keys.Any(leadership => leadership.Term == term);
+
+    /// <summary>Returns the last index that a server has promised in a term since its last start; 0 if there is none.</summary>
+    public int LastPromised(RaftServer server, int term) => _lastPromised.GetValueOrDefault((server, server.Node.Incarnation, term));
 
     /// <summary>Checks the answer that <see cref="AnswerLater"/> has noted, unless its server has crashed since.</summary>
     public void CheckInnerAnswer()
@@ -90,9 +93,9 @@ internal sealed class CommittedLog
     private void CheckNext(RaftServer server, Proposal promise)
     {
         var key = (server, server.Node.Incarnation, promise.Term);
-        Expect.Safety(
+        Rules.Proposals.Check(
             !_lastPromised.TryGetValue(key, out var last) || promise.Index == last + 1,
-            $"Propose of {server} returned index {last} of term {promise.Term}, but then index {promise.Index}; {Handout.See("proposals")}");
+            $"Propose of {server} returned index {last} of term {promise.Term}, but then index {promise.Index}");
         _lastPromised[key] = promise.Index;
     }
 
@@ -102,9 +105,9 @@ internal sealed class CommittedLog
         var last = Count;
         while (last > 0 && this[last].CommittedBy >= promise.Term)
             last--;
-        Expect.Safety(
+        Rules.LeaderComplete.Check(
             promise.Index > last,
-            $"{leader} leads in term {promise.Term} and proposes at index {promise.Index}, but {this[promise.Index].By} applied {Commands.Show(this[promise.Index].Command)} there before term {promise.Term} began, so the leader lacks an entry; {Handout.See("leader-completeness")}");
+            $"{leader} leads in term {promise.Term} and proposes at index {promise.Index}, but {this[promise.Index].By} applied {Commands.Show(this[promise.Index].Command)} there before term {promise.Term} began, so the leader lacks an entry");
     }
 
     // ---- What is applied -----------------------------------------------------------------------------------------------------
@@ -116,15 +119,15 @@ internal sealed class CommittedLog
         if (index <= Count)
         {
             var first = this[index];
-            Expect.Safety(
+            Rules.SameCommands.Check(
                 first.Term == term && string.Equals(first.Command, command, StringComparison.Ordinal),
-                $"index {index}: {first.By} applied {Commands.Show(first.Command)} (term {first.Term}), {server} applied {Commands.Show(command)} (term {term}); {Handout.See("servers-disagree")}");
+                $"index {index}: {first.By} applied {Commands.Show(first.Command)} (term {first.Term}), {server} applied {Commands.Show(command)} (term {term})");
             return;
         }
 
         server.Node.World.Tell($"{server} is the first to apply index {index}: {Commands.Show(command)} (term {term})");
         CheckOrigin(server, command, index, term);
-        Saves?.Check(server, command, index);
+        Copies?.Check(server, command, index);
         var before = Count == 0 ? 0 : this[Count].State;
         _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
     }
@@ -133,15 +136,15 @@ internal sealed class CommittedLog
     public void ApplySnapshot(RaftServer server, SnapshotMessage message)
     {
         var (index, term, snapshot) = message;
-        Expect.Safety(
+        Rules.Snapshots.Check(
             index >= 1 && index <= Count,
-            $"{server} applied a snapshot up to index {index}, but the last index that any server has applied is {Count}; {Handout.See("snapshots")}");
-        Expect.Safety(
+            $"{server} applied a snapshot up to index {index}, but the last index that any server has applied is {Count}");
+        Rules.Snapshots.Check(
             term == this[index].Term,
-            $"{server} applied a snapshot up to index {index} with term {term}, but {this[index].By} applied that index with term {this[index].Term}; {Handout.See("snapshots")}");
-        Expect.Safety(
+            $"{server} applied a snapshot up to index {index} with term {term}, but {this[index].By} applied that index with term {this[index].Term}");
+        Rules.Snapshots.Check(
             ServiceState.Snapshot(index, this[index].State, snapshot.Length).Span.SequenceEqual(snapshot.Span),
-            $"{server} applied a snapshot up to index {index} whose {snapshot.Length} bytes differ from the snapshot that the service made at that index; {Handout.See("snapshots")}");
+            $"{server} applied a snapshot up to index {index} whose {snapshot.Length} bytes differ from the snapshot that the service made at that index");
     }
 
     /// <summary>Sets the term in which the newest entries were known to be committed: the current term of the server that has just applied
@@ -155,25 +158,25 @@ internal sealed class CommittedLog
 
     private void CheckOrigin(RaftServer server, string command, int index, int term)
     {
-        Expect.Safety(
+        Rules.OnlyProposed.Check(
             _proposed.ContainsKey(command),
-            $"{server} applied {Commands.Show(command)} at index {index} (term {term}), which no client proposed, perhaps an entry that Raft itself added; {Handout.See("never-proposed")}");
-        Expect.Safety(
+            $"{server} applied {Commands.Show(command)} at index {index} (term {term}), which no client proposed, perhaps an entry that Raft itself added");
+        Rules.OnlyProposed.Check(
             _appliedAt[command].Count < _proposed[command].Count,
-            $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", _appliedAt[command])}, and by {server} at index {index}; {Handout.See("never-proposed")}");
+            $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", _appliedAt[command])}, and by {server} at index {index}");
         _appliedAt[command].Add(index);
-        Expect.Safety(
+        Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
-            $"index {index} of term {term} was promised to {Commands.Show(promised!)}, but {server} applied {Commands.Show(command)} there; {Handout.See("never-proposed")}");
+            $"index {index} of term {term} was promised to {Commands.Show(promised!)}, but {server} applied {Commands.Show(command)} there");
         CheckPlace(server, command, index, term);
     }
 
     private void CheckPlace(RaftServer server, string command, int index, int term)
     {
         var promises = _proposed[command];
-        Expect.Safety(
+        Rules.OnlyProposed.Check(
             promises.Contains(null) || promises.Contains(new Proposal(index, term)),
-            $"Propose promised index {promises[^1]?.Index} of term {promises[^1]?.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term}); {Handout.See("never-proposed")}");
+            $"Propose promised index {promises[^1]?.Index} of term {promises[^1]?.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term})");
     }
 
     /// <summary>The entry that was applied first at an index.</summary>

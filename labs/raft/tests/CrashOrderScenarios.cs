@@ -15,7 +15,7 @@ public sealed class CrashOrderScenarios
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);
-            var old = await cluster.LeaderAsync(Limits.Election);
+            var old = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(old).ToArray();
             random.Shuffle(others);
             var (follower, voters) = (others[0], others[1..]);
@@ -25,7 +25,7 @@ public sealed class CrashOrderScenarios
             old.Node.Pause();
             // This keeps the follower from starting an election.
             follower.ClockDrift = -900_000;
-            var leader = await cluster.LeaderAsync(Limits.Election, voters);
+            var leader = await cluster.LeaderAsync(Rules.Election, voters);
             var (helper, absent) = (voters.First(server => server != leader), voters.Last(server => server != leader));
             cluster.ConnectOnly(leader, follower, helper);
             await cluster.AgreeAsync([leader, follower, helper]);
@@ -51,11 +51,11 @@ public sealed class CrashOrderScenarios
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
-            var old = await cluster.LeaderAsync(Limits.Election);
+            var old = await cluster.LeaderAsync(Rules.Election);
             cluster.Isolate(old);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeToLeadersAsync([old], random.Next(1, 7));
-            var leader = await cluster.LeaderAsync(Limits.Election, cluster.Except(old));
+            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
             cluster.Isolate(leader);
             var proposal = await cluster.ProposeAsync(leader, random.Next(1, 4));
             cluster.ConnectOnly(old, leader);

@@ -20,12 +20,12 @@ public sealed class CrashScenarios
         for (var round = 0; round < 16; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (follower, absent) = random.Next(2) == 0
                 ? (cluster.Except(leader)[0], cluster.Except(leader)[1])
                 : (cluster.Except(leader)[1], cluster.Except(leader)[0]);
             cluster.Isolate(absent);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             // In the last rounds, the follower crashes at its second save, which may be for the copy of a request.
             var isCopySaved = round >= 12;
             if (isCopySaved || round % 2 == 1)
@@ -129,7 +129,7 @@ public sealed class CrashScenarios
         }
 
         cluster.EndFaults();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
     }
 }

@@ -11,7 +11,7 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A")]
     public async Task A_leader_is_elected_and_keeps_its_term(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
     }
 
@@ -22,24 +22,24 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A")]
     public async Task A_new_leader_is_elected_when_the_old_one_is_cut_off(RaftCluster cluster)
     {
-        var first = await cluster.LeaderAsync(Limits.Election);
+        var first = await cluster.LeaderAsync(Rules.Election);
         var firstTerm = first.Term;
         cluster.Isolate(first);
-        var second = await cluster.LeaderAsync(Limits.Election, cluster.Except(first));
+        var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
 
         cluster.Reconnect(first);
         await cluster.StepsDownAsync(first, firstTerm);
-        second = await cluster.LeaderAsync(Limits.Election);
+        second = await cluster.LeaderAsync(Rules.Election);
 
         var other = cluster.Except(second)[0];
         cluster.Isolate(second, other);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         await cluster.HasNoLeaderAsync(40.Seconds(), cluster.Servers);
 
         cluster.ConnectOnly(cluster.Except(second));
-        await cluster.LeaderAsync(Limits.Election, cluster.Except(second));
+        await cluster.LeaderAsync(Rules.Election, cluster.Except(second));
         cluster.Reconnect(second);
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>Any four of seven servers elect a leader within the limit (5.2).</summary>
@@ -48,16 +48,16 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A", Servers = 7)]
     public async Task Any_four_of_seven_servers_elect_a_leader(RaftCluster cluster)
     {
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
         for (var round = 0; round < 10; round++)
         {
             var lost = cluster.Draw(cluster.RandomFor(round), 3);
             cluster.Isolate(lost);
-            await cluster.LeaderAsync(Limits.Election, cluster.Except(lost));
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(lost));
             cluster.Reconnect(lost);
         }
 
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>Each bare majority that stays connected elects a leader, although majorities often change in the middle of an election
@@ -67,20 +67,20 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task Alternating_majorities_elect_leaders(RaftCluster cluster)
     {
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
         for (var round = 0; round < 30; round++)
         {
             var random = cluster.RandomFor(round);
             var majority = cluster.Draw(random, cluster.Majority);
             cluster.ConnectOnly(majority);
             if (random.Next(3) == 0)
-                await cluster.LeaderAsync(Limits.Election, majority);
+                await cluster.LeaderAsync(Rules.Election, majority);
             else
                 await cluster.PassAsync(random.Between(50.Milliseconds(), 900.Milliseconds()));
         }
 
         cluster.EndFaults();
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>Two of five servers never elect a leader, however long they are alone, but the other three do (5.2).</summary>
@@ -91,25 +91,25 @@ public sealed class ElectionScenarios
     {
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var other = cluster.Except(leader)[cluster.RandomFor(round).Next(4)];
             IReadOnlyList<RaftServer> minority = [leader, other];
             var majority = cluster.Except(minority);
             cluster.Partition(minority, majority);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.HasNoLeaderAsync(3.Seconds(), minority);
-            await cluster.LeaderAsync(Limits.Election, majority);
+            await cluster.LeaderAsync(Rules.Election, majority);
 
             cluster.Partition(minority, [majority[0]], [majority[1], majority[2]]);
             // Replies arrive during the election, but often after the request was repeated.
             SlowDown(cluster, leader, other);
             SlowDown(cluster, majority[1], majority[2]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.HasNoLeaderAsync(3.Seconds(), cluster.Servers);
             cluster.EndFaults();
         }
 
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>Three of five servers elect and keep a leader while the other two are down and calls to them don't return (5.1,
@@ -123,10 +123,10 @@ public sealed class ElectionScenarios
             var dead = cluster.Draw(cluster.RandomFor(round), 2);
             foreach (var server in dead)
                 server.Crash();
-            var leader = await cluster.LeaderAsync(Limits.Election, cluster.Except(dead));
+            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(dead));
             await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Except(dead));
             cluster.RestartAll();
-            await cluster.LeaderAsync(Limits.Election);
+            await cluster.LeaderAsync(Rules.Election);
         }
     }
 
@@ -136,19 +136,19 @@ public sealed class ElectionScenarios
     [Scenario(Part = "A")]
     public async Task A_quiet_group_sends_few_messages(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
-        Expect.Budget(cluster.World, cluster.Network.Calls, 30, "requests for the first election");
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        Rules.FirstElection.Check(cluster.World, cluster.Network.Calls, "requests for the first election");
         for (var round = 0; round < 16; round++)
         {
             cluster.Isolate(leader);
-            await cluster.LeaderAsync(Limits.Election, cluster.Except(leader));
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
             cluster.Reconnect(leader);
-            leader = await cluster.LeaderAsync(Limits.Election);
+            leader = await cluster.LeaderAsync(Rules.Election);
         }
 
         var before = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 10.Seconds(), cluster.Servers);
-        Expect.Budget(cluster.World, cluster.Network.Calls - before, 600, "requests in 10 s without faults");
+        Rules.IdleRequests.Times(3 * 10).Check(cluster.World, cluster.Network.Calls - before, "requests in 10 s without faults");
     }
 
     /// <summary>A candidate that gets more votes than it needs still sends only one series of heartbeats (5.2).</summary>
@@ -159,12 +159,13 @@ public sealed class ElectionScenarios
     {
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var before = cluster.Network.Calls;
             await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
-            Expect.Budget(cluster.World, cluster.Network.Calls - before, 700, "requests of seven servers in 5 s without faults");
+            Rules.IdleRequests.Times(7 * 5).Check(
+                cluster.World, cluster.Network.Calls - before, "requests of seven servers in 5 s without faults");
             cluster.Isolate(leader);
-            await cluster.LeaderAsync(Limits.Election, cluster.Except(leader));
+            await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
             cluster.Reconnect(leader);
         }
     }

@@ -15,13 +15,13 @@ public sealed class ElectionStormScenarios
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 8; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.LongElection);
+            var leader = await cluster.LeaderAsync(Rules.LongElection);
             cluster.Isolate(leader);
-            await cluster.LeaderAsync(Limits.LongElection, cluster.Except(leader));
+            await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
             cluster.Reconnect(leader);
         }
 
-        await cluster.LeaderAsync(Limits.LongElection);
+        await cluster.LeaderAsync(Rules.LongElection);
         await LoseHeartbeatsAsync(cluster);
     }
 
@@ -46,7 +46,7 @@ public sealed class ElectionStormScenarios
         }
 
         cluster.EndFaults();
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>Servers elect a leader within the limit, and keep it, after a random mix of cut links, one-way cuts, crashes, pauses,
@@ -54,15 +54,15 @@ public sealed class ElectionStormScenarios
     [Scenario(Part = "A", Servers = 5)]
     public async Task Elections_survive_a_storm(RaftCluster cluster)
     {
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
         var faults = cluster.Faults();
         for (var round = 1; round <= 60; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
 
         cluster.EndFaults();
         // Messages that were sent late in the storm may still arrive and raise a term.
-        await cluster.PassAsync(Limits.LateMessages);
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        await cluster.PassAsync(Waits.LateMessages);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers);
     }
 
@@ -74,7 +74,7 @@ public sealed class ElectionStormScenarios
         var elections = 0;
         for (var i = 0; i < cuts; i++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
             cluster.Isolate(leader);
             await cluster.PassAsync(90.Milliseconds());
@@ -84,21 +84,14 @@ public sealed class ElectionStormScenarios
                 elections++;
         }
 
-        if (elections > 2)
-        {
-            throw new FailureException(
-                FailureKind.Liveness,
-                $"a leader was cut off for 90 ms, {cuts} times, and was replaced {elections} times, although it was soon back; {Handout.See("needless-election")}")
-            {
-                DependsOnEarlierFaults = true,
-            };
-        }
+        Rules.ShortCuts.Check(
+            cluster.World, cuts - elections, "of 20 cuts of 90 ms left the leader in office", "check why a follower began an election");
     }
 
     // A candidate is cut off in its second election, and then gets the votes of the first.
     private static async Task VoteLateAsync(RaftCluster cluster, Random random)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var candidate = cluster.Except(leader)[random.Next(4)];
         foreach (var other in cluster.Except(candidate))
             other.ClockDrift = -300_000;

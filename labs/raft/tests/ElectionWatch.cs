@@ -5,6 +5,7 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {
     private readonly Dictionary<int, (RaftServer Server, int Incarnation)> _leaders = [];
     private readonly (int Incarnation, int Term)[] _seen = new (int, int)[servers.Count];
+    private readonly int[] _startedIn = new int[servers.Count];
     private readonly long[] _callsBefore = new long[servers.Count];
 
     /// <summary>The servers that can't reach a majority, so none of them may be elected.</summary>
@@ -35,7 +36,9 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 
         _seen[server.Id] = now;
         if (seen.Incarnation == now.Incarnation)
-            Expect.Safety(seen.Term < term, $"{server} went back from term {seen.Term} to term {term}; {Handout.See("terms")}");
+            Rules.Terms.Check(seen.Term < term, $"{server} went back from term {seen.Term} to term {term}");
+        else
+            _startedIn[server.Id] = term;
     }
 
     private void CheckLeader(RaftServer server, int term)
@@ -52,22 +55,23 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
         if (leader == (server, server.Node.Incarnation))
             return;
 
-        var see = Handout.See("two-leaders");
-        Expect.Safety(
-            leader.Server == server,
-            $"term {term} has two leaders: servers {leader.Server.Id} and {server.Id}; {see}");
-        Expect.Safety(false, $"{server} led in term {term}, restarted, and became leader of the same term again; {see}");
+        Rules.OneLeader.Check(leader.Server == server, $"term {term} has two leaders: servers {leader.Server.Id} and {server.Id}");
+        // A leader that has saved its role may go on leading after a restart. One that has forgotten its term was elected again.
+        Rules.Terms.Check(
+            _startedIn[server.Id] >= term,
+            $"{server} led in term {term}, restarted in term {_startedIn[server.Id]}, and became leader of term {term} again");
+        _leaders[term] = (server, server.Node.Incarnation);
     }
 
     private void CheckElection(RaftServer server, int term)
     {
         var calls = server.Node.Calls - _callsBefore[server.Id];
         _callsBefore[server.Id] = server.Node.Calls;
-        Expect.Safety(
+        Rules.Elected.Check(
             calls >= server.Voters(servers).Count / 2,
-            $"{server} leads in term {term}, but sent only {calls} requests before, so a majority can't have voted for it; {Handout.See("not-elected")}");
-        Expect.Safety(
+            $"{server} leads in term {term}, but sent only {calls} requests before, so a majority can't have voted for it");
+        Rules.Elected.Check(
             term <= BarredAfter || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
-            $"{server} became leader in term {term} while it could not reach a majority; {Handout.See("not-elected")}");
+            $"{server} became leader in term {term} while it could not reach a majority");
     }
 }

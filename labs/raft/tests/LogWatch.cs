@@ -6,6 +6,10 @@ namespace Labs.RaftLab.Tests;
 /// the same command and the same previous term.</remarks>
 internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog committedLog)
 {
+    private static readonly Rule CommitIndex = Rules.Majority.WithHints("commit-index");
+    private static readonly Rule OldTerms = Rules.Majority.WithHints("old-terms");
+    private static readonly Rule LogMatching = Rules.SameCommands.WithHints("log-matching");
+
     private readonly View?[] _views = new View?[servers.Count];
     private readonly Log[] _logs = [.. servers.Select(_ => Log.Empty)];
     private readonly Dictionary<(int Index, int Term), (string Command, int TermBefore)> _entries = [];
@@ -33,21 +37,21 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
 
     private static void CheckBounds(RaftServer server, View? before, View now)
     {
-        Expect.Safety(
+        CommitIndex.Check(
             now.CommitIndex >= (before?.CommitIndex ?? 0),
-            $"the commit index of {server} went back from {before?.CommitIndex} to {now.CommitIndex}; {Handout.See("commit-index")}");
-        Expect.Safety(
+            $"the commit index of {server} went back from {before?.CommitIndex} to {now.CommitIndex}");
+        CommitIndex.Check(
             now.CommitIndex <= now.LastIndex,
-            $"the commit index of {server} is {now.CommitIndex}, but its log ends with index {now.LastIndex}; {Handout.See("commit-index")}");
-        Expect.Safety(
+            $"the commit index of {server} is {now.CommitIndex}, but its log ends with index {now.LastIndex}");
+        CommitIndex.Check(
             now.LastApplied <= now.CommitIndex || now.LastApplied <= now.LastIncluded,
-            $"{server} applied index {now.LastApplied}, but its commit index is only {now.CommitIndex}; {Handout.See("commit-index")}");
-        Expect.Safety(
+            $"{server} applied index {now.LastApplied}, but its commit index is only {now.CommitIndex}");
+        Rules.Snapshots.Check(
             now.LastIndex >= now.LastIncluded,
-            $"the log of {server} ends with index {now.LastIndex}, but its snapshot covers index {now.LastIncluded}; {Handout.See("snapshots")}");
-        Expect.Safety(
+            $"the log of {server} ends with index {now.LastIndex}, but its snapshot covers index {now.LastIncluded}");
+        Rules.Snapshots.Check(
             now.LastIncluded >= (before?.LastIncluded ?? 0),
-            $"the snapshot of {server} went back from index {before?.LastIncluded} to {now.LastIncluded}; {Handout.See("snapshots")}");
+            $"the snapshot of {server} went back from index {before?.LastIncluded} to {now.LastIncluded}");
     }
 
     // ---- Entries come and go -------------------------------------------------------------------------------------------------
@@ -62,20 +66,20 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
             kept++;
         for (var index = kept + 1; index <= old.Last; index++)
         {
-            Expect.Safety(
+            LogMatching.Check(
                 now.Role != RaftRole.Leader || !now.LedBefore(before),
-                $"{server} leads in term {now.Term}, but removed index {index} from its log; a leader only appends; {Handout.See("log-matching")}");
+                $"{server} leads in term {now.Term}, but removed index {index} from its log; a leader only appends");
             // A server that doesn't know yet of the term in which the entry was committed may still obey a leader of an older one.
-            Expect.Safety(
+            LogMatching.Check(
                 index > _committed.Count || _committed[index - 1].Term != old[index].Term || _committed[index - 1].ByTerm > now.Term,
-                $"{server} removed index {index} (term {old[index].Term}) from its log, although it is committed; {Handout.See("log-matching")}");
+                $"{server} removed index {index} (term {old[index].Term}) from its log, although it is committed");
         }
 
         for (var index = kept + 1; index <= log.Last; index++)
             CheckEntry(server, log, index);
-        Expect.Safety(
+        LogMatching.Check(
             now.LastTerm <= now.Term,
-            $"the last entry of {server} has term {now.LastTerm}, but the server is only in term {now.Term}; {Handout.See("log-matching")}");
+            $"the last entry of {server} has term {now.LastTerm}, but the server is only in term {now.Term}");
     }
 
     private void CheckEntry(RaftServer server, Log log, int index)
@@ -83,16 +87,16 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
         // A snapshot hides the term of the entry before the first one of the log.
         var (term, command) = log[index];
         var termBefore = index == 1 ? 0 : index > log.LastIncluded + 1 ? log[index - 1].Term : -1;
-        Expect.Safety(
+        LogMatching.Check(
             term >= termBefore,
-            $"{server} has term {term} at index {index} of its log, after term {termBefore}, but terms never decrease along a log; {Handout.See("log-matching")}");
+            $"{server} has term {term} at index {index} of its log, after term {termBefore}, but terms never decrease along a log");
         var known = _entries.GetValueOrDefault((index, term), (Command: command, TermBefore: termBefore));
-        Expect.Safety(
+        LogMatching.Check(
             termBefore < 0 || known.TermBefore < 0 || known.TermBefore == termBefore,
-            $"index {index} of term {term} comes after term {known.TermBefore} in one log, but after term {termBefore} in that of {server}; {Handout.See("log-matching")}");
-        Expect.Safety(
+            $"index {index} of term {term} comes after term {known.TermBefore} in one log, but after term {termBefore} in that of {server}");
+        LogMatching.Check(
             known.Command == command,
-            $"index {index} of term {term} is {Commands.Show(known.Command)} in one log, but {Commands.Show(command)} in that of {server}; {Handout.See("log-matching")}");
+            $"index {index} of term {term} is {Commands.Show(known.Command)} in one log, but {Commands.Show(command)} in that of {server}");
         _entries[(index, term)] = (command, Math.Max(known.TermBefore, termBefore));
     }
 
@@ -104,24 +108,24 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
         var last = _committed.Count;
         while (last > 0 && _committed[last - 1].ByTerm >= term)
             last--;
-        Expect.Safety(
+        Rules.LeaderComplete.Check(
             last == 0 || log.Has(last, _committed[last - 1].Term),
-            $"{leader} was elected in term {term}, but {(last <= log.Last ? $"has term {log[last].Term} there" : $"has a log that ends with index {log.Last}")}: index {last} (term {_committed[last - 1].Term}) was already committed; {Handout.See("leader-completeness")}");
+            $"{leader} was elected in term {term}, but {(last <= log.Last ? $"has term {log[last].Term} there" : $"has a log that ends with index {log.Last}")}: index {last} (term {_committed[last - 1].Term}) was already committed");
     }
 
     private void CheckCommit(RaftServer server, View? before, View now)
     {
-        Expect.Safety(
+        OldTerms.Check(
             now.Role != RaftRole.Leader || !now.LedBefore(before) || TermOf(server, now.CommitIndex) == now.Term,
-            $"{server} leads in term {now.Term} and committed up to index {now.CommitIndex}, an entry of term {TermOf(server, now.CommitIndex)}; a leader counts copies only of entries of its own term; {Handout.See("old-terms")}");
+            $"{server} leads in term {now.Term} and committed up to index {now.CommitIndex}, an entry of term {TermOf(server, now.CommitIndex)}; a leader counts copies only of entries of its own term");
         for (var index = (before?.CommitIndex ?? 0) + 1; index <= now.CommitIndex; index++)
         {
             var term = TermOf(server, index);
             if (index > _committed.Count)
                 Commit(server, index, term, now.Term);
-            Expect.Safety(
+            Rules.SameCommands.Check(
                 index <= now.LastIncluded || _committed[index - 1].Term == term,
-                $"index {index} was committed with term {_committed[index - 1].Term}, but {server} commits it with term {term}; {Handout.See("servers-disagree")}");
+                $"index {index} was committed with term {_committed[index - 1].Term}, but {server} commits it with term {term}");
         }
     }
 
@@ -142,9 +146,9 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
         var voters = server.Voters(servers);
         var copies = voters.Count(other =>
             !other.Node.IsRunning || _views[other.Id]?.Incarnation != other.Node.Incarnation || _logs[other.Id].Has(index, term));
-        Expect.Safety(
+        Rules.Majority.Check(
             copies > voters.Count / 2,
-            $"{server} committed index {index} (term {term}), but only {copies} of {voters.Count} servers have it; {Handout.See("not-committed")}");
+            $"{server} committed index {index} (term {term}), but only {copies} of {voters.Count} servers have it");
     }
 
     /// <summary>The state of a server that its probe shows at one moment, without the log.</summary>

@@ -18,24 +18,24 @@ public sealed class PersistenceScenarios
             cluster.RestartAll();
             await cluster.AgreeAsync();
 
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             leader.Crash();
             leader.Restart();
             await cluster.AgreeAsync();
 
-            leader = await cluster.LeaderAsync(Limits.Election);
+            leader = await cluster.LeaderAsync(Rules.Election);
             leader.Crash();
             await cluster.AgreeAsync(cluster.Except(leader));
             leader.Restart();
             await cluster.AgreeAsync();
 
-            var follower = cluster.Except(await cluster.LeaderAsync(Limits.Election))[cluster.RandomFor(round).Next(2)];
+            var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[cluster.RandomFor(round).Next(2)];
             follower.Crash();
             var missed = await cluster.AgreeAsync(cluster.Except(follower));
             // The leader tries many times to send the command, and no other command follows.
             await cluster.PassAsync(round == 0 ? 5.Seconds() : 30.Seconds());
             follower.Restart();
-            await cluster.CommittedAsync(missed, Limits.Agreement, cluster.Servers, "a missed command on a server that restarted");
+            await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a missed command on a server that restarted");
             await cluster.AgreeAsync();
             await CatchUpWithoutCommandAsync(cluster);
         }
@@ -53,8 +53,8 @@ public sealed class PersistenceScenarios
     {
         for (var life = 0; life < 4; life++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
-            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 3), Limits.Commit, cluster.Servers);
+            var leader = await cluster.LeaderAsync(Rules.Election);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 3), Rules.Commit, cluster.Servers);
             await cluster.ProposeInsideApplyAsync(leader);
             leader.Crash();
             leader.Restart();
@@ -72,7 +72,7 @@ public sealed class PersistenceScenarios
         for (var round = 0; round < 5; round++)
         {
             await cluster.AgreeAsync();
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var order = Enumerable.Range(1, 4).Select(i => cluster.Servers[(leader.Id + i) % 5]).ToList();
             order[0].Crash();
             order[1].Crash();
@@ -102,7 +102,7 @@ public sealed class PersistenceScenarios
         for (var round = 0; round < 4; round++)
         {
             await cluster.AgreeAsync();
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (left, right) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
             cluster.Isolate(right);
             await cluster.AgreeAsync([leader, left]);
@@ -231,7 +231,7 @@ public sealed class PersistenceScenarios
     private static async Task CatchUpAfterRestartsAsync(RaftCluster cluster)
     {
         const int size = 3000;
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         for (var i = 0; i < 6; i++)
             await cluster.ProposeAsync(leader, cluster.NextCommand(size));
         await cluster.AgreeAsync();
@@ -242,20 +242,20 @@ public sealed class PersistenceScenarios
         cluster.RestartAll();
         var before = cluster.Network.Bytes;
         await cluster.AgreeAsync();
-        Expect.Budget(cluster.World, cluster.Network.Bytes - before, 3 * size, "bytes to catch up with one command after restarts");
+        Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command after restarts");
     }
 
     // Only a server that has applied the last command can be the next leader. So it knows that the command is committed.
     private static async Task CatchUpWithoutCommandAsync(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var (next, late) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
         late.Crash();
         var last = await cluster.ProposeAsync(leader, 3);
-        await cluster.CommittedAsync(last, Limits.Commit, [leader, next]);
+        await cluster.CommittedAsync(last, Rules.Commit, [leader, next]);
         leader.Crash();
         late.Restart();
-        await cluster.CommittedAsync(last, Limits.Agreement, [next, late], "earlier commands on a server that restarted");
+        await cluster.CommittedAsync(last, Rules.CatchUp, [next, late], "earlier commands on a server that restarted");
         leader.Restart();
         await cluster.AgreeAsync();
     }

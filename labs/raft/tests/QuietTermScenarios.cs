@@ -14,7 +14,7 @@ public sealed class QuietTermScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (best, rest) = (others[0], others[1..]);
@@ -22,7 +22,7 @@ public sealed class QuietTermScenarios
             await cluster.ProposeAsync(leader);
             await cluster.PassAsync(150.Milliseconds());
             cluster.ConnectOnly(rest);
-            var newer = await cluster.LeaderAsync(Limits.Election, rest);
+            var newer = await cluster.LeaderAsync(Rules.Election, rest);
             cluster.ConnectOnly(cluster.Except(leader, newer));
             await cluster.AgreeAsync(cluster.Except(leader, newer));
             cluster.EndFaults();
@@ -41,9 +41,9 @@ public sealed class QuietTermScenarios
         {
             // Afterwards, all servers are in the same term. Otherwise, one that was cut off could soon replace the leader.
             await cluster.AgreeAsync();
-            var first = await cluster.LeaderAsync(Limits.Election);
+            var first = await cluster.LeaderAsync(Rules.Election);
             var (second, third) = (cluster.Except(first)[round % 2], cluster.Except(first)[1 - (round % 2)]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             cluster.Isolate(third);
             var proposal = await cluster.ProposeAsync(first);
             await cluster.PassUntilAsync(300.Milliseconds(), () => first.LastApplied >= proposal.Index);
@@ -73,11 +73,11 @@ public sealed class QuietTermScenarios
         {
             // Afterwards, all servers are in the same term. Otherwise, one that was cut off could soon replace the leader.
             await cluster.AgreeAsync();
-            var former = await cluster.LeaderAsync(Limits.Election);
+            var former = await cluster.LeaderAsync(Rules.Election);
             await cluster.PassAsync(150.Milliseconds());
             cluster.Isolate(former);
             await cluster.ProposeAsync(former, cluster.RandomFor(round).Next(4, 10));
-            var leader = await cluster.LeaderAsync(Limits.Election, cluster.Except(former));
+            var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(former));
             // The next heartbeat arrives before the former leader has learned of the newer term.
             await cluster.PassAsync(90.Milliseconds());
             cluster.ConnectOnly(former, leader);

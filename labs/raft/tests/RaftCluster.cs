@@ -63,10 +63,14 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     // ---- What must come, and what must not -----------------------------------------------------------------------------------
 
     /// <summary>Waits until these servers, or all by default, agree on a leader and its term.</summary>
-    public async Task<RaftServer> LeaderAsync(TimeSpan within, IReadOnlyList<RaftServer>? among = null)
+    public Task<RaftServer> LeaderAsync(TimeSpan within, IReadOnlyList<RaftServer>? among = null) =>
+        LeaderAsync(Rules.Election.Plus(within - Rules.Election.Limit), among);
+
+    /// <summary>Waits until these servers, or all by default, agree on a leader and its term, within the time of a rule.</summary>
+    public async Task<RaftServer> LeaderAsync(TimeRule rule, IReadOnlyList<RaftServer>? among = null)
     {
         among ??= Servers;
-        await UntilAsync(within, "one leader", among, () => AgreedLeader(among) is not null, Handout.See("no-leader"));
+        await UntilAsync(rule, "one leader", among, () => AgreedLeader(among) is not null);
         return AgreedLeader(among)!;
     }
 
@@ -75,12 +79,7 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     {
         if (!Servers.Any(server => server.Term > term))
             throw new InconclusiveException($"{leader} is to learn of a newer term than {term}, and no server is in one");
-        return UntilAsync(
-            Limits.StepDown,
-            "the end of an old leadership",
-            $"{leader}, term {term}",
-            () => !leader.LeadsIn(term),
-            Handout.See("step-down"));
+        return UntilAsync(Rules.StepDown, "the end of an old leadership", $"{leader}, term {term}", () => !leader.LeadsIn(term));
     }
 
     /// <summary>Checks for some time that a leader keeps its term, because without faults no server needs an election.</summary>
@@ -94,12 +93,9 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
             await PassAsync(PollInterval);
             if (AgreedLeader(among) == leader && leader.Term == term)
                 continue;
-            throw new FailureException(
-                FailureKind.Liveness,
-                $"{leader} led in term {_elections.LastTermOf(leader)} and could reach a majority, but the servers no longer agree on it: {Describe()}; {Handout.See("needless-election")}")
-            {
-                DependsOnEarlierFaults = true,
-            };
+            throw Unexpected(
+                Rules.KeepsTerm,
+                $"{leader} led in term {_elections.LastTermOf(leader)} and could reach a majority, but the servers no longer agree on it");
         }
     }
 
@@ -121,6 +117,18 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         { IsLeader: true } status => $"{server} leads in term {status.Term}{Applied(server)}",
         var status => $"{server} is in term {status.Term}{Applied(server)}",
     }));
+
+    /// <summary>Creates the failure for something that a solution must do if nothing disturbs it.</summary>
+    private FailureException Unexpected(Rule rule, string what) =>
+        new(rule.Kind, rule.Describe($"{what}: {Describe()}")) { DependsOnEarlierFaults = true };
+
+    // A large trial has more time, so its waits say nothing about the margin of a limit.
+    private void EndWait(TimeRule rule, string what, TimeSpan start)
+    {
+        if (Grace == TimeSpan.Zero)
+            World.NoteMargin(what, World.Now - start, rule.Limit);
+        World.WaitingFor = null;
+    }
 
     private string Applied(RaftServer server) => _committedLog.Count == 0 ? "" : $" and applied up to index {server.LastApplied}";
 

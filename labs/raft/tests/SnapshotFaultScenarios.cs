@@ -20,7 +20,7 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Except(leader)[random.Next(2)];
             cluster.Isolate(victim);
             await cluster.ProposeAsync(leader, random.Next(10, 16));
@@ -60,7 +60,7 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Draw(random, 1)[0];
             for (var crash = 0; crash < 2; crash++)
             {
@@ -94,7 +94,7 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 7; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var followers = cluster.Except(leader);
             var (slow, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
             if (round % 2 == 0)
@@ -159,21 +159,22 @@ public sealed class SnapshotFaultScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 4; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
             cluster.Isolate(away);
             var last = await cluster.ProposeAsync(leader, 25);
-            await cluster.CommittedAsync(last, Limits.Commit, cluster.Except(away));
+            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
             var before = cluster.Network.Bytes;
             cluster.Reconnect(away);
             await cluster.AgreeAsync();
-            Expect.Budget(
-                cluster.World, cluster.Network.Bytes - before, 5 * size, "bytes to catch up with a snapshot of 20,000 bytes");
+            Rules.SnapshotOnce.Times(size).Check(
+                cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
             before = cluster.Network.Bytes;
             for (var i = 0; i < 12; i++)
                 await cluster.AgreeAsync();
-            Expect.Budget(cluster.World, cluster.Network.Bytes - before, 4 * size, "bytes for 12 commands that need no snapshot");
+            Rules.NeedlessSnapshot.Times(4 * size).Check(
+                cluster.World, cluster.Network.Bytes - before, "bytes for 12 commands that need no snapshot");
             await CatchUpFromLogAsync(cluster, size);
             cluster.SnapshotEvery(10, size);
         }
@@ -193,15 +194,15 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);
-            var cutOff = await cluster.LeaderAsync(Limits.Election);
+            var cutOff = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(cutOff);
             cluster.Isolate(cutOff);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             await cluster.ProposeToLeadersAsync([cutOff], random.Next(25, 40));
             await cluster.AgreeAsync(others);
-            var leader = await cluster.LeaderAsync(Limits.Election, others);
-            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, random.Next(6, 15)), Limits.Commit, others);
-            await cluster.PassAsync(Limits.InFlight);
+            var leader = await cluster.LeaderAsync(Rules.Election, others);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, random.Next(6, 15)), Rules.Commit, others);
+            await cluster.PassAsync(Waits.InFlight);
 
             // In most rounds, the next leader must find out where the logs differ.
             if (random.Next(4) > 0)
@@ -246,7 +247,7 @@ public sealed class SnapshotFaultScenarios
         }
 
         cluster.EndFaults();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
     }
 
@@ -257,14 +258,14 @@ public sealed class SnapshotFaultScenarios
         cluster.SnapshotEvery(1);
         cluster.SnapshotWithin(1500.Milliseconds());
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
         cluster.Isolate(sleeper);
         await cluster.PassAsync(2.Milliseconds());
         sleeper.Node.Pause();
         leader.Crash();
         leader.Restart();
-        await cluster.LeaderAsync(Limits.Election, [leader, voter]);
+        await cluster.LeaderAsync(Rules.Election, [leader, voter]);
         await cluster.PassAsync(1500.Milliseconds());
         voter.Crash();
         cluster.ConnectOnly(voter, sleeper);
@@ -281,11 +282,11 @@ public sealed class SnapshotFaultScenarios
         cluster.SnapshotEvery(1);
         cluster.SnapshotWithin(TimeSpan.Zero);
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterAt], cluster.Except(leader)[1 - voterAt]);
         voter.Crash();
         var last = await cluster.ProposeAsync(leader, 2);
-        await cluster.CommittedAsync(last, Limits.Commit, [leader, sleeper]);
+        await cluster.CommittedAsync(last, Rules.Commit, [leader, sleeper]);
         cluster.Isolate(sleeper);
         await cluster.PassAsync(2.Milliseconds());
         sleeper.Node.Pause();
@@ -322,13 +323,13 @@ public sealed class SnapshotFaultScenarios
         var before = cluster.Network.Bytes;
         await cluster.PassAsync(2.Seconds());
         if (isUpToDate)
-            Expect.Budget(cluster.World, cluster.Network.Bytes - before, size, "bytes after a late refusal");
+            Rules.NeedlessSnapshot.Times(size).Check(cluster.World, cluster.Network.Bytes - before, "bytes after a late refusal");
     }
 
     // Two servers crash, one after the other, and both then need a snapshot. Only the second one returns.
     private static async Task CatchUpWithoutTheOtherAsync(RaftCluster cluster)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var behind = cluster.Except(leader).Take(2).ToList();
         foreach (var server in behind)
         {
@@ -348,8 +349,8 @@ public sealed class SnapshotFaultScenarios
     {
         cluster.SnapshotEvery(0);
         // A service may still be creating a snapshot.
-        await cluster.PassAsync(Limits.InFlight);
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        await cluster.PassAsync(Waits.InFlight);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         cluster.Isolate(follower);
         await cluster.AgreeAsync(cluster.Except(follower));
@@ -357,7 +358,7 @@ public sealed class SnapshotFaultScenarios
         cluster.Reconnect(follower);
         var before = cluster.Network.Bytes;
         await cluster.AgreeAsync(cluster.Except(leader));
-        Expect.Budget(cluster.World, cluster.Network.Bytes - before, size, "bytes to catch up with one command");
+        Rules.NeedlessSnapshot.Times(size).Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command");
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
@@ -398,8 +399,8 @@ public sealed class SnapshotFaultScenarios
     {
         cluster.SnapshotEvery(0);
         // A service may still be creating a snapshot.
-        await cluster.PassAsync(Limits.InFlight);
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        await cluster.PassAsync(Waits.InFlight);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         cluster.CutOneWay(follower, leader);
         var last = await cluster.ProposeAsync(leader, 4);
@@ -415,12 +416,12 @@ public sealed class SnapshotFaultScenarios
     // A leader sends its snapshot to a server that was down. When the snapshot arrives, this server leads in a newer term.
     private static async Task SendToNextLeaderAsync(RaftCluster cluster)
     {
-        var old = await cluster.LeaderAsync(Limits.Election);
+        var old = await cluster.LeaderAsync(Rules.Election);
         var (next, other) = (cluster.Except(old)[0], cluster.Except(old)[1]);
         next.Crash();
-        await cluster.CommittedAsync(await cluster.ProposeAsync(old, 12), Limits.Commit, [old, other]);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(old, 12), Rules.Commit, [old, other]);
         // A service may still be creating a snapshot.
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         cluster.Network.SetLatency(old.Node, next.Node, 5.Seconds(), 5.Seconds());
         next.Restart();
         await cluster.PassAsync(250.Milliseconds());
@@ -430,7 +431,7 @@ public sealed class SnapshotFaultScenarios
         other.Crash();
         cluster.ConnectOnly(old, next);
         old.Restart();
-        var leader = await cluster.LeaderAsync(Limits.Election, [old, next]);
+        var leader = await cluster.LeaderAsync(Rules.Election, [old, next]);
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), [old, next]);
         cluster.EndFaults();
         await cluster.AgreeAsync();
@@ -440,7 +441,7 @@ public sealed class SnapshotFaultScenarios
     // a majority depends on the entries that the follower has, or that it still has after a restart.
     private static async Task SendLateAsync(RaftCluster cluster, Random random, bool withRestart)
     {
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
         var (late, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
         // The follower hears nothing for a while. The slow clock keeps it from starting an election.
@@ -455,7 +456,7 @@ public sealed class SnapshotFaultScenarios
         {
             // Only delayed messages arrive after the restart, when the server knows nothing of newer ones.
             cluster.Network.SetLatency(leader.Node, late.Node, 1.Seconds(), 2.Seconds());
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             late.Crash();
             late.Restart();
         }

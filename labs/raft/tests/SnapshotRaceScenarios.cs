@@ -16,12 +16,12 @@ public sealed class SnapshotRaceScenarios
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var away = cluster.Except(leader)[random.Next(2)];
             cluster.Isolate(away);
             cluster.SnapshotEvery(round % 2 == 0 ? 0 : 4);
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));
-            await cluster.CommittedAsync(last, Limits.Commit, cluster.Except(away));
+            await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(away));
             cluster.SnapshotEvery(4);
             var size = away.Node.PersistedSize;
             if (round % 2 == 0)
@@ -58,7 +58,7 @@ public sealed class SnapshotRaceScenarios
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             if (round % 2 == 0)
                 cluster.Profile = Networks.SomeAnswersLate;
             // Before a restart, the snapshot covers the whole log.
@@ -78,22 +78,24 @@ public sealed class SnapshotRaceScenarios
                 var restarted = random.Next(2) == 0 ? leader : cluster.Except(leader)[0];
                 restarted.Crash();
                 restarted.Restart();
-                await cluster.LeaderAsync(Limits.Election);
+                await cluster.LeaderAsync(Rules.Election);
             }
 
             await cluster.PassAsync(2.Seconds());
             if (isUpToDate)
-                Expect.Budget(cluster.World, cluster.Network.Bytes - before, size, "bytes for servers that lack nothing");
+                Rules.NeedlessSnapshot.Times(size).Check(
+                    cluster.World, cluster.Network.Bytes - before, "bytes for servers that lack nothing");
         }
 
         // Two heartbeats to each server are lost. The leader learns of it up to 7 s later.
         await cluster.AgreeAsync();
-        var last = await cluster.LeaderAsync(Limits.Election);
+        var last = await cluster.LeaderAsync(Rules.Election);
         cluster.Isolate(last);
         await cluster.PassAsync(200.Milliseconds());
         cluster.Reconnect(last);
         var bytes = cluster.Network.Bytes;
         await cluster.PassAsync(8.Seconds());
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, 3 * size, "bytes for servers that missed only heartbeats");
+        Rules.NeedlessSnapshot.Times(3 * size).Check(
+            cluster.World, cluster.Network.Bytes - bytes, "bytes for servers that missed only heartbeats");
     }
 }

@@ -51,7 +51,7 @@ public sealed class SnapshotScenarios
         await RunAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[round % 2];
             follower.Crash();
             // In one round, services create all snapshots inside Apply. In the others, whenever a service has finished a snapshot, it has
@@ -67,8 +67,10 @@ public sealed class SnapshotScenarios
             foreach (var server in cluster.Except(follower))
             {
                 var applied = Math.Max(0, server.LastApplied - before);
-                var stall = applied < 180 ? $"{server} has applied only {applied} of the last 200 commands" : null;
-                Expect.DiskBudget(server, server.Node.PersistedSize, Limits.SavedState, "bytes of saved state", stall);
+                var advice = applied < 180
+                    ? $"{server} has applied only {applied} of the last 200 commands, so it can't discard the rest; find out why it makes no progress before you look at its snapshots"
+                    : $"look at the last save of {server}";
+                Rules.SavedState.Check(cluster.World, server.Node.PersistedSize, "bytes of saved state", advice);
             }
 
             // The leader has tried to send its snapshot, and such a call can take seconds. In the last round, it has tried many times.
@@ -138,13 +140,13 @@ public sealed class SnapshotScenarios
     {
         cluster.SnapshotEvery(1);
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var late = cluster.Except(leader)[0];
         late.Crash();
         var last = await cluster.ProposeAsync(leader, ServiceState.Clear);
-        await cluster.CommittedAsync(last, Limits.Commit, cluster.Except(late));
+        await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(late));
         // A service may still be creating a snapshot.
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
@@ -158,7 +160,7 @@ public sealed class SnapshotScenarios
         for (var round = 0; round < rounds; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.LongElection);
+            var leader = await cluster.LeaderAsync(Rules.LongElection);
             var victim = round % 3 == 1 ? leader : cluster.Except(leader)[random.Next(2)];
             remove(victim);
             await cluster.AgreeAsync(cluster.Except(victim));
@@ -177,8 +179,8 @@ public sealed class SnapshotScenarios
     // Waits first, because a service may still be creating a snapshot.
     private static async Task CheckSavedStateAsync(RaftCluster cluster)
     {
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         foreach (var server in cluster.Servers)
-            Expect.DiskBudget(server, server.Node.PersistedSize, Limits.SavedState, "bytes of saved state");
+            Rules.SavedState.Check(cluster.World, server.Node.PersistedSize, "bytes of saved state", $"look at the last save of {server}");
     }
 }

@@ -16,7 +16,7 @@ public sealed class VoteOrderScenarios
     {
         for (var round = 0; round < 5; round++)
         {
-            var voter = await cluster.LeaderAsync(Limits.Election);
+            var voter = await cluster.LeaderAsync(Rules.Election);
             var candidates = cluster.Except(voter);
             cluster.Isolate(voter);
             foreach (var candidate in candidates)
@@ -50,11 +50,11 @@ public sealed class VoteOrderScenarios
             cluster.EndFaults();
             // The candidate that lost now hears from the winner.
             await cluster.PassAsync(150.Milliseconds());
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
         }
 
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>A voter that crashes while it enters a newer term doesn't vote again in the older one.</summary>
@@ -66,7 +66,7 @@ public sealed class VoteOrderScenarios
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var sleeper = cluster.Except(leader)[random.Next(2)];
             cluster.Isolate(sleeper);
             await cluster.PassAsync(2.Milliseconds());
@@ -74,7 +74,7 @@ public sealed class VoteOrderScenarios
             // The next term gets a leader, with the votes of both other servers.
             leader.Crash();
             leader.Restart();
-            leader = await cluster.LeaderAsync(Limits.Election, cluster.Except(sleeper));
+            leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(sleeper));
             var voter = cluster.Except(sleeper, leader)[0];
             // The leader restarts, and asks for votes in the following term.
             voter.ClockDrift = Slow;
@@ -90,7 +90,7 @@ public sealed class VoteOrderScenarios
             cluster.EndFaults();
         }
 
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 
     /// <summary>A server keeps its vote until its term ends, even if it has lost its leader and is about to start an election when another
@@ -102,7 +102,7 @@ public sealed class VoteOrderScenarios
     {
         for (var round = 0; round < 6; round++)
         {
-            var voter = await cluster.LeaderAsync(Limits.Election);
+            var voter = await cluster.LeaderAsync(Rules.Election);
             var (late, winner) = (cluster.Except(voter)[round % 2], cluster.Except(voter)[1 - (round % 2)]);
             cluster.CrashAll();
             cluster.Separate(late, winner);
@@ -121,6 +121,6 @@ public sealed class VoteOrderScenarios
             cluster.EndFaults();
         }
 
-        await cluster.LeaderAsync(Limits.Election);
+        await cluster.LeaderAsync(Rules.Election);
     }
 }

@@ -4,9 +4,11 @@ namespace Labs.RaftLab.Tests;
 /// majority.</summary>
 internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
 {
+    private static readonly Rule Votes = Rules.OneLeader.WithHints("votes");
+
     private readonly Dictionary<(int Term, RaftServer Voter), int> _votes = [];
     private readonly (int Term, int? VotedFor)[] _seen = new (int, int?)[servers.Count];
-    private readonly (int Incarnation, int Term)[] _led = new (int, int)[servers.Count];
+    private readonly int[] _ledIn = new int[servers.Count];
 
     public void Check(RaftServer server)
     {
@@ -17,18 +19,16 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
 
         if ((term, votedFor) != _seen[server.Id])
             Check(server, term, votedFor);
-        if (role != RaftRole.Leader || _led[server.Id] == (server.Node.Incarnation, term))
+        if (role != RaftRole.Leader || _ledIn[server.Id] == term)
             return;
 
-        _led[server.Id] = (server.Node.Incarnation, term);
+        _ledIn[server.Id] = term;
         CheckElected(server, term);
     }
 
     private void Check(RaftServer server, int term, int? votedFor)
     {
-        Expect.Safety(
-            term >= _seen[server.Id].Term,
-            $"{server} went back from term {_seen[server.Id].Term} to term {term}; {Handout.See("terms")}");
+        Rules.Terms.Check(term >= _seen[server.Id].Term, $"{server} went back from term {_seen[server.Id].Term} to term {term}");
         _seen[server.Id] = (term, votedFor);
         if (votedFor is { } candidate)
             CheckVote(server, term, candidate);
@@ -38,9 +38,7 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
     {
         var voters = leader.Voters(servers);
         var votes = voters.Count(server => MayHaveVotedFor(leader, server, term));
-        Expect.Safety(
-            votes > voters.Count / 2,
-            $"{leader} leads in term {term} with only {votes} of {voters.Count} votes; {Handout.See("not-elected")}");
+        Rules.Elected.Check(votes > voters.Count / 2, $"{leader} leads in term {term} with only {votes} of {voters.Count} votes");
     }
 
     // A probe never shows a vote if the server crashed in the same event. Nor does it if the server handled several requests in one event,
@@ -54,15 +52,15 @@ internal sealed class VoteWatch(IReadOnlyList<RaftServer> servers)
     {
         if (!_votes.TryAdd((term, voter), candidate))
         {
-            Expect.Safety(
+            Votes.Check(
                 _votes[(term, voter)] == candidate,
-                $"{voter} voted twice in term {term}: for server {_votes[(term, voter)]} and for server {candidate}; {Handout.See("votes")}");
+                $"{voter} voted twice in term {term}: for server {_votes[(term, voter)]} and for server {candidate}");
         }
         else if (candidate >= 0 && candidate < servers.Count)
         {
-            Expect.Safety(
+            Votes.Check(
                 MayHaveBeenIn(term, servers[candidate]),
-                $"{voter} voted in term {term} for server {candidate}, which was never in that term; its request had an older term; {Handout.See("votes")}");
+                $"{voter} voted in term {term} for server {candidate}, which was never in that term; its request had an older term");
         }
     }
 

@@ -9,9 +9,9 @@ public sealed class Claim
     [Scenario(Part = "A")]
     public async Task At_most_one_server_believes_that_it_leads(RaftCluster cluster)
     {
-        var old = await cluster.LeaderAsync(Limits.Election);
+        var old = await cluster.LeaderAsync(Rules.Election);
         cluster.Isolate(old);
-        await cluster.LeaderAsync(Limits.Election, cluster.Except(old));
+        await cluster.LeaderAsync(Rules.Election, cluster.Except(old));
         Expect.Safety(cluster.Servers.Count(server => server.Leads) <= 1, $"two servers lead: {cluster.Describe()}");
     }
 }

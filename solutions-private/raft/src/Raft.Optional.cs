@@ -35,7 +35,9 @@ public sealed partial class Raft
 
     /// <summary>Whether a request for a vote changes nothing here, not even the term.</summary>
     /// <remarks>A lease rests on this promise (6.4.1). And a server that was removed gets no heartbeats, so it would depose one leader
-    /// after the other (4.2.3).</remarks>
+    /// after the other (4.2.3). Without leases, this server ignores only candidates that are not its members, although 4.2.3 ignores all.
+    /// So elections stay as in parts A to D, and a leader without a majority need not step down (6.2). The price is that a follower which
+    /// hasn't received a removal yet still adopts the removed server's term, which can cost an election.</remarks>
     private bool IgnoresCandidate(int candidate) => KnowsLeader && (_usesLeases || !Members.Contains(candidate));
 
     /// <summary>Ends this server's leadership, although it knows no newer term.</summary>

@@ -4,7 +4,7 @@ namespace Labs.RaftLab.Tests;
 /// smallest majority, so that old leaders and servers that lag remain. Each part adds its own moves in between.</summary>
 /// <remarks>Majorities are those of the members that each server names. Some have one server too few, or servers that are not
 /// members.</remarks>
-internal abstract class HandoverSearch : RaftSteps
+internal abstract class HandoverSearch : StoppedClockSearch
 {
     private readonly Action<RaftServer, IReadOnlyList<RaftServer>> _read;
     private readonly Action<RaftServer, RaftServer, IReadOnlyList<RaftServer>> _transfer;
@@ -17,30 +17,27 @@ internal abstract class HandoverSearch : RaftSteps
         : base(cluster, part)
     {
         var server = StepWord.OneOf(_all);
-        _read = Steps.Define("{} is asked for a read index, and reaches {}", server, Group, DoRead);
-        _transfer = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, Group, DoTransfer);
+        _read = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.Group, DoRead);
+        _transfer = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.Group, DoTransfer);
         Sometimes("two servers believe that they lead", _ => _cluster.Leaders.Count > 1);
     }
-
-    /// <summary>The word for the servers that a step reaches.</summary>
-    protected StepWord<IReadOnlyList<RaftServer>> Group => StepWord.ListOf(StepWord.OneOf(_all), "no other server");
 
     /// <summary>The newest server that believes that it leads.</summary>
     protected RaftServer? Leader => _cluster.Leaders is [.., var leader] ? leader : null;
 
     protected sealed override void Draw()
     {
-        for (int round = 0; round < 2; round++)
+        for (int round = 0; round < HandoverOdds.Rounds; round++)
         {
             _percent = (
-                Dice.OneOf(0, 0, 0, 10), Dice.OneOf(0, 0, 0, 20), Dice.OneOf(0, 0, 15, 40), Dice.OneOf(0, 0, 30, 70), Dice.OneOf(0, 0, 40),
-                Dice.OneOf(0, 0, 20));
-            _snapshotEvery(16, Dice.OneOf(0, 0, 0, 0, 1, 2));
+                Dice.Pick(HandoverOdds.LateReplies), Dice.Pick(HandoverOdds.Twice), Dice.Pick(HandoverOdds.Crash),
+                Dice.Pick(HandoverOdds.Snapshot), Dice.Pick(HandoverOdds.OldMessage), Dice.Pick(HandoverOdds.OneServerShort));
+            _steps.SnapshotEvery(Odds.Style.SmallSnapshotBytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
             DrawStyle();
-            for (int left = Dice.Between(2, 5); left > 0; left--)
+            for (int left = Dice.Between(2, HandoverOdds.LeadersMax); left > 0; left--)
             {
                 if (HandOver() is { } leader)
-                    Reign(leader);
+                    Lead(leader);
                 Disturb();
             }
         }
@@ -76,12 +73,12 @@ internal abstract class HandoverSearch : RaftSteps
     }
 
     /// <summary>Draws the moves of a leader that has just been elected, and has committed nothing yet.</summary>
-    protected abstract void Reign(RaftServer leader);
+    protected abstract void Lead(RaftServer leader);
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Proposes a new command, which reaches these servers.</summary>
-    protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) => _propose($"c{++_commands}", leader, reached);
+    protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) => _steps.Propose($"c{++_commands}", leader, reached);
 
     /// <summary>Asks a server for a read index, if the solution has part E.</summary>
     protected void Read(RaftServer server, IReadOnlyList<RaftServer> reached)
@@ -108,14 +105,14 @@ internal abstract class HandoverSearch : RaftSteps
     /// <summary>Asks the old leaders for read indexes, and gives them all the support that they can still get.</summary>
     protected void AskOldLeaders()
     {
-        foreach (var old in _cluster.Leaders.SkipLast(1).Where(_ => _cluster.HasReads && Dice.Chance(80)))
+        foreach (var old in _cluster.Leaders.SkipLast(1).Where(_ => _cluster.HasReads && Dice.Chance(HandoverOdds.OldLeaderIsAsked)))
         {
             var loyal = _cluster.Except(old).Where(server => server.Term <= old.Term).ToList();
-            Read(old, Dice.Chance(75) ? loyal : _cluster.Except(old));
-            if (old.Leads && Dice.Chance(80))
+            Read(old, Dice.Chance(HandoverOdds.OnlyLoyalAnswer) ? loyal : _cluster.Except(old));
+            if (old.Leads && Dice.Chance(HandoverOdds.OldLeaderGetsReplies))
                 Messages.DeliverReplies(old.Node);
-            for (int left = Dice.OneOf(0, 0, 1, 4); left > 0 && old.Leads; left--)
-                _timeOut(old, loyal);
+            for (int left = Dice.Pick(HandoverOdds.OldLeadersHeartbeats); left > 0 && old.Leads; left--)
+                _steps.TimeOut(old, loyal);
         }
     }
 
@@ -124,16 +121,17 @@ internal abstract class HandoverSearch : RaftSteps
     {
         // An old leader must first learn that it is one.
         if (candidate.Leads && _all.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer)
-            _timeOut(candidate, newer.Intersect(voters).Any() ? [.. newer.Intersect(voters)] : newer);
+            _steps.TimeOut(candidate, newer.Intersect(voters).Any() ? [.. newer.Intersect(voters)] : newer);
         if (!candidate.Leads)
-            _elect(candidate, voters);
+            _steps.Elect(candidate, voters);
         return candidate.Leads;
     }
 
     /// <summary>Lets the servers that missed a commit try to elect a leader, which must fail.</summary>
-    protected void Audit(IReadOnlyList<RaftServer> missed)
+    protected void ElectWithoutCommit(IReadOnlyList<RaftServer> missed)
     {
-        var hopeful = missed.Where(server => server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(25) ? 1 : 0) >= Majority(server));
+        var hopeful = missed.Where(server =>
+            server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
         foreach (var candidate in Dice.Shuffled(hopeful).Take(3))
         {
             List<RaftServer> voters = [.. missed.Except([candidate])];
@@ -150,17 +148,17 @@ internal abstract class HandoverSearch : RaftSteps
         var members = server.Voters(_all);
         bool isShort = Dice.Chance(_percent.Short);
         int size = Majority(server) - (members.Contains(server) ? 1 : 0) - (isShort ? 1 : 0);
-        var strangers = _cluster.Except([server, .. members]).Where(_ => isShort || Dice.Chance(10));
+        var strangers = _cluster.Except([server, .. members]).Where(_ => isShort || Dice.Chance(HandoverOdds.StrangerIsReached));
         return [.. Dice.Shuffled(members.Except([server])).OrderBy(avoided.Contains).Take(size), .. strangers];
     }
 
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
-    // The next leader is mostly elected without the last one, which so keeps what only it has.
+    // The next leader is mostly elected without the last one, so the last one keeps the entries that only it has.
     private RaftServer? HandOver()
     {
         var last = Leader;
-        IReadOnlyList<RaftServer> avoided = Dice.Chance(85) ? _cluster.Leaders : [];
+        IReadOnlyList<RaftServer> avoided = Dice.Chance(HandoverOdds.WithoutOldLeaders) ? _cluster.Leaders : [];
         foreach (var candidate in Dice.Shuffled(_all).Where(server => server != last && server.Voters(_all).Contains(server)).Take(4))
         {
             if (Win(candidate, Quorum(candidate, avoided)))
@@ -174,18 +172,20 @@ internal abstract class HandoverSearch : RaftSteps
     /// <summary>Draws snapshots, crashes and old messages, none of which may make a server forget anything.</summary>
     protected void Disturb()
     {
-        var victims = Dice.Chance(50) ? _all : [Leader is { } leader && Dice.Chance(40) ? leader : Dice.Pick(_all)];
+        var victims = Dice.Chance(HandoverOdds.AllAreDisturbed)
+            ? _all
+            : [Leader is { } leader && Dice.Chance(HandoverOdds.LeaderIsDisturbed) ? leader : Dice.Pick(_all)];
         foreach (var server in victims)
         {
             if (server.LastApplied > 0 && Dice.Chance(_percent.Snapshot))
-                _snapshot(server, Math.Min(server.LastApplied - 1, Dice.OneOf(0, 0, 1, 2)));
-            if (Dice.Chance(_percent.OldMessage) && RandomFaults.OldMessage(server.Node, Dice.OneOf(20, 80)) is { } old)
+                _steps.Snapshot(server, Math.Min(server.LastApplied - 1, Dice.Pick(HandoverOdds.CommandsAfterSnapshot)));
+            if (Dice.Chance(_percent.OldMessage) && RandomFaults.OldMessage(server.Node, Dice.Pick(HandoverOdds.RecentMessages)) is { } old)
                 Messages.Deliver(old);
             if (Dice.Chance(_percent.Crash))
                 Faults.Crash(server.Node, TimeSpan.Zero);
         }
 
-        _crash = Dice.Chance(_percent.Crash / 2) ? (Dice.Pick(_all).Node, Dice.Between(1, 4)) : default;
+        _crash = Dice.Chance(_percent.Crash / 2) ? (Dice.Pick(_all).Node, Dice.Between(1, HandoverOdds.EffectsBeforeCrashMax)) : default;
     }
 
     // ---- Steps ---------------------------------------------------------------------------------------------------------------
@@ -200,7 +200,7 @@ internal abstract class HandoverSearch : RaftSteps
             await _cluster.ReadAsync(server);
             isDone = true;
         });
-        Replicate(server, reached, () => isDone);
+        _steps.Replicate(server, reached, () => isDone);
     }
 
     // The step ends as soon as the target has won.
@@ -210,6 +210,33 @@ internal abstract class HandoverSearch : RaftSteps
             return;
         int term = _cluster.LastLedTerm;
         World.Tester.Start(() => leader.TransferAsync(target.Id));
-        Replicate(leader, reached, () => _cluster.LastLedTerm > term);
+        _steps.Replicate(leader, reached, () => _cluster.LastLedTerm > term);
     }
+}
+
+/// <summary>The probabilities of the search above. They find bugs that need an old leader, or a majority that is too small.</summary>
+/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+file static class HandoverOdds
+{
+    public const int Rounds = 2;
+    public const int LeadersMax = 5;
+    public const int OldLeaderIsAsked = 80;
+    public const int OnlyLoyalAnswer = 75;
+    public const int OldLeaderGetsReplies = 80;
+    public const int MinorityRuns = 25;
+    public const int StrangerIsReached = 10;
+    public const int WithoutOldLeaders = 85;
+    public const int AllAreDisturbed = 50;
+    public const int LeaderIsDisturbed = 40;
+    public const int EffectsBeforeCrashMax = 4;
+
+    public static readonly int[] LateReplies = [0, 0, 0, 10];
+    public static readonly int[] Twice = [0, 0, 0, 20];
+    public static readonly int[] Crash = [0, 0, 15, 40];
+    public static readonly int[] Snapshot = [0, 0, 30, 70];
+    public static readonly int[] OldMessage = [0, 0, 40];
+    public static readonly int[] OneServerShort = [0, 0, 20];
+    public static readonly int[] OldLeadersHeartbeats = [0, 0, 1, 4];
+    public static readonly int[] CommandsAfterSnapshot = [0, 0, 1, 2];
+    public static readonly int[] RecentMessages = [20, 80];
 }

@@ -12,7 +12,7 @@ public sealed class LeaseScenarios
         var delay = 5.Milliseconds();
         cluster.UseLeases();
         await cluster.ResumeReadsAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.SlowDown(delay, delay);
         var slow = 0;
         for (var i = 0; i < 100; i++)
@@ -23,7 +23,8 @@ public sealed class LeaseScenarios
             await cluster.PassAsync(20.Milliseconds());
         }
 
-        Expect.Budget(cluster.World, slow, Limits.ReadsWithoutLease, "of 100 reads took a round trip or longer", Handout.See("budget"));
+        Rules.LeaseReads.Check(
+            cluster.World, slow, "of 100 reads took a round trip or longer", "check whether the lease is renewed in time");
     }
 
     /// <summary>A lease ends before another leader can be elected, whatever the clocks do within their bound.</summary>
@@ -61,7 +62,7 @@ public sealed class LeaseScenarios
                     break;
             }
 
-            await cluster.OvertakeAsync(leader, term, Limits.Election);
+            await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
         }
 
         await cluster.ResumeReadsAsync();
@@ -82,7 +83,7 @@ public sealed class LeaseScenarios
             cluster.Separate(leader, rival);
             cluster.Network.SetLatency(rival.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
             var calls = rival.Node.Calls;
-            await cluster.PassUntilAsync(Limits.Election, () => rival.Node.Calls > calls);
+            await cluster.PassUntilAsync(Rules.Election.Limit, () => rival.Node.Calls > calls);
             cluster.Separate(leader, voter);
             if (round % 2 == 1)
             {
@@ -90,7 +91,7 @@ public sealed class LeaseScenarios
                 voter.Restart();
             }
 
-            await cluster.OvertakeAsync(leader, term, Limits.Election);
+            await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
         }
 
         await cluster.ResumeReadsAsync();
@@ -105,17 +106,16 @@ public sealed class LeaseScenarios
         cluster.RequireServers(5);
         cluster.UseLeases();
         await cluster.ResumeReadsAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (leader.Term, cluster.Except(leader));
         others[3].Crash();
         cluster.Separate(leader, others[1]);
         cluster.Separate(leader, others[2]);
         await cluster.UntilAsync(
-            Limits.Change,
+            Rules.LeaseElection,
             "a leader that can reach a majority",
             cluster.Name([.. others.Take(3)]),
-            () => cluster.LastLedTerm > term,
-            Handout.See("no-leader"));
+            () => cluster.LastLedTerm > term);
         await cluster.ResumeReadsAsync();
     }
 
@@ -123,7 +123,7 @@ public sealed class LeaseScenarios
     internal static async Task<RaftServer> SettleAsync(RaftCluster cluster, int round)
     {
         await (cluster.HasReads ? cluster.ResumeReadsAsync() : cluster.ConvergeAsync());
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.DriftAgainst(leader);
         await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 500.Milliseconds()));
         if (cluster.HasReads)

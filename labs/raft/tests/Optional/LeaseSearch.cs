@@ -20,6 +20,9 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _slowDown;
     private readonly Action<RaftServer, RaftServer> _transfer;
 
+    // The leader whose requests are being held, so that they can arrive under a later leader.
+    private RaftServer? _muted;
+
     public LeaseSearch(RaftCluster cluster, bool hasTransfers)
         : base(cluster)
     {
@@ -35,43 +38,58 @@ internal sealed class LeaseSearch : PlanSearch
         _untilElected = Steps.Define(
             "wait for a leader after term {}",
             StepWord.Number(0, 100_000),
-            term => Time.WaitUntil(Limits.Election, () => _cluster.LastLedTerm > term));
+            term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
         _read = Steps.Define("{} is asked for a read index", server, Read);
         _untilCall = Steps.Define("wait until {} sends a request", server, WaitForCall);
         _slowDown = Steps.Define("from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
         _transfer = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
             _cluster.Leaders is [var old, .., var newest] && newest.LastApplied > old.LastApplied);
+        Endings.Quiet(Odds.Ending.Quiet, QuietAsync);
+        Endings.HealthyAgain(LeaseOdds.Healthy, HealthyAsync);
+        Scale.Allow(Dimensions.All, LeaseOdds.Large);
     }
 
     protected override void Draw()
     {
         for (int round = 0; round < Rounds; round++)
         {
-            _overtake(0, Limits.Election);
+            _overtake(0, Rules.Election.Limit);
             if (_cluster.Leaders is not [.., var leader] || _all.Count < 2)
                 continue;
 
-            // An earlier target of a transfer comes first, because it may keep a privilege.
-            var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).OrderBy(one => !_targets.Contains(one)).ToArray());
-            bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? 85 : 30);
-            foreach (var server in _all.Where(_ => Dice.Chance(90)))
+            // An earlier target of a transfer comes first, because it may keep a privilege. A server with held requests comes last.
+            var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
+            others = [.. others.OrderBy(one => !_targets.Contains(one)).ThenBy(HasHeldRequests)];
+            bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
+            foreach (var server in _all.Where(_ => Dice.Chance(LeaseOdds.Drift)))
                 Faults.Drift(server.Node, server == leader ? -10 : 10);
-            Wait(250);
+            Wait(LeaseOdds.MillisecondsBeforeReadMax);
             _read(leader);
             bool isSlow = Weaken(leader, others, isTransfer);
-            if (!isTransfer || Dice.Chance(30))
-                Strike(leader, others);
-            if (Dice.Chance(15))
+            if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
+                _muted = leader;
+            else if (!isTransfer || Dice.Chance(LeaseOdds.CutDuringTransfer))
+                CutOffOrPause(leader, others);
+            if (others.Any(HasHeldRequests))
+                Messages.DeliverAmong(Nodes(others));
+            if (Dice.Chance(LeaseOdds.SuccessorIsAsked))
                 AskSuccessor(term);
-            _overtake(term, Dice.OneOf(700, 2500).Milliseconds());
+            _overtake(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
             _read(leader);
-            foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node)))
+            _muted = null;
+            foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
             if (isSlow)
                 _slowDown(leader, others, 1.Milliseconds());
-            Wait(150);
+            Wait(LeaseOdds.MillisecondsAfterRoundMax);
         }
+    }
+
+    protected override void DrawAt(SearchPoint point)
+    {
+        if (point.Message is { IsReply: false } request && request.From == _muted?.Node)
+            Messages.Hold(SearchFaults.Forever);
     }
 
     protected override async Task FinishAsync()
@@ -81,54 +99,73 @@ internal sealed class LeaseSearch : PlanSearch
         await _cluster.ReadsReturnAsync();
     }
 
+    private Task QuietAsync()
+    {
+        _cluster.EndFaults();
+        return EndChecks.QuietAsync(_cluster);
+    }
+
+    private async Task HealthyAsync()
+    {
+        // An order to begin an election may still be under way.
+        await _cluster.PassAsync(SlowMessage);
+        await EndChecks.HealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases : []);
+    }
+
+    private bool HasHeldRequests(RaftServer server) => Messages.Held.Any(request => request.From == server.Node);
+
     // Returns whether the messages to the leader are slow now.
     private bool Weaken(RaftServer leader, RaftServer[] others, bool isTransfer)
     {
-        bool isSlow = Dice.Chance(isTransfer ? 70 : 35);
+        bool isSlow = Dice.Chance(isTransfer ? LeaseOdds.SlowRepliesAtTransfer : LeaseOdds.SlowReplies);
         if (isSlow)
         {
-            _slowDown(leader, others, (isTransfer ? Dice.OneOf(10, 40) : Dice.OneOf(40, 120, 200, 280)).Milliseconds());
+            int milliseconds = Dice.Pick(isTransfer ? LeaseOdds.ReplyMillisecondsAtTransfer : LeaseOdds.ReplyMilliseconds);
+            _slowDown(leader, others, milliseconds.Milliseconds());
             _read(leader);
-            Wait(400);
+            Wait(LeaseOdds.MillisecondsOfSlowRepliesMax);
         }
 
         if (isTransfer)
         {
             // The order may arrive after the leader has given up.
-            var delay = Dice.OneOf(0, 0, Dice.Between(1, 2500)).Milliseconds();
+            var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
             _slowDown(others[0], [leader], delay);
             _transfer(leader, others[0]);
             _targets.Add(others[0]);
             _slowDown(others[0], [leader], TimeSpan.Zero);
-            if (Dice.Chance(40))
+            if (Dice.Chance(LeaseOdds.OrderArrivesFirst))
                 Time.Wait(delay);
         }
-        else if (Dice.Chance(_hasTransfers ? 80 : 40))
+        else if (Dice.Chance(_hasTransfers || others.Any(HasHeldRequests) ? LeaseOdds.MinorityRunsAfterOthers : LeaseOdds.MinorityRuns))
         {
             // A minority hears no leader, and keeps asking for votes.
             Faults.Separate([leader.Node], Nodes(others.Take(_all.Count - _cluster.Majority)), SearchFaults.Forever);
+            // Held requests and their replies can then overtake its requests for votes.
+            foreach (var voter in others.Skip(1).Where(HasHeldRequests))
+                _slowDown(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
             _untilCall(others[0]);
         }
 
         return isSlow;
     }
 
-    private void Strike(RaftServer leader, RaftServer[] others)
+    private void CutOffOrPause(RaftServer leader, RaftServer[] others)
     {
         var majority = others.Take(_cluster.Majority).ToList();
-        if (Dice.Chance(25))
+        if (Dice.Chance(LeaseOdds.Pause))
             Faults.Pause(leader.Node, SearchFaults.Forever);
-        else if (Dice.Chance(60))
+        else if (Dice.Chance(LeaseOdds.Partition))
             Faults.Separate(Nodes(_cluster.Except(majority)), Nodes(majority), SearchFaults.Forever);
         else
             others.ToList().ForEach(other => Faults.CutLink(leader.Node, other.Node, SearchFaults.Forever));
-        if (leader.Node.IsPaused && Dice.Chance(50))
+        if (leader.Node.IsPaused && Dice.Chance(LeaseOdds.ReadWhilePaused))
             _read(leader);
-        if (Dice.Chance(30))
-            Faults.Jump(leader.Node, Dice.OneOf(-3600, -1));
-        if (Dice.Chance(15))
+        if (Dice.Chance(LeaseOdds.LeadersClockIsSetBack))
+            Faults.Jump(leader.Node, Dice.Pick(LeaseOdds.SecondsBack));
+        if (Dice.Chance(LeaseOdds.OtherClocksAreSetAhead))
             others.ToList().ForEach(other => Faults.Jump(other.Node, 3600));
-        if (Dice.Chance(35))
+        if (Dice.Chance(LeaseOdds.FollowersRestart))
             others.Skip(Dice.Between(0, 1)).ToList().ForEach(other => Faults.Crash(other.Node, TimeSpan.Zero));
     }
 
@@ -136,7 +173,7 @@ internal sealed class LeaseSearch : PlanSearch
     private void AskSuccessor(int term)
     {
         _untilElected(term);
-        Wait(300);
+        Wait(LeaseOdds.MillisecondsAfterElectionMax);
         if (_cluster.Leaders is [.., var successor])
             _read(successor);
     }
@@ -152,7 +189,7 @@ internal sealed class LeaseSearch : PlanSearch
             return;
         var (committed, command) = (_cluster.LastCommitted, _cluster.NextCommand());
         World.Tester.Start(() => leader.ProposeAsync(command));
-        Time.WaitUntil(Limits.Commit, () => _cluster.LastCommitted > committed);
+        Time.WaitUntil(Rules.Commit.Limit, () => _cluster.LastCommitted > committed);
     }
 
     private void Read(RaftServer server)
@@ -172,7 +209,7 @@ internal sealed class LeaseSearch : PlanSearch
     private void WaitForCall(RaftServer server)
     {
         long calls = server.Node.Calls;
-        Time.WaitUntil(Limits.Election, () => server.Node.Calls > calls);
+        Time.WaitUntil(Rules.Election.Limit, () => server.Node.Calls > calls);
     }
 
     private void SlowDown(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
@@ -180,4 +217,40 @@ internal sealed class LeaseSearch : PlanSearch
         foreach (var sender in senders.Where(sender => sender != receiver && time <= SlowMessage))
             _cluster.Network.SetLatency(sender.Node, receiver.Node, time, time + TimeSpan.FromMicroseconds(500));
     }
+}
+
+/// <summary>The probabilities of the search above. They find leases that last too long, and promises that a follower forgets.</summary>
+/// <remarks>A single number is a chance in percent, unless its name says otherwise. From a list, one value is drawn.</remarks>
+file static class LeaseOdds
+{
+    public const int Healthy = 15;
+    public const int Large = 4;
+    public const int HoldRequests = 30;
+    public const int VoteDelayMilliseconds = 5;
+    public const int Transfer = 85;
+    public const int TransferInTheLastRound = 30;
+    public const int Drift = 90;
+    public const int MillisecondsBeforeReadMax = 250;
+    public const int CutDuringTransfer = 30;
+    public const int SuccessorIsAsked = 15;
+    public const int MillisecondsAfterRoundMax = 150;
+    public const int SlowRepliesAtTransfer = 70;
+    public const int SlowReplies = 35;
+    public const int MillisecondsOfSlowRepliesMax = 400;
+    public const int OrderMillisecondsMax = 2500;
+    public const int OrderArrivesFirst = 40;
+    public const int MinorityRunsAfterOthers = 80;
+    public const int MinorityRuns = 40;
+    public const int Pause = 25;
+    public const int Partition = 60;
+    public const int ReadWhilePaused = 50;
+    public const int LeadersClockIsSetBack = 30;
+    public const int OtherClocksAreSetAhead = 15;
+    public const int FollowersRestart = 35;
+    public const int MillisecondsAfterElectionMax = 300;
+
+    public static readonly int[] MillisecondsForSuccessor = [700, 2500];
+    public static readonly int[] ReplyMillisecondsAtTransfer = [10, 40];
+    public static readonly int[] ReplyMilliseconds = [40, 120, 200, 280];
+    public static readonly int[] SecondsBack = [-3600, -1];
 }

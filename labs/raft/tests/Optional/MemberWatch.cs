@@ -6,8 +6,11 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     // The changes that may be in a log. The index is unknown if the leader crashed before it answered.
     private readonly List<(IReadOnlyList<int> Members, int Term, int? Index)> _changes = [];
 
+    // The members at each index, as far as they were asked for.
+    private readonly List<IReadOnlyList<int>> _membersAt = [firstMembers];
+
     /// <summary>The members before the first change.</summary>
-    public IReadOnlyList<int> First => firstMembers;
+    public IReadOnlyList<int> First => _membersAt[0];
 
     /// <summary>The members by the last change that any server has applied.</summary>
     public IReadOnlyList<int> Committed => At(committedLog.Count);
@@ -23,7 +26,8 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     public Proposal? Change(RaftServer server, IRaftMembership raft, IReadOnlyList<int> members, Func<bool> isAlive)
     {
         var (before, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.OfChange(members));
-        var hasAccepted = committedLog.HasAccepted(server, term);
+        // A leader that goes on after a restart may have committed an entry for which it never returned an index.
+        var hasAccepted = committedLog.HasAccepted(term) || (committedLog.Count > 0 && committedLog[committedLog.Count].Term == term);
         committedLog.Offer(command);
         _changes.Add(([.. members.Order()], term, null));
         var answer = raft.ChangeMembers(members.ToHashSet());
@@ -39,14 +43,14 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         _changes[^1] = _changes[^1] with { Index = answer.Index };
         committedLog.Answer(server, command, answer, raft.Status);
         var differences = before.Except(members).Count() + members.Except(before).Count();
-        Expect.Safety(
+        Rules.SafeChange.Check(
             differences == 1 && members.Count > 0 && members.All(id => id >= 0 && id < machines),
-            $"{server} accepted a change of the members from {Show(before)} to {Show(members)}, but a change adds or removes exactly one of the {machines} nodes, and leaves at least one; {Handout.See("unsafe-change")}");
-        Expect.Safety(
+            $"{server} accepted a change of the members from {Show(before)} to {Show(members)}, but a change adds or removes exactly one of the {machines} nodes, and leaves at least one");
+        Rules.Members.Check(
             raft.Members.Order().SequenceEqual(members.Order()),
-            $"{server} accepted a change to {Show(members)}, but its Members are {Show(raft.Members)}; a change counts as soon as it is in the log; {Handout.See("wrong-members")}");
+            $"{server} accepted a change to {Show(members)}, but its Members are {Show(raft.Members)}; a change counts as soon as it is in the log");
         if (!hasAccepted)
-            EarlyChange ??= $"{server} accepted a change to {Show(members)} as its first entry in term {term}, so it had not committed an entry of its term; {Handout.See("unsafe-change")}";
+            EarlyChange ??= $"{server} accepted a change to {Show(members)} as its first entry in term {term}, so it had not committed an entry of its term";
         return answer;
     }
 
@@ -59,20 +63,16 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
 
         var (members, applied) = (server.Members, server.LastApplied);
         var term = applied == 0 ? 0 : committedLog[applied].Term;
-        Expect.Safety(
+        Rules.Members.Check(
             members.SequenceEqual(At(applied))
                 || _changes.Exists(change => !(change.Index <= applied) && change.Term >= term && change.Members.SequenceEqual(members)),
-            $"the Members of {server} are {Show(members)}, but it has applied up to index {applied}, where they are {Show(At(applied))}, and no change to {Show(members)} can come later in its log; {Handout.See("wrong-members")}");
+            $"the Members of {server} are {Show(members)}, but it has applied up to index {applied}, where they are {Show(At(applied))}, and no change to {Show(members)} can come later in its log");
     }
 
     private IReadOnlyList<int> At(int index)
     {
-        for (; index > 0; index--)
-        {
-            if (Commands.MembersIn(committedLog[index].Command) is { } members)
-                return members;
-        }
-
-        return firstMembers;
+        while (_membersAt.Count <= index)
+            _membersAt.Add(Commands.MembersIn(committedLog[_membersAt.Count].Command) ?? _membersAt[^1]);
+        return _membersAt[index];
     }
 }

@@ -49,10 +49,10 @@ public sealed class MembershipScenarios
         var term = cluster.LastLedTerm;
         leader.Crash();
         leader.Restart();
-        await cluster.PassAsync(Limits.NoCommit);
-        Expect.Safety(
+        await cluster.PassAsync(Waits.NoCommit);
+        Rules.Elected.WithHints("majority-of-the-members").Check(
             cluster.LastLedTerm == term || cluster.World.IsFaultSuppressed,
-            $"a leader was elected in term {cluster.LastLedTerm}, but no two members were connected; {Handout.See("majority-of-the-members")}");
+            $"a leader was elected in term {cluster.LastLedTerm}, but no two members were connected");
         await cluster.MembersConvergeAsync();
     }
 
@@ -74,8 +74,7 @@ public sealed class MembershipScenarios
         var second = await leader.ChangeAsync([leader.Id]);
         await cluster.ProposeToLeadersAsync([leader], 1);
         await cluster.MembersAgreeAsync(followers);
-        Expect.Safety(
-            second is null, $"{leader} was cut off, and accepted a change while the one before was not committed; {Handout.See("unsafe-change")}");
+        Rules.SafeChange.Check(second is null, $"{leader} was cut off, and accepted a change while the one before was not committed");
         await cluster.MembersConvergeAsync();
 
         if (cluster.HasTransfers)
@@ -84,7 +83,7 @@ public sealed class MembershipScenarios
             cluster.Isolate(leader);
             await leader.TransferAsync(cluster.Members.First(member => member != leader).Id);
             var change = await leader.ChangeAsync(RaftCluster.Ids([.. cluster.Members, cluster.Servers[3]]));
-            Expect.Safety(change is null, $"{leader} accepted a change during a transfer; {Handout.See("unsafe-change")}");
+            Rules.SafeChange.Check(change is null, $"{leader} accepted a change during a transfer");
             await cluster.MembersConvergeAsync();
         }
 
@@ -160,11 +159,10 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         var change = await cluster.AcceptsChangeAsync(leader, cluster.Except(leader));
         await cluster.UntilAsync(
-            Limits.Commit + Limits.StepDown,
+            Rules.OwnRemoval,
             "a leader to commit its own removal and step down",
             $"{leader}",
-            () => cluster.LastCommitted >= change.Index && !leader.LeadsIn(change.Term),
-            Handout.See("no-change"));
+            () => cluster.LastCommitted >= change.Index && !leader.LeadsIn(change.Term));
         await cluster.MembersAgreeAsync();
 
         leader = await cluster.AddAsync(leader);
@@ -186,7 +184,7 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, cluster.Members.Except([leader]));
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         leader.Crash();
         await cluster.MembersConvergeAsync();
     }
@@ -244,11 +242,11 @@ public sealed class MembershipScenarios
         await cluster.AcceptsChangeAsync(first, [.. cluster.Members, newcomer]);
 
         // The others elect a second leader. If it removes the first one, two servers can commit that.
-        var second = await cluster.LeaderAsync(Limits.LongElection, others);
+        var second = await cluster.LeaderAsync(Rules.LongElection, others);
         var (ally, undecided) = (others.Except([second]).First(), others.Except([second]).Last());
         cluster.Partition([first, newcomer], [second, ally], [undecided]);
         if (await second.ChangeAsync(RaftCluster.Ids(others)) is { } change)
-            await cluster.PassUntilAsync(Limits.Commit, () => cluster.LastCommitted >= change.Index);
+            await cluster.PassUntilAsync(Rules.Commit.Limit, () => cluster.LastCommitted >= change.Index);
 
         // The other three are a majority of the first leader's five members.
         cluster.Partition([first, newcomer, undecided], [second, ally]);

@@ -45,17 +45,17 @@ public sealed partial class RaftCluster
         var ids = Ids(members);
         return await leader.ChangeAsync(ids)
             ?? throw Unexpected(
-                $"{leader} had committed a command of its term and all changes, but refused a change to {MemberWatch.Show(ids)}",
-                Handout.See("no-change"));
+                Rules.Change,
+                $"{leader} had committed a command of its term and all changes, but refused a change to {MemberWatch.Show(ids)}");
     }
 
     /// <summary>Waits, and fails the trial if an entry is applied that no majority of the members can have.</summary>
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
-        await PassAsync(Limits.NoCommit);
-        Expect.Safety(
+        await PassAsync(Waits.NoCommit);
+        Rules.Majority.WithHints("majority-of-the-members").Check(
             _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed,
-            $"index {proposal.Index} (term {proposal.Term}) was applied, but {reason}; {Handout.See("majority-of-the-members")}");
+            $"index {proposal.Index} (term {proposal.Term}) was applied, but {reason}");
     }
 
     /// <summary>Ends all faults, waits until all members have applied a new command, and checks the changes that leaders have
@@ -65,7 +65,7 @@ public sealed partial class RaftCluster
         EndFaults();
         await MembersAgreeAsync();
         if (_members!.EarlyChange is { } message)
-            throw Expect.Unsafe(World, message);
+            throw Rules.SafeChange.Fail(World, message);
     }
 
     private Task<RaftServer> ChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
@@ -83,7 +83,7 @@ public sealed partial class RaftCluster
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
         World.WaitingFor = what;
-        for (var start = World.Now; World.Now - start < Limits.Change; await PassAsync(PollInterval))
+        for (var start = World.Now; World.Now - start < Rules.Change.Limit + Grace; await PassAsync(PollInterval))
         {
             // A server that is not a member may lead, too, until it has committed its own removal.
             if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } place)
@@ -92,16 +92,14 @@ public sealed partial class RaftCluster
             await WaitWhileLeadsAsync(leader, place, () => IsApplied(place));
             if (IsApplied(place) && leader.LeadsIn(place.Term) && Members.Contains(leader) && await isDoneAsync(leader))
             {
-                World.NoteMargin(what, World.Now - start, Limits.Change);
-                World.WaitingFor = null;
+                EndWait(Rules.Change, what, start);
                 return leader;
             }
         }
 
         var beliefs = Servers.Where(server => server.IsUp).Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
-        throw new FailureException(
-            FailureKind.Liveness,
-            $"timed out after {Limits.Change.Seconds} s, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", beliefs)}; {Handout.See("no-change")}");
+        throw Rules.Change.Broken(
+            $"timed out after {TraceText.Seconds(Rules.Change.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", beliefs)}");
 
         bool IsApplied(Proposal place) =>
             LastCommitted >= place.Index && Members.Intersect(servers).All(member => member.LastApplied >= place.Index);
@@ -109,7 +107,7 @@ public sealed partial class RaftCluster
 
     private async Task WaitWhileLeadsAsync(RaftServer leader, Proposal place, Func<bool> isDone)
     {
-        for (var end = World.Now + Limits.Attempt; !isDone() && leader.LeadsIn(place.Term) && World.Now < end;)
+        for (var end = World.Now + Waits.Attempt; !isDone() && leader.LeadsIn(place.Term) && World.Now < end;)
             await PassAsync(PollInterval);
     }
 

@@ -4,7 +4,6 @@ namespace Labs.RaftLab.Tests;
 public sealed partial class RaftCluster
 {
     private ReadWatch? _reads;
-    private bool _usesLeases;
 
     /// <summary>Whether the solution has part E.</summary>
     public bool HasReads => Subject.Implements(typeof(IRaftReads));
@@ -15,11 +14,14 @@ public sealed partial class RaftCluster
     /// <summary>The servers that believe that they lead, the newest one last.</summary>
     public IReadOnlyList<RaftServer> Leaders => [.. Servers.Where(server => server.Leads).OrderBy(server => server.Term)];
 
+    /// <summary>Whether the servers may use leases.</summary>
+    internal bool UsesLeases { get; private set; }
+
     /// <summary>The number of reads that are under way.</summary>
     internal int PendingReads => _reads?.Pending ?? 0;
 
     /// <summary>Allows all servers to use leases. Call it before the first wait.</summary>
-    public void UseLeases() => _usesLeases = true;
+    public void UseLeases() => UsesLeases = true;
 
     /// <summary>Gives a server the slowest clock that is allowed, and all others the fastest.</summary>
     public void DriftAgainst(RaftServer leader)
@@ -50,7 +52,7 @@ public sealed partial class RaftCluster
     public async Task<int?> ReadSoonAsync(RaftServer server)
     {
         var read = ReadAsync(server);
-        await WithinAsync(Limits.Read, "the answer to a read", $"{server}", read, Handout.See("no-read-index"));
+        await WithinAsync(Rules.Read, "the answer to a read", $"{server}", read);
         return await read;
     }
 
@@ -58,9 +60,7 @@ public sealed partial class RaftCluster
     public async Task ReadsAsync(RaftServer leader)
     {
         if (await ReadSoonAsync(leader) is null)
-            throw Unexpected(
-                $"{leader} has committed a command of its term and could reach a majority, but returned no read index",
-                Handout.See("no-read-index"));
+            throw Unexpected(Rules.Read, $"{leader} has committed a command of its term and could reach a majority, but returned no read index");
     }
 
     /// <summary>Ends all faults, and waits until all reads have returned, and a leader has a read index again.</summary>
@@ -69,11 +69,10 @@ public sealed partial class RaftCluster
         EndFaults();
         await ReadsReturnAsync();
         await UntilAsync(
-            Limits.ReadAfterFaults,
+            Rules.ReadAfterFaults,
             "a read index after the end of all faults",
             TryAsync,
             index => index is not null,
-            Handout.See("no-read-index"),
             _ => "the leader returns null");
 
         async Task<int?> TryAsync()
@@ -90,12 +89,7 @@ public sealed partial class RaftCluster
     {
         // Reads that were begun in this instant count, too.
         await PassAsync(1.Milliseconds());
-        await UntilAsync(
-            Limits.ReadAfterFaults,
-            "the answers to all reads",
-            "after the end of all faults",
-            () => PendingReads == 0,
-            Handout.See("no-read-index"));
+        await UntilAsync(Rules.ReadAfterFaults, "the answers to all reads", "after the end of all faults", () => PendingReads == 0);
     }
 
     /// <summary>Lets the successor of a leader commit a command as early as possible, and then begins a read at the old leader.</summary>
@@ -106,7 +100,7 @@ public sealed partial class RaftCluster
     {
         await PassUntilAsync(atMost, () => LastLedTerm > term);
         if (Leaders is [.., var leader] && leader != old && await leader.ProposeAsync(NextCommand()) is { } proposal)
-            await PassUntilAsync(Limits.Commit, () => LastCommitted >= proposal.Index);
+            await PassUntilAsync(Rules.Commit.Limit, () => LastCommitted >= proposal.Index);
         if (HasReads)
             BeginRead(old);
         await PassAsync(1.Milliseconds());
@@ -117,18 +111,16 @@ public sealed partial class RaftCluster
     {
         var term = leader.Term;
         if (!await leader.TransferAsync(target.Id))
-            throw Unexpected($"{leader} was the leader, but began no transfer", Handout.See("transfers"));
+            throw Unexpected(Rules.Transfer, $"{leader} was the leader, but began no transfer");
         await TakesOverAsync(target, term);
     }
 
     /// <summary>Waits for the first leader after a term, which must be the target of a transfer.</summary>
     public async Task TakesOverAsync(RaftServer target, int term)
     {
-        await UntilAsync(
-            Limits.Transfer, "the target of a transfer to lead", $"{target}", () => LastLedTerm > term, Handout.See("transfers"));
+        await UntilAsync(Rules.Transfer, "the target of a transfer to lead", $"{target}", () => LastLedTerm > term);
         if (!target.Leads)
-            throw Unexpected(
-                $"the leader of term {term} began a transfer to {target}, but another server leads next", Handout.See("transfers"));
+            throw Unexpected(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, but another server leads next");
     }
 
     /// <summary>Ends the trial as inconclusive if there are too few servers, which happens only while a failure is shrunk.</summary>
@@ -138,16 +130,12 @@ public sealed partial class RaftCluster
             throw new InconclusiveException($"the scenario needs {count} servers, but there are only {Servers.Count}");
     }
 
-    /// <summary>Creates the failure for something that a solution must do if nothing disturbs it.</summary>
-    internal FailureException Unexpected(string what, string see) =>
-        new(FailureKind.Liveness, $"{what}: {Describe()}; {see}") { DependsOnEarlierFaults = true };
-
     // The service tells its server these things right after the constructor.
     private void Configure(IRaft raft)
     {
         if (_members is not null && _members.First.Count < Servers.Count)
             ((IRaftMembership)raft).SetFirstMembers(_members.First.ToHashSet());
-        if (_usesLeases)
+        if (UsesLeases)
             ((IRaftReads)raft).UseLeases();
     }
 }

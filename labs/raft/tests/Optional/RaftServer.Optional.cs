@@ -39,17 +39,17 @@ public sealed partial class RaftServer
             if (!isAlive())
                 return false;
 
-            Expect.Safety(
+            Rules.TransferAnswers.Check(
                 hasBegun == isPossible || (!hasBegun && mayRefuse),
-                $"TransferLeadership({target}) of {this} returned {(hasBegun ? "true" : "false")}, but {(!leads ? "the server doesn't lead" : isPossible ? $"the server leads in term {term}, and has begun no transfer in that term" : "the target is not another member")}; {Handout.See("transfers")}");
+                $"TransferLeadership({target}) of {this} returned {(hasBegun ? "true" : "false")}, but {(!leads ? "the server doesn't lead" : isPossible ? $"the server leads in term {term}, and has begun no transfer in that term" : "the target is not another member")}");
             if (!hasBegun)
                 return false;
 
             _transfer = (Node.Incarnation, term);
             // This command must be refused, so it never reaches a log.
-            Expect.Safety(
+            Rules.TransferAnswers.Check(
                 raft.Propose(Commands.Bytes("too late")) is null || !isAlive(),
-                $"{this} accepted a command during its transfer to server {target}; {Handout.See("transfers")}");
+                $"{this} accepted a command during its transfer to server {target}");
             return true;
         });
 

@@ -12,20 +12,19 @@ public sealed class ReadScenarios
     public async Task A_leader_returns_a_read_index(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         await cluster.ReadsAsync(leader);
         foreach (var follower in cluster.Except(leader))
         {
             var index = await cluster.ReadSoonAsync(follower);
-            Expect.Safety(
-                index is null, $"{follower} doesn't lead, but returned the read index {index}; {Handout.See("wrong-read-index")}");
+            Rules.ReadIndex.Check(index is null, $"{follower} doesn't lead, but returned the read index {index}");
         }
 
         var down = cluster.Except(leader).Take(cluster.Servers.Count - cluster.Majority).ToList();
         down.ForEach(server => server.Crash());
         for (var round = 0; round < 5; round++)
         {
-            await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Limits.Commit, [leader]);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, [leader]);
             await cluster.ReadsAsync(leader);
         }
     }
@@ -36,9 +35,9 @@ public sealed class ReadScenarios
     public async Task Reads_share_their_requests_and_save_nothing(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.SlowDown(10.Milliseconds(), 10.Milliseconds());
-        await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Limits.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
         await cluster.PassAsync(500.Milliseconds());
 
         var (calls, saves) = (cluster.Network.Calls, Saves());
@@ -50,11 +49,10 @@ public sealed class ReadScenarios
         }
 
         await Task.WhenAll(reads);
-        Expect.Budget(
-            cluster.World, cluster.Network.Calls - calls, Limits.CallsFor100Reads, "requests for 100 reads", Handout.See("budget"));
-        Expect.Budget(cluster.World, Saves() - saves, 0, "saves during 100 reads", Handout.See("budget"));
+        Rules.ReadRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests for 100 reads");
+        Rules.ReadSaves.Check(cluster.World, Saves() - saves, "saves during 100 reads", "check which node saves");
         // This command must get the next index.
-        await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Limits.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
 
         long Saves() => cluster.Servers.Sum(server => server.Node.Saves);
     }
@@ -69,7 +67,7 @@ public sealed class ReadScenarios
         await cluster.ResumeReadsAsync();
         for (var round = 0; round < 3; round++)
         {
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, others) = (leader.Term, cluster.Except(leader));
             if (round == 0)
                 cluster.Isolate(leader);
@@ -77,7 +75,7 @@ public sealed class ReadScenarios
                 cluster.Partition([leader, .. others.Take(1)], [.. others.Skip(1)]);
             else
                 leader.PauseOrResume();
-            await cluster.OvertakeAsync(leader, term, Limits.Election);
+            await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
             await cluster.PassAsync(300.Milliseconds());
             await cluster.ResumeReadsAsync();
         }
@@ -95,15 +93,15 @@ public sealed class ReadScenarios
         for (var round = 0; round < 4; round++)
         {
             await cluster.ResumeReadsAsync();
-            var old = await cluster.LeaderAsync(Limits.Election);
+            var old = await cluster.LeaderAsync(Rules.Election);
             // The leader crashes before the others learn of its last commit. If all crash, all forget their commit index.
-            await cluster.CommittedAsync(await cluster.ProposeAsync(old), Limits.Commit, [old]);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(old), Rules.Commit, [old]);
             if (round % 2 == 0)
                 old.Crash();
             else
                 cluster.CrashAll();
             cluster.RestartAll();
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.ReadSoonAsync(leader);
             await cluster.PassAsync(300.Milliseconds());
             await cluster.ReadSoonAsync(leader);
@@ -120,7 +118,7 @@ public sealed class ReadScenarios
         for (var round = 0; round < 2; round++)
         {
             await cluster.ResumeReadsAsync();
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
@@ -128,7 +126,7 @@ public sealed class ReadScenarios
             await cluster.PassAsync(250.Milliseconds());
             foreach (var follower in cluster.Except(leader))
                 cluster.CutOneWay(leader, follower);
-            await cluster.OvertakeAsync(leader, term, Limits.Election);
+            await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
             await cluster.PassAsync(LateReplies);
         }
 

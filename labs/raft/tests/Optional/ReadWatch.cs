@@ -48,9 +48,9 @@ internal sealed class ReadWatch(CommittedLog committedLog)
     {
         foreach (var (server, index, term) in _unapplied.Where(read => read.Index <= committedLog.Count))
         {
-            Expect.Safety(
+            Rules.ReadIndex.Check(
                 committedLog[index].Term <= term,
-                $"{server} returned the read index {index} in term {term}, but that index was not committed yet: {committedLog[index].By} applied an entry of term {committedLog[index].Term} there; {Handout.See("wrong-read-index")}");
+                $"{server} returned the read index {index} in term {term}, but that index was not committed yet: {committedLog[index].By} applied an entry of term {committedLog[index].Term} there");
         }
 
         _unapplied.RemoveAll(read => read.Index <= committedLog.Count);
@@ -59,15 +59,15 @@ internal sealed class ReadWatch(CommittedLog committedLog)
     private void Check(RaftServer server, int index, int term, int applied, (RaftServer? Server, int Index) highest)
     {
         server.Node.World.Tell($"{server} returns the read index {index}");
-        Expect.Safety(
+        Rules.ReadIndex.Check(
             index >= 0 && index <= committedLog.Offers,
-            $"{server} returned the read index {index}, but no log has that index; {Handout.See("wrong-read-index")}");
-        Expect.Safety(
+            $"{server} returned the read index {index}, but no log has that index");
+        Rules.ReadIndex.Check(
             index >= applied,
-            $"{server} returned the read index {index} in term {term}, but {committedLog[applied].By} had applied index {applied} (term {committedLog[applied].Term}) before the call; {Handout.See("wrong-read-index")}");
-        Expect.Safety(
+            $"{server} returned the read index {index} in term {term}, but {committedLog[applied].By} had applied index {applied} (term {committedLog[applied].Term}) before the call");
+        Rules.ReadIndex.Check(
             index >= highest.Index,
-            $"{server} returned the read index {index} in term {term}, but {highest.Server} had returned {highest.Index} before the call; {Handout.See("wrong-read-index")}");
+            $"{server} returned the read index {index} in term {term}, but {highest.Server} had returned {highest.Index} before the call");
         if (index > _highest.Index)
             _highest = (server, index);
         if (index > 0)

@@ -11,7 +11,7 @@ internal static class Storm
     public static async Task RunAsync(RaftCluster cluster, Action<RaftServer, Random> use)
     {
         cluster.SnapshotEvery(7);
-        await cluster.PassUntilAsync(Limits.Election, () => cluster.LastLedTerm > 0);
+        await cluster.PassUntilAsync(Rules.Election.Limit, () => cluster.LastLedTerm > 0);
         var faults = cluster.Faults();
         for (var round = 1; round <= Faults; round++)
         {
@@ -28,6 +28,6 @@ internal static class Storm
         }
 
         cluster.EndFaults();
-        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.PassAsync(Waits.LateMessages);
     }
 }

@@ -13,7 +13,7 @@ public sealed class TransferScenarios
         for (var round = 0; round < 6; round++)
         {
             // In the first round, the logs are empty.
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Shuffled(cluster.RandomFor(round)).Except([leader]).ToList();
             // None of these transfers can begin.
             await others[0].TransferAsync(others[1].Id);
@@ -21,7 +21,7 @@ public sealed class TransferScenarios
             await leader.TransferAsync(cluster.Servers.Count);
 
             await cluster.TransferAsync(leader, others[0]);
-            await cluster.CommittedAsync(await cluster.ProposeAsync(others[0]), Limits.Commit, cluster.Servers);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(others[0]), Rules.Commit, cluster.Servers);
         }
     }
 
@@ -36,7 +36,7 @@ public sealed class TransferScenarios
         {
             await TransferToLaggardAsync(cluster);
             // The other follower has the newest command, but it isn't committed yet, and is lost on its way to the target.
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (target, other) = (cluster.Except(leader)[round], cluster.Except(leader)[1 - round]);
             cluster.CutOneWay(leader, target);
             cluster.Network.SetLatency(other.Node, leader.Node, 20.Milliseconds(), 20.Milliseconds());
@@ -68,22 +68,21 @@ public sealed class TransferScenarios
         for (var round = 0; round < 2; round++)
         {
             await cluster.ConvergeAsync();
-            var leader = await cluster.LeaderAsync(Limits.Election);
+            var leader = await cluster.LeaderAsync(Rules.Election);
             var (dead, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Waits.InFlight);
             dead.Crash();
             // The target is up to date in the first round, and lags in the second.
             if (round == 1)
-                await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Limits.Commit, [leader]);
+                await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, [leader]);
             await leader.TransferAsync(dead.Id);
             var proposal = await cluster.UntilAsync(
-                Limits.GiveUp,
+                Rules.GiveUp,
                 "a leader to give up a transfer",
                 () => leader.ProposeAsync(cluster.NextCommand()),
                 place => place is not null,
-                Handout.See("transfers"),
                 _ => $"{leader} accepts no command");
-            await cluster.CommittedAsync(proposal!, Limits.Commit, [leader, other]);
+            await cluster.CommittedAsync(proposal!, Rules.Commit, [leader, other]);
             await cluster.TransferAsync(leader, other);
         }
 
@@ -97,14 +96,14 @@ public sealed class TransferScenarios
     {
         cluster.RequireServers(3);
         await cluster.AgreeAsync();
-        var first = await cluster.LeaderAsync(Limits.Election);
+        var first = await cluster.LeaderAsync(Rules.Election);
         var (second, third) = (cluster.Except(first)[0], cluster.Except(first)[1]);
         cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(3.Seconds(), 3.Seconds()) };
         await cluster.TransferAsync(first, second);
         cluster.Profile = cluster.Reliable;
-        await cluster.CommittedAsync(await cluster.ProposeAsync(second), Limits.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(second), Rules.Commit, cluster.Servers);
         await cluster.TransferAsync(second, third);
-        await cluster.CommittedAsync(await cluster.ProposeAsync(third), Limits.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(third), Rules.Commit, cluster.Servers);
         await cluster.KeepsLeadingAsync(third, 4.Seconds(), cluster.Servers);
     }
 
@@ -116,7 +115,7 @@ public sealed class TransferScenarios
     {
         cluster.RequireServers(3);
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var other = cluster.Except(leader)[0];
         await cluster.TransferAsync(leader, other);
         await ReturnFromAsync(other);
@@ -124,15 +123,15 @@ public sealed class TransferScenarios
         // This transfer is interrupted by an ordinary election.
         cluster.Isolate(leader);
         await leader.TransferAsync(other.Id);
-        await cluster.LeaderAsync(Limits.Election, cluster.Except(leader));
+        await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
         await cluster.ConvergeAsync();
-        await ReturnFromAsync(await cluster.LeaderAsync(Limits.Election));
+        await ReturnFromAsync(await cluster.LeaderAsync(Rules.Election));
 
         async Task ReturnFromAsync(RaftServer successor)
         {
             if (successor != leader)
                 await cluster.TransferAsync(successor, leader);
-            await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Limits.Commit, cluster.Servers);
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
         }
     }
 
@@ -143,7 +142,7 @@ public sealed class TransferScenarios
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), LimitSeconds = 600)]
     public async Task A_transfer_ends_the_lease(RaftCluster cluster)
     {
-        var late = Limits.GiveUp + 1.Seconds();
+        var late = Rules.GiveUp.Limit + 1.Seconds();
         cluster.RequireServers(3);
         if (cluster.HasReads)
             cluster.UseLeases();
@@ -159,7 +158,7 @@ public sealed class TransferScenarios
             await leader.TransferAsync(target.Id);
             await cluster.PassAsync(1.Milliseconds());
             cluster.Network.SetLatency(leader.Node, target.Node, 1.Milliseconds(), 1.Milliseconds());
-            await cluster.OvertakeAsync(leader, term, round == 3 ? late + Limits.Transfer : Limits.Transfer);
+            await cluster.OvertakeAsync(leader, term, round == 3 ? late + Rules.Transfer.Limit : Rules.Transfer.Limit);
             if (round < 3)
                 await cluster.TakesOverAsync(target, term);
         }
@@ -182,14 +181,14 @@ public sealed class TransferScenarios
     private static async Task TransferToLaggardAsync(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        var leader = await cluster.LeaderAsync(Limits.Election);
+        var leader = await cluster.LeaderAsync(Rules.Election);
         var target = cluster.Except(leader)[0];
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Waits.InFlight);
         target.Crash();
-        await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 20), Limits.Commit, cluster.Except(target));
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 20), Rules.Commit, cluster.Except(target));
+        await cluster.PassAsync(Waits.InFlight);
         target.Restart();
         await cluster.TransferAsync(leader, target);
-        await cluster.CommittedAsync(await cluster.ProposeAsync(target), Limits.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(target), Rules.Commit, cluster.Servers);
     }
 }

@@ -1,11 +1,10 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search of parts A to D. <see cref="RaftSteps"/> has most of its steps.</summary>
-internal sealed partial class RaftSearch : RaftSteps
+/// <summary>The search of parts A to D. <see cref="Rounds"/> draws its plans, with the probabilities of <see cref="Odds"/>.</summary>
+internal sealed class RaftSearch : StoppedClockSearch
 {
-    private readonly Action<IReadOnlyList<RaftServer>> _leaveOut;
-    private readonly Action<int, RaftServer, IReadOnlyList<RaftServer>> _proposeLong;
-    private readonly Action<int, RaftServer> _proposeMany;
+    private readonly Drawing _drawing;
+    private readonly Disturbances _disturbances;
     private readonly Dictionary<SearchMessage, int> _termsOfCallers = [];
     private IReadOnlyList<RaftServer> _absent = [];
     private int _longCommands;
@@ -14,20 +13,34 @@ internal sealed partial class RaftSearch : RaftSteps
     public RaftSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
-        if (_has.Crashes)
-            cluster.DemandSaves();
-        var group = StepWord.ListOf(StepWord.OneOf(_all), "no other server");
-        _leaveOut = Steps.Define("after the repair, the others must first work without {}", group, absent => _absent = absent);
-        _proposeLong = Steps.Define(
-            "a command of {} bytes is proposed to {}, which reaches {}",
-            StepWord.Number(1, 100_000),
-            StepWord.OneOf(_all),
-            group,
-            (bytes, server, followers) => _propose($"long{++_longCommands}".PadRight(bytes, '.'), server, followers));
-        _proposeMany = Steps.Define(
-            "{} commands are proposed to {}, which reaches no other server", StepWord.Number(1, 200), StepWord.OneOf(_all), ProposeMany);
+        cluster.DemandCopies(onDisk: _steps.HasCrashes);
+        var server = StepWord.OneOf(_all);
+        // Saved plans may have this step. New ones have the ending without a minority instead.
+        Steps.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
+        _drawing = new Drawing(cluster, _steps, Dice, Messages, Time, Faults, RandomFaults, Scale)
+        {
+            ProposeLong = Steps.Define(
+                "a command of {} bytes is proposed to {}, which reaches {}",
+                StepWord.Number(1, 100_000),
+                server,
+                _steps.Group,
+                ProposeLong),
+            ProposeMany = Steps.Define(
+                "{} commands are proposed to {}, which reaches no other server", StepWord.Number(1, 200), server, ProposeMany),
+        };
+        _disturbances = new Disturbances(_drawing);
         DefineStarts();
         NameSituations();
+        DefineEndings(HealthyChecks.Of(part), Odds.Ending.Healthy(part));
+        Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large);
+    }
+
+    protected override void Draw() => new Rounds(_drawing, _disturbances).Draw();
+
+    protected override void DrawAt(SearchPoint point)
+    {
+        base.DrawAt(point);
+        _disturbances.DrawAt(point);
     }
 
     protected override async Task FinishAsync()
@@ -41,15 +54,15 @@ internal sealed partial class RaftSearch : RaftSteps
         }
 
         await WorksAsync(_all);
-
-        Task WorksAsync(IReadOnlyList<RaftServer> among) =>
-            _has.Commands ? _cluster.AgreeAsync(among) : _cluster.LeaderAsync(Limits.LongElection, among);
     }
+
+    private void ProposeLong(int bytes, RaftServer server, IReadOnlyList<RaftServer> followers) =>
+        _steps.Propose($"long{++_longCommands}".PadRight(bytes, '.'), server, followers);
 
     private void ProposeMany(int commands, RaftServer server)
     {
         for (int left = commands; left > 0; left--)
-            _propose($"b{++_batched}", server, []);
+            _steps.Propose($"b{++_batched}", server, []);
     }
 
     private void DefineStarts()
@@ -59,18 +72,18 @@ internal sealed partial class RaftSearch : RaftSteps
         var (first, second, rest) = (_all[0], _all[1], _all.Skip(2).Take(_cluster.Majority - 1).ToList());
         DefineStart("two servers run for election, one after the other", () =>
         {
-            _timeOut(second, []);
-            _elect(first, rest);
-            Messages.DeliverAmong(Nodes(second, rest));
+            _steps.TimeOut(second, []);
+            _steps.Elect(first, rest);
+            Messages.DeliverAmong(RaftSteps.Nodes(second, rest));
             Messages.DeliverAmong(World.Nodes);
         });
         DefineStart("a leader commits a command, and a server that lacks it runs for election", () =>
         {
-            _elect(first, rest);
-            _propose("a", first, rest);
-            _snapshot(first, 0);
-            _elect(second, rest);
-            _propose("b", second, rest);
+            _steps.Elect(first, rest);
+            _steps.Propose("a", first, rest);
+            _steps.Snapshot(first, 0);
+            _steps.Elect(second, rest);
+            _steps.Propose("b", second, rest);
             Messages.DeliverAmong(World.Nodes);
         });
     }
@@ -87,7 +100,7 @@ internal sealed partial class RaftSearch : RaftSteps
     {
         Sometimes("two servers believe that they lead", _ => _all.Count(server => server.Leads) > 1);
         Sometimes("a reply arrives after its caller's next election", _ => HasLateReplyArrived());
-        if (!_has.Commands)
+        if (!_steps.HasCommands)
             return;
         Sometimes("a leader reaches a follower whose log conflicts with its own", point => point?.Message is { IsReply: false } message
             && _all[message.From.Id].Leads && Conflicts(message.From, message.To));
@@ -95,7 +108,7 @@ internal sealed partial class RaftSearch : RaftSteps
             "a leader has uncommitted entries of two earlier terms", _ => _all.Any(server => server.Leads && Probe(server.Node, raft =>
             raft.LastLogIndex > Math.Max(_cluster.LastCommitted, raft.LastIncludedIndex) + 1
             && raft.TermAt(raft.LastLogIndex) < raft.CurrentTerm && raft.TermAt(raft.LastLogIndex - 1) < raft.TermAt(raft.LastLogIndex))));
-        if (!_has.Snapshots)
+        if (!_steps.HasSnapshots)
             return;
         Sometimes("a follower needs entries that only a snapshot has", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex) > Probe(message.To, raft => raft.LastLogIndex));

@@ -1,0 +1,262 @@
+namespace Labs.RaftLab.Tests;
+
+/// <summary>The demands of the handout. All times are virtual. The brackets show the reference's worst value in a soak.</summary>
+internal static class Rules
+{
+    // ---- Part A --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule OneLeader = Rule.Safety(
+        "one-leader", "A", "A term has at most one leader. So a server has only one vote in a term, even if it restarts.", "two-leaders");
+
+    public static readonly Rule Elected = Rule.Safety(
+        "elected", "A", "A server leads only if a majority has voted for it in its term.", "not-elected");
+
+    public static readonly Rule Terms = Rule.Safety("terms-grow", "A", "A server's term never goes back, even if it restarts.", "terms");
+
+    // 6.5840 allows the same. (1.40 s)
+    public static readonly TimeRule Election = Rule.Within(
+        "election", "A", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader");
+
+    // (2.64 s)
+    public static readonly TimeRule LongElection = Rule.Within(
+        "long-election",
+        "A",
+        "They have {} for that if messages are lost, if only some of them can win, or after the faults of a search.",
+        10.Seconds(),
+        "no-leader");
+
+    // (0.11 s)
+    public static readonly TimeRule StepDown = Rule.Within(
+        "step-down",
+        "A",
+        "An old leader stops leading within {}, once it can learn of a newer term from a request or a reply.",
+        2.Seconds());
+
+    public static readonly Rule KeepsTerm = Rule.Progress(
+        "keeps-term", "A", "A leader keeps its term as long as it can reach a majority and nothing else is wrong.", "needless-election");
+
+    public static readonly AmountRule ShortCuts = Rule.AtLeast(
+        "short-cuts", "A", "A leader that is cut off for 90 ms, 20 times, keeps its term at least {} times.", 18, "needless-election") with
+    {
+        OnlyStaged = "it counts the outcomes of twenty equal faults",
+    };
+
+    // 6.5840 allows the same.
+    public static readonly AmountRule FirstElection = Rule.AtMost(
+        "first-election", "A", "Three servers need at most {} requests for their first election.", 30, "budget") with
+    {
+        OnlyStaged = "no fault can come before the first election",
+    };
+
+    // 6.5840 allows the same.
+    public static readonly AmountRule IdleRequests = Rule.AtMost(
+        "idle-requests",
+        "A",
+        "Without faults and commands, a group sends at most {} requests a second for each of its servers.",
+        20,
+        "budget");
+
+    // ---- Part B --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule SameCommands = Rule.Safety(
+        "same-commands", "B", "All servers apply the same command, with the same term, at each index.", "servers-disagree");
+
+    public static readonly Rule InOrder = Rule.Safety(
+        "in-order", "B", "After each start, a server applies one index after the other, and each one once.", "applied-out-of-order");
+
+    public static readonly Rule OnlyProposed = Rule.Safety(
+        "only-proposed",
+        "B",
+        "A server applies only proposed commands, unchanged, at the index and term that `Propose` returned. Raft adds no entries.",
+        "never-proposed");
+
+    public static readonly Rule Proposals = Rule.Safety(
+        "proposals", "B", "A leader's `Propose` returns the next index of its log, and its term. Any other server returns `null`.");
+
+    public static readonly Rule Majority = Rule.Safety(
+        "majority", "B", "A command is applied only if a majority has it, and no later leader can replace it.", "not-committed");
+
+    public static readonly Rule LeaderComplete = Rule.Safety(
+        "leader-complete", "B", "A leader has every entry that was committed in an earlier term.", "leader-completeness");
+
+    // (0.10 s; 0.15 s with a slow minority)
+    public static readonly TimeRule Commit = Rule.Within(
+        "commit", "B", "While nothing is wrong, all servers apply a command within {}.", 1.Seconds(), "no-agreement");
+
+    // 6.5840 allows the same. (4.15 s)
+    public static readonly TimeRule Agreement = Rule.Within(
+        "agreement",
+        "B",
+        "Once a majority is up and connected again, its servers apply a new command within {}. This includes the election.",
+        10.Seconds(),
+        "no-agreement");
+
+    public static readonly TimeRule CatchUp = Rule.Within(
+        "catch-up",
+        "B",
+        "Without a new command, all servers apply the commands that their leader has applied, or has accepted in its term. They have {}, "
+        + "and in a search 20 s more for every 50 commands or part of them.",
+        10.Seconds(),
+        "no-agreement");
+
+    public static readonly AmountRule CommandBytes = Rule.AtMost(
+        "command-bytes",
+        "B",
+        "Three servers send at most {} bytes for ten commands of 5,000 bytes. So send each command to each follower only once.",
+        200_000,
+        "budget");
+
+    // 6.5840 allows the same.
+    public static readonly AmountRule BurstRequests = Rule.AtMost(
+        "burst-requests", "B", "Three servers need at most {} requests for twelve commands that arrive together.", 42, "budget");
+
+    public static readonly AmountRule CatchUpBytes = Rule.AtMost(
+        "catch-up-bytes",
+        "B",
+        "A follower that lacks up to three commands of 300 bytes gets them from the next leader for at most {} bytes in all, however long "
+        + "the log is. In part C, this also holds after all servers have restarted.",
+        9000,
+        "budget");
+
+    public static readonly AmountRule StalledRequests = Rule.AtMost(
+        "stalled-requests", "B", "Five servers without a connected majority send at most {} requests in 8 s.", 2000, "budget");
+
+    public static readonly TimeRule BadLinks = Rule.Within(
+        "bad-links",
+        "B",
+        "All servers apply a new command within {}, even if the messages of one server keep taking 120 ms, or half of them are lost.",
+        30.Seconds()) with
+    {
+        IsAdvice = true,
+    };
+
+    // ---- Parts C and D -------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule Saved = Rule.Safety(
+        "saved", "C", "A command is applied only after a majority has saved it, so it survives a crash of all servers.", "not-committed");
+
+    public static readonly Rule Snapshots = Rule.Safety(
+        "snapshots",
+        "D",
+        "A service gets only snapshots that a service has made, with their index and term. It gets none that is older than its own state, "
+        + "and nothing before your constructor has returned.");
+
+    // 6.5840 allows the same. (180)
+    public static readonly AmountRule SavedState = Rule.AtMost(
+        "saved-state",
+        "D",
+        "With a snapshot after every ten commands, the saved state has at most {} bytes, without the snapshot.",
+        2000,
+        "budget");
+
+    public static readonly AmountRule SnapshotOnce = Rule.AtMost(
+        "snapshot-once",
+        "D",
+        "A follower doesn't get the same snapshot again and again. It catches up for at most {} times the size of a large snapshot.",
+        5,
+        "budget");
+
+    public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
+        "needless-snapshot",
+        "D",
+        "A follower that can be served from the log gets no snapshot. The tests then allow as many bytes as {} large snapshot has, and up "
+        + "to four times as many in their longer checks.",
+        1,
+        "budget");
+
+    // ---- Part E --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule ReadIndex = Rule.Safety(
+        "read-index",
+        "E",
+        "Only a leader returns a read index. It is committed, and at least as high as every index that was committed before the call.",
+        "wrong-read-index");
+
+    // (0.04 s)
+    public static readonly TimeRule Read = Rule.Within(
+        "read",
+        "E",
+        "While a majority is up and no message is lost or late, a read returns within {}. A leader that has committed an entry of its term "
+        + "then returns an index.",
+        1.Seconds(),
+        "no-read-index");
+
+    // A call that began before can take 10 s. (2.10 s)
+    public static readonly TimeRule ReadAfterFaults = Rule.Within(
+        "read-after-faults",
+        "E",
+        "Within {} after the end of all faults, every read has returned, and a leader returns an index again.",
+        15.Seconds(),
+        "no-read-index");
+
+    // (4)
+    public static readonly AmountRule ReadRequests = Rule.AtMost(
+        "read-requests",
+        "E",
+        "Three servers whose messages take 10 ms need at most {} requests, including heartbeats, for 100 reads within 10 ms.",
+        40,
+        "budget");
+
+    public static readonly AmountRule ReadSaves = Rule.AtMost(
+        "read-saves", "E", "These reads cause {} saves on all servers. So a heartbeat must not cause one either.", 0, "budget");
+
+    // (0)
+    public static readonly AmountRule LeaseReads = Rule.AtMost(
+        "lease-reads",
+        "E",
+        "With leases, at most {} of 100 reads take a round trip or longer. The reads are 20 ms apart, and messages take 5 ms.",
+        25,
+        "budget");
+
+    public static readonly TimeRule LeaseElection = Rule.Within(
+        "lease-election",
+        "E",
+        "With leases, a new leader is elected within {}, even if it needs the vote of the only follower that the old one still reaches.",
+        20.Seconds(),
+        "no-leader");
+
+    // ---- Part F --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule TransferAnswers = Rule.Safety(
+        "transfer-answers",
+        "F",
+        "`TransferLeadership` returns `true` if the server leads and the target is another member; it may refuse only during an earlier "
+        + "transfer. Otherwise it returns `false`. During a transfer, `Propose` returns `null`.",
+        "transfers");
+
+    // (0.11 s)
+    public static readonly TimeRule Transfer = Rule.Within(
+        "transfer",
+        "F",
+        "Without faults, the target is the next leader within {}, even if it has just restarted, lacks 20 commands or needs a snapshot.",
+        1.Seconds(),
+        "transfers");
+
+    // (0.61 s)
+    public static readonly TimeRule GiveUp = Rule.Within(
+        "give-up", "F", "A leader whose target is down accepts commands again within {}.", 5.Seconds(), "transfers");
+
+    // ---- Part G --------------------------------------------------------------------------------------------------------------
+
+    public static readonly Rule SafeChange = Rule.Safety(
+        "safe-change", "G", "A leader accepts a change only under the conditions above.", "unsafe-change");
+
+    public static readonly Rule Members = Rule.Safety(
+        "members", "G", "A server's `Members` are those of the newest change in its log, or else those of its snapshot.", "wrong-members");
+
+    // It can take several elections, because a newcomer may have a newer term, and a leader may have to remove itself first. (1.51 s)
+    public static readonly TimeRule Change = Rule.Within(
+        "change",
+        "G",
+        "A leader accepts every safe change. Once a majority of the members is connected, all members apply a command or a change within "
+        + "{}. This includes elections.",
+        20.Seconds(),
+        "no-change");
+
+    public static readonly TimeRule OwnRemoval = Rule.Within(
+        "own-removal",
+        "G",
+        "Without faults, a leader that removes itself commits that and steps down within {}.",
+        3.Seconds(),
+        "no-change");
+}

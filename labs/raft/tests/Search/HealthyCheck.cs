@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+
+namespace Labs.RaftLab.Tests;
+
+/// <summary>A staged scenario that checks limits, and can begin in any group that works.</summary>
+/// <param name="Servers">The size of the group for which the handout states the limits.</param>
+/// <param name="Run">The scenario.</param>
+/// <param name="Code">The source text of <paramref name="Run"/>, which the compiler fills in.</param>
+internal sealed record HealthyCheck(int Servers, Func<RaftCluster, Task> Run, [CallerArgumentExpression(nameof(Run))] string Code = "")
+{
+    public string Name => Code[(Code.LastIndexOf('.') + 1)..];
+}
+
+/// <summary>The staged scenarios that each search may run after its faults.</summary>
+internal static class HealthyChecks
+{
+    public static HealthyCheck[] Leases =>
+    [
+        new(3, new LeaseScenarios().A_leader_with_a_lease_answers_at_once),
+        new(5, new LeaseScenarios().A_leader_without_a_majority_lets_its_follower_go),
+    ];
+
+    public static HealthyCheck[] Of(char part) => part switch
+    {
+        'B' =>
+        [
+            new(3, new AgreementScenarios().A_command_is_sent_to_each_follower_once),
+            new(3, new AgreementScenarios().Agreement_costs_few_messages),
+            new(3, new AgreementScenarios().A_follower_gets_only_the_entries_that_it_lacks),
+            new(5, new AgreementScenarios().A_minority_agrees_on_nothing),
+        ],
+        'D' =>
+        [
+            new(3, new SnapshotScenarios().Snapshots_keep_the_log_short),
+            new(3, new SnapshotFaultScenarios().A_snapshot_is_sent_only_once_and_only_if_needed),
+            new(3, new SnapshotRaceScenarios().Servers_that_are_up_to_date_get_no_snapshot),
+        ],
+        'E' =>
+        [
+            new(3, new ReadScenarios().A_leader_returns_a_read_index),
+            new(5, new ReadScenarios().A_leader_returns_a_read_index),
+            new(3, new ReadScenarios().Reads_share_their_requests_and_save_nothing),
+        ],
+        'F' =>
+        [
+            new(5, new TransferScenarios().The_chosen_server_leads_next),
+            new(3, new TransferScenarios().A_target_that_lags_catches_up_first),
+            new(3, new TransferScenarios().A_transfer_to_a_dead_server_is_given_up),
+        ],
+        _ => [],
+    };
+}

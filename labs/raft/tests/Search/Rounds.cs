@@ -1,0 +1,249 @@
+namespace Labs.RaftLab.Tests;
+
+/// <summary>Draws a plan as a few rounds. Most rounds let a decision rest on the witness, disturb the witness, and then challenge the
+/// decision.</summary>
+internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
+{
+    private readonly Turns _turns = new(drawing, disturbances);
+
+    public void Draw()
+    {
+        Drawing.Rare = (
+            Dice.Chance(Odds.Trial.WithSleep) ? Odds.Trial.SleepInSuchATrial : 0,
+            Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
+            Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
+        for (int left = Dice.Pick(Odds.Trial.Rounds); left > 0; left--)
+        {
+            Sides.Assign(Dice.Shuffled(All));
+            DrawStyle();
+            if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
+                Ballots();
+            else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
+                LaggingWitness(isLast: left == 1);
+            else if (All.Count > 2 && Dice.Chance(All.Count > 3 ? Odds.Round.RivalsInALargeGroup : Odds.Round.Rivals))
+                Rivals();
+            else if (All.Count > 2 && Dice.Chance(Odds.Round.Comeback))
+                Comeback();
+            else
+                Duel();
+        }
+    }
+
+    private void DrawStyle()
+    {
+        var faults = Drawing.RandomFaults;
+        faults.DrawStyle();
+        faults.Harms = [.. faults.Harms.Where(harm => harm is not (Harm.Cut or Harm.Pause))];
+        (faults.PerMille, faults.Pivot) = (Dice.Pick(Odds.Style.RandomFaultsPerMille), Witness.Node);
+        Drawing.Style = RoundStyle.Draw(Dice, Steps.HasCrashes);
+        if (!Steps.HasSnapshots)
+            return;
+        int bytes = Dice.Chance(Odds.Style.LargeSnapshots) ? Odds.Style.LargeSnapshotBytes : Odds.Style.SmallSnapshotBytes;
+        Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
+    }
+
+    // Both sides have the same log, so only the witness's vote keeps them from leading in the same term.
+    private void Ballots()
+    {
+        if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
+            SyncLogs(without: Steps.HasSnapshots && Dice.Chance(Odds.Ballots.WitnessLags) ? Witness : null, hasCommand: true);
+        for (int left = Dice.Pick(Odds.Ballots.Turns); left > 0; left--)
+        {
+            _ = Dice.Chance(Odds.Ballots.InTheLeadersTerm) ? _turns.RunInTheLeadersTerm(Sides.Active[0]) : _turns.Win(Dice.Pick(All));
+            disturbances.BetweenTurns(DisturbanceMix.ForVotes, Sides.Active[0]);
+            Sides.Swap();
+        }
+
+        _turns.RunInTheLeadersTerm(Sides.Active[0]);
+    }
+
+    // The sides get different entries, and only the witness's log keeps one from replacing what the other has committed.
+    private void Duel()
+    {
+        for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
+        {
+            if (!_turns.Turn())
+            {
+                // This side lacks an entry. Make one of its servers the witness, so the next candidates lack only the newest entry.
+                var (behind, ahead) = (Sides.Active, Dice.Shuffled(Sides.Waiting.Append(Witness).Except(Sides.Active)));
+                Sides.Assign([behind[0], .. ahead.Take(1), .. behind.Skip(1), .. All.Except([.. ahead, .. behind]), .. ahead.Skip(1)]);
+                if (!_turns.Turn())
+                    continue;
+            }
+
+            if (Time.HasShortWaits && Dice.Chance(Odds.Duel.CommandDuringVote))
+                disturbances.CommandDuringVote();
+            else
+                disturbances.BetweenTurns(DisturbanceMix.ForEntries, Sides.Waiting[0]);
+            Sides.Swap();
+        }
+
+        _turns.Turn();
+    }
+
+    // One leader keeps its term. The witness falls behind, and then gets what it has missed, one type of request after the other.
+    private void LaggingWitness(bool isLast)
+    {
+        if (AnyLeader(Drawing.Leader ?? Sides.Active[0]) is not { } leader)
+            return;
+        Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
+        Drawing.Style = Style with { Minority = Odds.Lagging.Minority };
+        var missed = Dice.Shuffled(LeaveBehind(leader, isLast).GroupBy(request => request.Type, (_, requests) => requests.ToList()));
+        if (missed.Length > 1 && Dice.Chance(Time.HasShortWaits ? Odds.Lagging.AllTypesAtOnceIfItWaits : Odds.Lagging.AllTypesAtOnce))
+        {
+            Time.Stall(Witness.Node);
+            Array.ForEach(missed, requests => Messages.Deliver(requests[^1]));
+        }
+
+        foreach (var requests in missed.SkipLast(Dice.Chance(Odds.Lagging.LastTypeIsLost) ? 1 : 0))
+        {
+            disturbances.DeliverBacklog(Witness, requests);
+            for (int left = Dice.Pick(Odds.Lagging.Moves); left > 0 && leader.Leads; left--)
+                _turns.Lead(leader, hasCommand: Dice.Chance(Odds.Lagging.Command));
+            if (Dice.Chance(Odds.Lagging.Heartbeat))
+                Steps.TimeOut(leader, [Witness]);
+            if (Dice.Chance(Odds.Lagging.Disturb))
+                disturbances.BetweenTurns(DisturbanceMix.ForOneTerm, leader);
+            else if (Steps.HasCrashes && Dice.Chance(Odds.Lagging.Restart))
+                Restart(Witness);
+        }
+
+        // A leader that is confused about a follower shows that only if it is still in office at the repair.
+        if (!isLast || Dice.Chance(Odds.Lagging.LastLeaderIsChallenged))
+            Challenge(leader, Odds.Lagging.Compact);
+    }
+
+    // Returns the requests that the witness has missed: first entries, and then snapshots, which may be older or newer.
+    private List<SearchMessage> LeaveBehind(RaftServer leader, bool isLast)
+    {
+        var (first, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
+        // The backlog may be too long for one request.
+        if (Dice.Chance(isLast ? Odds.Lagging.BacklogInTheLastRound : Odds.Lagging.Backlog))
+            ProposeToNobody(leader, Dice.Pick(Odds.Lagging.BacklogCommands));
+        for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
+        {
+            _turns.ProposeSome(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.Quorum(leader));
+            if (Dice.Chance(left == 1 ? Odds.Lagging.HeartbeatAfterLastCommand : Odds.Lagging.HeartbeatAfterCommand))
+                Steps.TimeOut(leader, []);
+        }
+
+        for (int left = Steps.HasSnapshots ? Dice.Pick(Odds.Lagging.MissedSnapshots) : 0; left > 0; left--)
+        {
+            if (Dice.Chance(Odds.Lagging.CommandBeforeSnapshot))
+                _turns.ProposeSome(leader, others);
+            Snapshot(leader);
+            Steps.TimeOut(leader, []);
+        }
+
+        return HeldRequests(Witness, Messages.All.Count - first);
+    }
+
+    // The witness has led, and its last entries are replaced. Then it is trusted with a commit, or it leads again.
+    private void Comeback()
+    {
+        if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } former)
+            return;
+        Sides.Assign([former, .. Dice.Shuffled(All)]);
+        var leader = Sides.Waiting[0];
+        int lost = Dice.Pick(Odds.Comeback.LostCommands);
+        IReadOnlyList<RaftServer> allies = Cluster.Majority > 2 && Dice.Chance(Odds.Comeback.HasAlly) ? [Sides.Active[0]] : [];
+        ProposeToNobody(former, lost);
+        Steps.TimeOut(former, Dice.Chance(Odds.Comeback.AllyHearsHeartbeat) ? allies : []);
+        if (allies is [var ally] && Dice.Chance(Odds.Comeback.AllyGetsRequest)
+            && Messages.Held.LastOrDefault(held => held.To == ally.Node) is { } request)
+        {
+            Messages.Deliver(request);
+        }
+
+        if (!_turns.Win(leader, Cluster.Except([leader, former, .. allies])))
+            return;
+        if (Dice.Chance(Odds.Comeback.SuccessorProposes))
+            ProposeToNobody(leader, Dice.Chance(Odds.Comeback.AsManyAsWereLost) ? lost : 1);
+        disturbances.MaybeCrashDuring(
+            former, () => Steps.TimeOut(leader, Dice.Chance(Odds.Comeback.SuccessorReachesAll) ? Cluster.Except(leader) : [former]));
+        if (Dice.Chance(All.Count > 4 ? Odds.Comeback.StaysFollowerInALargeGroup : Odds.Comeback.StaysFollower))
+        {
+            Sides.Swap();
+            Challenge(leader, Odds.Comeback.Compact);
+        }
+        else if (_turns.Win(former, Cluster.Except(former)))
+        {
+            IReadOnlyList<RaftServer> others = Cluster.Majority > 2 ? [leader] : [];
+            _turns.ProposeSome(former, others);
+            Messages.DeliverReplies(former.Node);
+            _turns.RetryWithMinority(former, others);
+        }
+    }
+
+    // Two servers each get entries that no other has. Then they are elected in turn, and each one spreads its entries in some way.
+    private void Rivals()
+    {
+        if (SyncLogs(without: null, hasCommand: true) is not { } leader)
+            return;
+        var rival = Dice.Pick(Cluster.Except(leader));
+        var voters = Cluster.Except(leader, rival);
+        ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
+        if (!_turns.Win(rival, voters))
+            return;
+        ProposeToNobody(rival, Dice.Pick(Odds.Rivals.Commands));
+        for (int left = Dice.Pick(Odds.Rivals.Turns); left > 0 && _turns.Win(leader, voters); left--)
+        {
+            var reached = Dice.OneOf<IReadOnlyList<RaftServer>>(voters, [rival], [Dice.Pick(voters)]);
+            if (Dice.Chance(Odds.Rivals.NewCommands))
+                ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
+            Steps.TimeOut(leader, reached);
+            (leader, rival) = (rival, leader);
+        }
+
+        _turns.Win(leader, voters);
+    }
+
+    // The leader may commit once more. Then the witness is disturbed, and the other side has its turn.
+    private void Challenge(RaftServer leader, int compactPercent)
+    {
+        if (Dice.Chance(Odds.Between.LastCommand) && _turns.Win(leader))
+            _turns.Lead(leader, hasCommand: true);
+        if (Steps.HasSnapshots && leader.Leads && Dice.Chance(compactPercent))
+        {
+            // The witness learns what is committed, and restarts with nothing but a snapshot.
+            Steps.TimeOut(leader, Sides.Quorum(leader));
+            Steps.Snapshot(Witness, 0);
+            Restart(Witness);
+        }
+
+        disturbances.BetweenTurns(DisturbanceMix.ForOneTerm, leader);
+        Sides.Swap();
+        _turns.Turn();
+    }
+
+    // Brings all logs to the same end, without faults, and returns the leader. Any server that can win has everything that is committed.
+    private RaftServer? SyncLogs(RaftServer? without, bool hasCommand)
+    {
+        var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
+        (Drawing.Style, Drawing.RandomFaults.PerMille) = (RoundStyle.Calm, 0);
+        if (Steps.HasCrashes && Cluster.LastCommitted > 0 && Dice.Chance(Odds.Between.AllRestart))
+            All.ToList().ForEach(Restart);
+        var leader = AnyLeader(Sides.Waiting[0]);
+        if (leader is not null)
+        {
+            var others = Cluster.Except(leader, without ?? leader);
+            if (hasCommand)
+                Propose(leader, others);
+            Steps.TimeOut(leader, others);
+        }
+
+        (Drawing.Style, Drawing.RandomFaults.PerMille) = (style, perMille);
+        return leader;
+    }
+
+    private void ProposeToNobody(RaftServer leader, int commands)
+    {
+        if (Drawing.AllowsBulk)
+            Drawing.ProposeMany(commands, leader);
+        for (int left = Drawing.AllowsBulk ? 0 : commands; left > 0; left--)
+            Propose(leader, []);
+    }
+
+    private RaftServer? AnyLeader(RaftServer first) =>
+        Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => _turns.Win(server, Cluster.Except(server)));
+}
