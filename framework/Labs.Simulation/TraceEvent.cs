@@ -33,6 +33,11 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The event's number in its run, from 1.</summary>
     public int Id { get; init; }
 
+    /// <summary>The iteration of the event loop in which it happened, from 1; 0 before the loop. Unlike <see cref="Id"/>, it doesn't depend
+    /// on log lines and on weaving.</summary>
+    /// <remarks>The end of a call, and a client's operation, only queue code. They have the iteration in which that runs.</remarks>
+    public long Iteration { get; init; }
+
     /// <summary>The number of the event that led to this one; 0 if there is none, or if it was dropped.</summary>
     /// <remarks>For a message that arrives, it is the event that sent the message. Otherwise it is the event in which the node's code was
     /// called, or in which it began to wait.</remarks>
@@ -75,7 +80,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>Whether all values of two events are equal.</summary>
     public bool Equals(TraceEvent? other) => other is not null
         && (At, Node, Kind, Text, Incarnation) == (other.At, other.Node, other.Kind, other.Text, other.Incarnation)
-        && (Id, Cause, Call) == (other.Id, other.Cause, other.Call)
+        && (Id, Iteration, Cause, Call) == (other.Id, other.Iteration, other.Cause, other.Call)
         && (Peer, Type, Size, Content) == (other.Peer, other.Type, other.Size, other.Content)
         && (Source, Caller, Variant, Value, Operation) == (other.Source, other.Caller, other.Variant, other.Value, other.Operation)
         && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])

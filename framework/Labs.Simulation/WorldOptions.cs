@@ -23,6 +23,9 @@ public sealed record WorldOptions
     /// <summary>The faults, delays and orders that can happen; <see langword="null"/> for all, without recording them.</summary>
     public Schedule? Schedule { get; init; }
 
+    /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
+    public StopPoint? Stop { get; init; }
+
     /// <summary>The longest virtual time of a run.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(TimeLimits.ScenarioSeconds);
 

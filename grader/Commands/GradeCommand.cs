@@ -3,6 +3,7 @@ using Labs.Grader.Grading;
 using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
+using Labs.Grader.Updating;
 using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
@@ -77,7 +78,10 @@ internal sealed class GradeCommand
         using var journal = Journal(parsed, request);
         if (journal?.Notice is { } notice) _context.Print(notice);
         request = request with { Journal = journal };
-        var report = new GradeReport(Screen.Open(_context), catalog, request, parsed.GetValue(_quiet));
+        var report = new GradeReport(Screen.Open(_context), catalog, request, parsed.GetValue(_quiet))
+        {
+            Edits = [.. new CourseEdits(catalog).Lines(suite.Suite.Lab.Name)],
+        };
         using var run = new GradingRun(request, report.Finished);
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try

@@ -113,6 +113,7 @@ internal sealed class ReplayCommand
             report.PrintPicture(html.Shown);
         }
 
+        new ShownTrials(catalog.Root).Show(ShownTrial.Of(scenarios.Lab, scenario, traced, attempt) with { Picture = html?.Full });
         bool isSame = graded.Verdict == traced.Verdict && graded.Run.TraceHash == traced.Run.TraceHash;
         if (graded.Verdict != Verdict.Passed || !isSame) return ExitStatus.PointsLost;
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;

@@ -56,7 +56,10 @@ internal sealed class SearchCommand(CommandContext context)
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
         var report = FailureReport.Of(found.Scenario, found.Result).With(submission);
-        if (report is { CanShrink: true, IsUnwritten: false }) report = Shrink(catalog, submission, found, jobs);
+        if (report is { CanShrink: true, IsUnwritten: false })
+            report = Shrink(catalog, submission, found, jobs);
+        else
+            new ShownTrials(catalog.Root).Show(ShownTrial.Of(submission.Replay.Lab, found.Scenario, found.Result, found.Attempt));
         foreach (string line in new FailureOverview([report]).Lines(report)) context.Print(line);
         return ExitStatus.PointsLost;
     }
@@ -115,6 +118,7 @@ internal sealed class SearchCommand(CommandContext context)
         {
             Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],
         };
-        return failure.WithPicture(catalog, submission.Replay.Lab, scenario, run.Traced!);
+        var page = new RunPage(scenario.Title, run.Traced!) { Replays = failure.Commands, PathFor = submission.FromHere };
+        return failure with { Picture = files.Show(shrinker, run.Traced!, page) };
     }
 }

@@ -84,14 +84,10 @@ internal sealed class ShrinkCommand
 
         report.Print(scenario, shrinker, run);
         string replay = files.Save(run.Smallest(shrinker), path);
+        var passing = run.FindPassing(shrinker.Best.Attempt, _context.Cancel);
+        var page = new RunPage(scenario.Title, run.Traced!) { Replays = [replay], Passing = passing, PathFor = submission.FromHere };
+        if (files.Show(shrinker, run.Traced!, page, html) is { } picture) report.PrintPicture(picture);
         report.PrintSaved(path.Shown, replay);
-        if (html is not null)
-        {
-            var passing = run.FindPassing(shrinker.Best.Attempt, _context.Cancel);
-            var page = new RunPage(scenario.Title, run.Traced!) { Replays = [replay], Passing = passing };
-            OutputFile.Write(html, (page with { PathFor = submission.FromHere, SourceFolder = _context.Folder }).Write);
-            report.PrintPicture(html.Shown);
-        }
 
         if (shrinker.Other is { } other)
             report.PrintOther(other, files.Beside(path).Shown, files.Save(other, files.Beside(path)));

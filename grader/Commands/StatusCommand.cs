@@ -2,6 +2,7 @@ using System.CommandLine;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
+using Labs.Grader.Updating;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
@@ -22,12 +23,15 @@ internal static class StatusCommand
     {
         var labs = (chosen is null ? catalog.Labs() : [catalog.Require(chosen)]).Select(name => new LabStatus(catalog, catalog.LabOf(name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
+        var edits = new CourseEdits(catalog);
+        if (edits.Interruption is { } interruption) context.Print($"{interruption}{Environment.NewLine}");
         foreach (var lab in labs[true])
         {
             context.Cancel.ThrowIfCancellationRequested();
             context.Print(string.Join(Environment.NewLine, lab.Lines().Append("")));
         }
 
+        foreach (string line in edits.FileLines(labs.SelectMany(some => some).Select(lab => lab.Name))) context.Print(line);
         if (labs[false].Any()) context.Print($"Not begun: {string.Join(", ", labs[false].Select(lab => lab.Name))}");
         if (!labs[true].Any()) context.Print($"  next: choose a lab in labs/README.md, and run {ShellWord.Launcher} watch LAB");
         return ExitStatus.Passed;

@@ -16,6 +16,7 @@ internal static class StudentCommands
         SearchCommand.Make(context),
         ReplayCommand.Make(context),
         ShrinkCommand.Make(context),
+        DebugCommand.Make(context),
         RunCommand.Make(context),
         HistoryCommand.Make(context),
         HuntCommand.Make(context),

@@ -31,6 +31,7 @@ internal static class WatchCommand
             using var session = new WatchSession(suite, choice, scenarios, report)
             {
                 ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, pattern) : own.Suite.Scenarios,
+                Findings = choice is { Given: null, WithReference: [] } ? new WatchFindings(catalog, suite.Suite.Lab.Name) : null,
             };
             try
             {

@@ -12,6 +12,9 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>The student's own plans, which commands name by their files.</summary>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
+    /// <summary>Whether commands name the release of Labs, because they may be run on another machine or much later.</summary>
+    public bool NamesRelease { get; init; } = true;
+
     /// <summary>Writes the command that repeats a trial.</summary>
     /// <param name="scenario">The scenario's name.</param>
     /// <param name="seed">The trial's seed.</param>
@@ -37,7 +40,7 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     private string Command(string verb, string scenario, ulong seed) =>
         Complete(Plans.FirstOrDefault(plan => plan.Name == scenario) is { } own
             ? $"{verb} {Lab} --plan {ShellWord.Quote(own.Path)}"
-            : ReplayCommand.Arguments(verb, Lab, scenario, seed, Release.Current));
+            : ReplayCommand.Arguments(verb, Lab, scenario, seed, NamesRelease ? Release.Current : null));
 
     private string Complete(string arguments)
     {

@@ -23,6 +23,7 @@ internal sealed partial class Kernel
     private readonly List<Fault> _faults = [];
     private readonly WorkLimits _limits;
     private readonly PrintedLines? _printed;
+    private StopPoint? _stop;
     private int _logLines;
     private SimulatedNode? _activeNode;
     private Thread? _thread = Thread.CurrentThread;
@@ -33,7 +34,7 @@ internal sealed partial class Kernel
 
     public Kernel(WorldOptions options)
     {
-        _options = options;
+        (_options, _stop) = (options, options.Stop);
         _limits = new WorkLimits(options);
         Checks = new Checks(this, options.Explains);
         Exploration = new Exploration(options);
@@ -192,6 +193,8 @@ internal sealed partial class Kernel
     /// running it here, and a continuation without a context goes to the thread pool, where it is detected.</remarks>
     public void Execute(Incarnation? owner, SendOrPostCallback run, object? state, bool isCode)
     {
+        if (isCode)
+            BeforeCode(owner!);
         ExecutionContext.Restore(_emptyContext!);
         var outer = Current;
         Current = owner;
@@ -258,6 +261,15 @@ internal sealed partial class Kernel
 
         Fail(FailureKind.BusyLoop, $"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
         _ended.Set();
+    }
+
+    private void BeforeCode(Incarnation owner)
+    {
+        Trace.NoteCode(owner.Node.Address);
+        if (_stop is not { } stop || !stop.IsDue(Events, owner.Node.Address, Now))
+            return;
+        _stop = null;
+        stop.Reached?.Invoke(owner.Display);
     }
 
     private void StartThread()

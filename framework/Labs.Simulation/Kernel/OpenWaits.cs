@@ -62,7 +62,7 @@ internal sealed class OpenWaits(Kernel kernel)
         if (_waits.FindLast(wait => wait.Task == returned)?.Begin is not { } call || _operations.Contains(call.Cause))
             return;
         var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
-        var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node");
+        var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node") with { Iteration = call.Iteration };
         _returned[end.Id] = (begin with { Id = call.Id, Cause = call.Cause, Call = call.Id }, end with { Call = call.Id });
         kernel.Trace.BeginPart(end);
     }

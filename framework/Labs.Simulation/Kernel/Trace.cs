@@ -17,6 +17,10 @@ internal sealed class Trace(bool isKept, int limit)
 
     // The cause of each event that has a number, but is not in the list.
     private readonly Dictionary<int, int> _reserved = [];
+
+    // For each event, the iteration in which it first made a node's code run.
+    private readonly Dictionary<(int Cause, string Node), long> _resumed = [];
+    private long _iteration;
     private int _turnStart;
     private int _noted;
     private int _dropped;
@@ -60,9 +64,17 @@ internal sealed class Trace(bool isKept, int limit)
     /// <param name="scheduledIn">The turn that scheduled this one.</param>
     public void BeginTurn(int scheduledIn)
     {
+        _iteration++;
         Turn = _causes.Count;
         _causes.Add(_causes[scheduledIn]);
         _turnStart = _events.Count;
+    }
+
+    /// <summary>Records that a node's code runs in the current turn.</summary>
+    public void NoteCode(string node)
+    {
+        if (isKept)
+            _resumed.TryAdd((Cause, node), _iteration);
     }
 
     /// <summary>Adds an event to the list if events are kept.</summary>
@@ -82,6 +94,7 @@ internal sealed class Trace(bool isKept, int limit)
         _events.Add(happened with
         {
             Id = ++_noted,
+            Iteration = _iteration,
             Cause = happened.Cause > 0 ? happened.Cause : Cause,
             Text = text.Length <= TextLimit ? text : text[..TextLimit] + "...",
         });
@@ -90,7 +103,7 @@ internal sealed class Trace(bool isKept, int limit)
 
     /// <summary>Gives an event its number and its cause, but leaves it out of the list until <see cref="Insert"/> adds it.</summary>
     /// <remarks>As long as it is left out, its effects count as those of its cause.</remarks>
-    public TraceEvent Reserve(TraceEvent happened) => happened with { Id = ++_noted, Cause = Cause };
+    public TraceEvent Reserve(TraceEvent happened) => happened with { Id = ++_noted, Iteration = _iteration, Cause = Cause };
 
     /// <summary>Makes a reserved event the cause of everything that the current turn does and schedules from now on.</summary>
     public void BeginPart(TraceEvent reserved)
@@ -135,6 +148,7 @@ internal sealed class Trace(bool isKept, int limit)
         _events.Insert(first, TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = Cause,
+            Iteration = _iteration,
             Cause = before,
             Incarnation = incarnation,
             State = state,
@@ -153,6 +167,9 @@ internal sealed class Trace(bool isKept, int limit)
         var events = _events.ConvertAll(happened => happened with
         {
             Id = numbers[happened.Id],
+            Iteration = happened.Event is EventKind.Answer or EventKind.Timeout or EventKind.Invoke
+                ? _resumed.GetValueOrDefault((happened.Id, happened.Node), happened.Iteration)
+                : happened.Iteration,
             Cause = numbers.GetValueOrDefault(happened.Cause),
             Call = numbers.GetValueOrDefault(happened.Call),
         });

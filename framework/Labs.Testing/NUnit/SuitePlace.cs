@@ -38,7 +38,7 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     {
         string trial = scenario.Plan is { } plan
             ? $"{lab} --plan {ShellWord.Quote(plan.Path)}"
-            : $"{lab} --scenario {scenario.Name} --seed {Seeds.Format(seed)} --release {Release.Current}";
+            : $"{lab} --scenario {scenario.Name} --seed {Seeds.Format(seed)}";
         return canShrink ? [Command("shrink", trial), Command("replay", trial)] : [Command("replay", trial)];
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Reflection;
 using Labs.Simulation;
 using NUnit.Framework;
@@ -17,17 +18,24 @@ internal sealed class SuiteSession
     private readonly SuitePlace _place;
     private readonly Subject _subject;
     private readonly RememberedSeeds? _remembered;
+    private readonly ShownTrials? _shown;
+    private readonly DebugSession? _debug;
     private readonly List<FailureReport> _failures = [];
+    private readonly Dictionary<string, ShownTrial> _trials = [];
 
     private SuiteSession(Assembly assembly)
     {
         var tested = new TestedSuite(assembly);
         _settings = SuiteSettings.FromEnvironment();
-        _suite = tested.Load(weave: !_settings.IsDebugging);
+        var entry = DebugEntryAttribute.Of(assembly);
+        bool isDebugging = entry?.IsAttached ?? Debugger.IsAttached;
+        _suite = tested.Load(weave: !isDebugging);
         _place = tested.Place;
         TestContext.Error.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)})");
-        _subject = _place.Load(weave: !_settings.IsDebugging);
+        _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
+        _shown = _place.Root is null ? null : new ShownTrials(_place.Root);
+        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, TestContext.Error) : null;
     }
 
     /// <summary>Returns the session of a suite. The first call loads the submission.</summary>
@@ -48,7 +56,12 @@ internal sealed class SuiteSession
         var scenario = _suite.Scenarios.First(scenario => scenario.Name == name);
         try
         {
-            Run(scenario, test);
+            if (_debug is null || OptionalPart.IsMissing(scenario, _subject))
+                Run(scenario, test);
+            else if (_debug.Run(scenario, _subject, _settings.Seed) is { } report)
+                test.SetResult(ResultState.Failure, report.ToString(), StackTraceOf(report));
+            else
+                test.SetResult(ResultState.Success);
         }
         catch (SubjectException missing) when (scenario is { Points: 0, IsMine: false } && missing.IsUnwritten)
         {
@@ -60,11 +73,7 @@ internal sealed class SuiteSession
     {
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
-        var results = new TrialBatch(seeds, seed => TrialRunner.Run(scenario, _subject, seed))
-        {
-            Threads = _settings.IsDebugging ? 1 : Environment.ProcessorCount,
-            HangLimit = _settings.IsDebugging ? null : _settings.TimeLimit,
-        }.Run();
+        var results = new TrialBatch(seeds, seed => TrialRunner.Run(scenario, _subject, seed)) { HangLimit = _settings.TimeLimit }.Run();
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
             _remembered?.Update(_suite.Lab.Name, scenario.SeedName, SeedsOf(results, passed: false), SeedsOf(results, passed: true));
 
@@ -83,14 +92,22 @@ internal sealed class SuiteSession
             return;
         }
 
-        var report = Report(scenario, results, shown, seeds.Count - results.Count);
+        var (report, trial) = Report(scenario, results, shown, seeds.Count - results.Count);
         // Missing code fails only one test. The others are ignored, because dotnet test doesn't count inconclusive ones.
         bool isKnown = report.IsUnwritten && _failures.Exists(other => other.IsUnwritten && other.Reason == report.Reason);
         _failures.Add(report);
+        if (_shown is not null)
+            _trials[scenario.Name] = _shown.Keep(trial);
+        _shown?.StartWith(_trials[new FailureOverview(_failures).First.Scenario]);
         if (report.Picture is { } picture)
             TestContext.AddTestAttachment(Path.Combine(_place.Root!, picture), "The run as a picture");
-        test.SetResult(isKnown ? ResultState.Ignored : ResultState.Failure, report.ToString());
+        test.SetResult(isKnown ? ResultState.Ignored : ResultState.Failure, report.ToString(), StackTraceOf(report));
     }
+
+    // Editors jump to the frames of this text. Without an exception, the line at which a stall's clue was seen is all that is known.
+    private static string StackTraceOf(FailureReport report) => CodePlace.In(report.Details) is not null
+        ? string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has))
+        : report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : "";
 
     private static void LeaveOut(Scenario scenario, TestResult test) =>
         test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and not written yet.");
@@ -101,11 +118,10 @@ internal sealed class SuiteSession
         int count = _settings.Trials ?? scenario.Trials;
         ulong start = _settings.Seed ?? Seeds.OfLab(_suite.Lab.Name);
         var known = _settings.Seed is null ? _remembered?.Of(_suite.Lab.Name, scenario.SeedName) ?? [] : [];
-        var all = known.Concat(Enumerable.Range(0, count).Select(trial => Seeds.Derive(start, scenario.SeedName, trial))).Distinct();
-        return _settings.IsDebugging ? all.Take(1) : all;
+        return known.Concat(Enumerable.Range(0, count).Select(trial => Seeds.Derive(start, scenario.SeedName, trial))).Distinct();
     }
 
-    private FailureReport Report(Scenario scenario, List<TrialResult> results, TrialResult shown, int left)
+    private (FailureReport Report, ShownTrial Trial) Report(Scenario scenario, List<TrialResult> results, TrialResult shown, int left)
     {
         // A trial that never ended would not end the second time either.
         bool canReplay = shown.Run.Failure is not { Kind: FailureKind.Hang };
@@ -115,7 +131,7 @@ internal sealed class SuiteSession
         var commands = report.IsUnwritten
             ? [_place.Command("watch", lab)]
             : _place.Commands(lab, scenario, shown.Seed, report.CanShrink);
-        return report with
+        report = report with
         {
             Count = Count(results, left),
             Share = (double)results.Count(result => result.Verdict == Verdict.Failed) / results.Count,
@@ -124,6 +140,7 @@ internal sealed class SuiteSession
             Picture = report.IsUnwritten || _place.Root is null ? null : PictureFile.Write(_place.Root, lab, scenario, traced, commands),
             Commands = commands,
         };
+        return (report, ShownTrial.Of(lab, scenario, traced) with { Picture = report.Picture });
     }
 
     private static string Count(List<TrialResult> results, int left)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Labs.Simulation;
 using NUnit.Framework;
@@ -17,16 +16,12 @@ internal sealed record SuiteSettings
     /// <summary>The wall-clock time after which a trial is abandoned.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeLimits.TrialInTests;
 
-    /// <summary>Whether a debugger is attached. Then one trial runs on one thread, without weaving and without time limits.</summary>
-    public bool IsDebugging { get; init; }
-
     /// <exception cref="FormatException">A variable has an invalid value.</exception>
     public static SuiteSettings FromEnvironment() => new()
     {
         Trials = ReadCount("LABS_TRIALS") ?? (TestContext.Parameters.Get("Trials", 0) is > 0 and var trials ? trials : null),
         Seed = Read("LABS_SEED") is { } seed ? Seeds.Parse(seed) : null,
         TimeLimit = ReadCount("LABS_TIME_LIMIT") is { } seconds ? TimeSpan.FromSeconds(seconds) : TimeLimits.TrialInTests,
-        IsDebugging = Debugger.IsAttached,
     };
 
     private static string? Read(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? text : null;

@@ -71,6 +71,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The reason on one line, without the references to the handout.</summary>
     public string ReasonText => TraceText.Plain(Violation.WithoutLinks());
 
+    /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
+    private bool HasPrinted { get; init; }
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
@@ -109,7 +112,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         ArgumentNullException.ThrowIfNull(traced);
         // The report shows an exception on a separate line.
         var why = Stall.In(traced.Run)?.Clues.FirstOrDefault(clue => clue.Event.Event != EventKind.Throw);
-        return this with { Thrown = LastThrown(traced), Why = why };
+        return this with { Thrown = LastThrown(traced), Why = why, HasPrinted = traced.Console.Length > 0 };
     }
 
     /// <summary>Returns the last exception that a server threw in a run with events; empty if there was none, or if it is the failure
@@ -140,6 +143,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "read", Violation.FirstSection() ?? Explanation());
         Add(after, "picture", Picture ?? "");
+        Add(after, "console", HasPrinted && Picture is not null ? "the lines that your code has printed are in the picture" : "");
         foreach (string command in Commands)
             Add(after, "run", command);
 

@@ -19,4 +19,7 @@ public sealed record TrialOptions
 
     /// <summary>The number of events at which the trial fails as a busy loop; <see langword="null"/> for the limit of a grade.</summary>
     public long? EventLimit { get; init; }
+
+    /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
+    public StopPoint? Stop { get; init; }
 }

@@ -46,6 +46,7 @@ public static class TrialRunner
             KeepTrace = options.KeepTrace,
             Explains = isProbed,
             Schedule = options.Schedule,
+            Stop = options.Stop,
             TimeLimit = TimeSpan.FromSeconds(scenario.LimitSeconds),
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });

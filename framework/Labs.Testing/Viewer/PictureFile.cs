@@ -26,20 +26,31 @@ public static class PictureFile
     {
         ArgumentNullException.ThrowIfNull(scenario);
         ArgumentNullException.ThrowIfNull(result);
-        if (result.Run.Trace.Count == 0)
-            return null;
-        string path = $".labs/{lab}/{scenario.Name}.html";
+        var page = new RunPage(scenario.Title, result) { Replays = commands, PathFor = source => Path.GetFullPath(pathFor(source)) };
+        return result.Run.Trace.Count == 0 ? null : Write(root, PathOf(lab, scenario, isShrunk: false), page);
+    }
+
+    /// <summary>Returns the path of a scenario's picture, relative to the root. A shrunk run has its own file.</summary>
+    public static string PathOf(string lab, Scenario scenario, bool isShrunk)
+    {
+        ArgumentNullException.ThrowIfNull(scenario);
+        return $".labs/{lab}/{scenario.Name}{(isShrunk ? ".shrunk" : "")}.html";
+    }
+
+    /// <summary>Writes a page.</summary>
+    /// <param name="root">The repository's root.</param>
+    /// <param name="path">The file's path, relative to the root.</param>
+    /// <param name="page">The page.</param>
+    /// <returns>The path; null if the file can't be written, which is not treated as an error.</returns>
+    public static string? Write(string root, string path, RunPage page)
+    {
+        ArgumentNullException.ThrowIfNull(page);
         string fullPath = Path.Combine(root, path);
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(fullPath)!);
             using var file = File.Create(fullPath);
-            new RunPage(scenario.Title, result)
-            {
-                Replays = commands,
-                SourceFolder = root,
-                PathFor = source => Path.GetFullPath(pathFor(source)),
-            }.Write(file);
+            (page with { SourceFolder = root }).Write(file);
             return path;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

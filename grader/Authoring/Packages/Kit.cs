@@ -36,6 +36,8 @@ internal static class Kit
     private static readonly string[] Pages =
         ["framework/Labs.Checking/HISTORIES.md", "framework/Labs.Wire/FORMAT.md", "grader/SUBMISSIONS.md"];
 
+    private static readonly string[] StudentsReference = ["commands.md", "limits.md", "questions.md", "updates.md"];
+
     private static readonly string[] BuildFilesOutsideLabs =
         ["Directory.Build.props", "Directory.Packages.props", "framework/Labs.Analyzers/Fence.props", $"{Api}/BannedSymbols.txt"];
 
@@ -58,6 +60,10 @@ internal static class Kit
         .. Pages.Select(Files.Read),
     ];
 
+    /// <summary>Whether a document is only for instructors, so that a handout leaves it out.</summary>
+    public static bool IsForInstructors(string path) =>
+        path.Split('/') is ["grader", "reference", var name] && !StudentsReference.Contains(name);
+
     /// <summary>Reads the files with which labs are built.</summary>
     public static IEnumerable<HandoutFile> BuildFiles() => BuildFilesOutsideLabs
         .Concat(Directory.GetFiles(Path.Combine(Installation.Folder, "labs"))
@@ -66,7 +72,8 @@ internal static class Kit
         .Select(Files.Read);
 
     /// <summary>Whether a file in <c>labs/</c> is part of <c>Labs.Sdk</c>.</summary>
-    public static bool IsBuildFile(string path) => path.Split('/') is ["labs", _] && IsShown(path, ".props", ".targets");
+    public static bool IsBuildFile(string path) =>
+        path.Split('/') is ["labs", var name] && (name == "DebugEntry.cs" || IsShown(path, ".props", ".targets"));
 
     private static bool IsShown(string path, params string[] extensions) =>
         extensions.Contains(Path.GetExtension(path)) && !Path.GetFileName(path).StartsWith('.');

@@ -10,7 +10,7 @@ internal static class FailureDetails
     /// <summary>Adds paths and commands to a report.</summary>
     public static FailureReport With(this FailureReport report, LoadedSubmission submission)
     {
-        var replay = submission.Replay;
+        var replay = submission.Replay with { NamesRelease = false };
         string again = replay.For(report.Scenario, report.Seed);
         return report with
         {
@@ -28,16 +28,22 @@ internal static class FailureDetails
         ? new TrialOrder(report.Scenario, 0, report.Seed, KeepTrace: true) { Schedule = Schedule.Everything }
         : null;
 
-    /// <summary>Adds a picture of the trial to a report.</summary>
+    /// <summary>Adds a picture of the trial to the report that a student should start with, and lets a debugger run that trial.</summary>
     /// <param name="report">The report.</param>
     /// <param name="catalog">The repository in which to write the picture.</param>
-    /// <param name="lab">The lab's name.</param>
+    /// <param name="submission">The submission.</param>
     /// <param name="scenario">The scenario.</param>
-    /// <param name="traced">The trial, which was run with its events.</param>
-    public static FailureReport WithPicture(
-        this FailureReport report, LabCatalog catalog, string lab, Scenario scenario, TrialResult traced) =>
-        traced.Verdict != Verdict.Passed
-        && PictureFile.Write(catalog.Root, lab, scenario, traced, report.Commands, report.PathFor) is { } picture
-            ? report.WithEventsOf(traced) with { Picture = SourcePaths.FromHere(catalog, picture) }
-            : report;
+    /// <param name="traced">The trial, if possible with its events; null if it was not run again.</param>
+    public static FailureReport Show(
+        this FailureReport report, LabCatalog catalog, LoadedSubmission submission, Scenario scenario, TrialResult? traced)
+    {
+        string lab = submission.Replay.Lab;
+        if (traced is null or { Verdict: Verdict.Passed })
+            traced = TrialResult.WithoutRun(report.Seed, new Failure(FailureKind.Worker, report.Reason, TimeSpan.Zero));
+        string? picture = PictureFile.Write(catalog.Root, lab, scenario, traced, report.Commands, report.PathFor);
+        new ShownTrials(catalog.Root).Show(ShownTrial.Of(lab, scenario, traced) with { Picture = picture });
+        if (submission.Replay.Submission is null && scenario.Plan is null && !report.IsUnwritten)
+            new RememberedSeeds(catalog.Root).Update(lab, scenario.SeedName, failed: [report.Seed], passed: []);
+        return picture is null ? report : report.WithEventsOf(traced) with { Picture = SourcePaths.FromHere(catalog, picture) };
+    }
 }

@@ -27,6 +27,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly Dictionary<string, int> _bad = request.Scenarios.ToDictionary(scenario => scenario.Name, _ => 0);
     private ProgressTask? _progress;
 
+    /// <summary>The lines that say in what the repository differs from the course's handout.</summary>
+    public IReadOnlyList<string> Edits { get; init; } = [];
+
     /// <summary>Updates the progress when a trial ends; the result is null for a repetition.</summary>
     public void Finished(Scenario scenario, TrialResult? result)
     {
@@ -72,6 +75,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             console.Write(Table(result));
             PrintWarnings();
+            PrintEdits();
             PrintFailures(result, traced);
             foreach (string line in Advice.Lines(result)) Print(line);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
@@ -87,6 +91,12 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         foreach (string line in WarningLines.Of(request.Submission, WarningsMax)) Print(line);
         if (request.Submission.Warnings.Count > 0) Print("");
+    }
+
+    private void PrintEdits()
+    {
+        foreach (string line in Edits) Print(line);
+        if (Edits.Count > 0) Print("");
     }
 
     private void PrintMissing(SandboxFeatures missing)
@@ -160,8 +170,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {test.Failures[0].Reason}");
         if (Overview(result) is not { } overview) return;
         var first = overview.First;
-        if (traced is not null)
-            first = first.WithPicture(catalog, result.Lab, request.Scenarios.First(scenario => scenario.Name == first.Scenario), traced);
+        // A secret seed must not get into a file.
+        if (request.Secret is null)
+            first = first.Show(catalog, request.Submission, request.Scenarios.First(one => one.Name == first.Scenario), traced);
         foreach (string line in overview.Lines(first)) Print(line);
         Print("");
     }
@@ -188,11 +199,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         string rate = test.Failed == 0
             ? $"{test.Inconclusive:N0} of {test.Trials:N0} trials were inconclusive, which never counts as passed"
             : $"{test.Failed:N0} of {test.Trials:N0} trials failed";
-        // For tolerated failures, the upper bound of the rate matters; for the others, the lower bound shows that it can't be an accident.
-        bool isTolerated = test.Verdict == TestVerdict.Passed;
-        if (test.Failed > 0 && test.Passed > 0)
-            rate += $": {(isTolerated ? FailureRate.Describe(test.Failed, test.Trials) : FailureRate.DescribeLeast(test.Failed, test.Trials))}, with 95 % confidence";
-        if (isTolerated) rate += "; within its tolerance";
+        if (test.Verdict == TestVerdict.Passed) rate += "; within its tolerance";
         int left = _planned[test.Name] - test.Trials;
         return left == 0 ? rate : $"{rate}; the other {left:N0} were not run";
     }

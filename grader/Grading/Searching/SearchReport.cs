@@ -43,7 +43,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         PrintUnwritten(search.Unwritten);
         Print(found is null
             ? $"No failure in {search.Passed:N0} trials and {Elapsed}. A grade has {search.InGrade:N0} trials of these scenarios."
-            : $"Found a failure after {Elapsed}; {search.Passed:N0} trials had passed.");
+            : $"Found a failure after {Elapsed}; {search.Passed:N0} {(search.Passed == 1 ? "trial" : "trials")} had passed.");
     }
 
     /// <summary>Prints what an exhaustive search has covered.</summary>

@@ -65,7 +65,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
     }
 
     /// <summary>Prints the path of the run's picture.</summary>
-    public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser.");
+    public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser. A debugger now runs it, too.");
 
     /// <summary>Prints another failure that the search found.</summary>
     public void PrintOther(Finding other, string path, string replay)

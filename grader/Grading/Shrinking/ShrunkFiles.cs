@@ -36,7 +36,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
         {
             var schedule = ScheduleFile.Of(replay.Lab, scenario.Name, finding) with { CourseRelease = CourseRelease.Of(catalog.Root) };
             OutputFile.Write(path, schedule.Write);
-            return replay.For(scenario.Name, finding.Attempt.Seed, path.Shown);
+            return (replay with { NamesRelease = false }).For(scenario.Name, finding.Attempt.Seed, path.Shown);
         }
 
         string command = replay.Plan(path.Shown);
@@ -46,6 +46,27 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
             $"  {command}");
         OutputFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
         return command;
+    }
+
+    /// <summary>Draws the smallest run, and lets a debugger run it.</summary>
+    /// <param name="shrinker">The search that has found the run.</param>
+    /// <param name="traced">The run, with its events.</param>
+    /// <param name="page">Its picture.</param>
+    /// <param name="given">The file that the user has named for the picture; null for the scenario's file.</param>
+    /// <returns>The picture's path for the terminal; null if the scenario's file can't be written.</returns>
+    public string? Show(Shrinker shrinker, TrialResult traced, RunPage page, UserPath? given = null)
+    {
+        if (given is not null) OutputFile.Write(given, (page with { SourceFolder = catalog.Here }).Write);
+        string? picture = given?.Full ?? PictureFile.Write(
+            catalog.Root,
+            PictureFile.PathOf(replay.Lab, scenario, isShrunk: true),
+            page with { PathFor = source => Path.GetFullPath(page.PathFor(source), catalog.Here) });
+        new ShownTrials(catalog.Root).Show(ShownTrial.Of(replay.Lab, scenario, traced, shrinker.Best.Attempt) with
+        {
+            Picture = picture,
+            ShrunkFrom = shrinker.Original!.Result.Run.TraceHash,
+        });
+        return given?.Shown ?? (picture is null ? null : SourcePaths.FromHere(catalog, picture));
     }
 
     private bool IsPlan(string path) => scenario.IsSearch && !path.EndsWith(ScheduleExtension, StringComparison.OrdinalIgnoreCase);

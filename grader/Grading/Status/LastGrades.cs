@@ -19,6 +19,7 @@ internal sealed class LastGrades(LabCatalog catalog)
             {
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
                 OutputFile.Write(path, stream => ResultFile.Write(stream, result with { Tests = [.. part] }));
+                new WatchFindings(catalog, suite.Lab.Name).Forget(part.Key);
             }
             catch (InputException)
             {

@@ -70,7 +70,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Shows a failure.</summary>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result)
     {
-        var report = FailureReport.Of(scenario, result).With(submission).WithPicture(catalog, lab, scenario, result);
+        var report = FailureReport.Of(scenario, result).With(submission).Show(catalog, submission, scenario, result);
         // For missing code, the report would suggest this very command.
         Show((report.IsUnwritten ? report with { Commands = [] } : report).Lines(), NextStep);
     }

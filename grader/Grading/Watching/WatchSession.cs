@@ -43,6 +43,9 @@ internal sealed class WatchSession : IDisposable
     /// <summary>Selects the student's own tests to run. It may throw an <see cref="InputException"/>.</summary>
     public Func<MyTestsBuild, IReadOnlyList<Scenario>> ChooseMine { get; init; } = mine => mine.Suite.Scenarios;
 
+    /// <summary>Remembers for <c>status</c> what the lab's scenarios have shown; null if the code is not the student's own.</summary>
+    public WatchFindings? Findings { get; init; }
+
     /// <summary>Runs until the session is canceled.</summary>
     public void Run(CancellationToken cancel)
     {
@@ -98,7 +101,7 @@ internal sealed class WatchSession : IDisposable
         if (failure is not null || _files.HaveChanged) return;
 
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOut.Contains(scenario.Part))];
-        if (_labTrials.Run(submission.Job, written, isQuick: false, cancel) is { } rare)
+        if (RunAndNote(submission, written, isQuick: false, cancel) is { } rare)
             _report.ShowFailure(submission, rare.Scenario, rare.Result);
         else if (!_files.HaveChanged)
             _report.ShowAllPassed(_leftOut);
@@ -109,12 +112,38 @@ internal sealed class WatchSession : IDisposable
     {
         if (_labTrials.LastAmong(_scenarios) is { } last)
         {
-            if (_labTrials.RunAgain(submission.Job, last, cancel) is { } again) return again;
+            if (_labTrials.RunAgain(submission.Job, last, cancel) is { } again) return Note(submission, [], isQuick: true, again);
             if (_files.HaveChanged) return null;
             isFixed(last);
         }
 
-        return _labTrials.Run(submission.Job, _scenarios, isQuick: true, cancel);
+        return RunAndNote(submission, _scenarios, isQuick: true, cancel);
+    }
+
+    private (Scenario Scenario, TrialResult Result)? RunAndNote(
+        LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel) =>
+        Note(submission, scenarios, isQuick, _labTrials.Run(submission.Job, scenarios, isQuick, cancel));
+
+    // The scenarios ran in order, up to the failure.
+    private (Scenario Scenario, TrialResult Result)? Note(
+        LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
+    {
+        if (Findings is null || _files.HaveChanged) return failure;
+        var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
+        foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
+        {
+            if (!part.All(passed.Contains) || _leftOut.Contains(part.Key)) continue;
+            if (isQuick) Findings.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
+            else Findings.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
+        }
+
+        if (failure is var (failed, result))
+        {
+            var outcome = FailureReport.Of(failed, result).IsUnwritten ? WatchOutcome.Unwritten : WatchOutcome.Failed;
+            Findings.Keep(failed.Part, submission.SourceHash, outcome, failed.Name);
+        }
+
+        return failure;
     }
 
     // Returns whether they pass, and the lab's scenarios get the screen next.

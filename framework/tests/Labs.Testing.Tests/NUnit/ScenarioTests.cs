@@ -72,8 +72,8 @@ public sealed class ScenarioTests
         Assert.That(result.Message, Does.Contain("\n  3 of 3 trials failed; the other 4 were not run, at "));
         Assert.That(result.Message, Does.Match(@"\n  code     Subject\.cs:\d+ in Toy\.Ask\n"));
         Assert.That(result.Message, Does.Contain(
-            $"\n  run      ./lab shrink toy --scenario A_server_answers --seed 0x000000000000002a --release {Release.Current} --submission answers" +
-            $"\n  run      ./lab replay toy --scenario A_server_answers --seed 0x000000000000002a --release {Release.Current} --submission answers"));
+            "\n  run      ./lab shrink toy --scenario A_server_answers --seed 0x000000000000002a --submission answers" +
+            "\n  run      ./lab replay toy --scenario A_server_answers --seed 0x000000000000002a --submission answers"));
     }
 
     [Test]

@@ -44,9 +44,12 @@ internal sealed class SuiteRun : IDisposable
     /// <summary>Replaces the toy's scenarios with others.</summary>
     /// <param name="classes">The classes with the scenarios.</param>
     /// <param name="listed">The scenarios in lab.json, each as its part, name and points, such as <c>A Greets 2</c>.</param>
-    public void Replace(string classes, params string[] listed)
+    public void Replace(string classes, params string[] listed) => ReplaceWith("", classes, listed);
+
+    /// <summary>Replaces the toy's scenarios with others, in an assembly with more attributes.</summary>
+    public void ReplaceWith(string attributes, string classes, params string[] listed)
     {
-        BuildSuite(Submissions.CompileSuite("Other", Head + classes).Assembly);
+        BuildSuite(Submissions.CompileSuite("Other", Head.Replace("namespace", $"{attributes} namespace") + classes).Assembly);
         string[][] words = [.. listed.Select(line => line.Split(' '))];
         var parts = words.Select(word => $$"""{ "name": "{{word[0]}}", "title": "Part" }""").Distinct();
         var scenarios = words.Select(word => $$"""{ "name": "{{word[1]}}", "points": {{word[2]}}, "trials": 2 }""");

@@ -17,7 +17,8 @@ public sealed class ShrinkTests
         Assert.That(outcome.Output, Does.Match(@"\nSmaller run: no faults or delays\. Shrinking took \d+ runs and \d+\.\d s\.\n"));
         Assert.That(outcome.Output, Does.Match(@"\n  1\. 0\.\d{3} \d{3} s  server 0 heard 'hello' and said 'no'\n"));
         string command = outcome.Output.Split('\n')[^2].Split("./lab ")[1];
-        Assert.That(command, Is.EqualTo($"replay echo --scenario {Scenario} --seed 0x0000000000000005 --release {Testing.Release.Current} --submission theirs --schedule small.json"));
+        Assert.That(
+            command, Is.EqualTo($"replay echo --scenario {Scenario} --seed 0x0000000000000005 --submission theirs --schedule small.json"));
 
         var replay = LabsProcess.RunIn(submission.Folder, command.Split(' '));
         Assert.That((replay.Status, replay.Error), Is.EqualTo((1, "")));

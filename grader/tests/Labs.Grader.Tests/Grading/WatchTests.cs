@@ -67,6 +67,26 @@ public sealed class WatchTests
         watch.Wait("Each scenario passes");
     }
 
+    [Test]
+    public void The_status_and_the_debugger_know_what_watch_has_found()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        using var watch = new Watching(new SubmissionChoice(new LabCatalog(course.Root), null, []), "keeper");
+        watch.Wait("Save a file");
+        Assert.That(course.Run("status").Output, Does.Contain("  'A written value survives a crash' failed in watch\n  next: ./lab watch"));
+        Assert.That(course.Run("debug").Output, Does.Contain("of 'A written value survives a crash' (keeper)"));
+
+        course.Write(KeeperCourse.Server, server);
+        watch.Wait("Each scenario passes");
+        Assert.That(course.Run("status").Output, Does.StartWith(
+            "keeper: 100 of 100 points\n  A  A value that survives  100 of 100, all scenarios passed in watch\n  next: ./lab search"));
+
+        course.Grade("--trials", "1");
+        Assert.That(course.Run("status").Output, Does.Not.Contain("watch"));
+    }
+
     /// <summary>A running session and its screen.</summary>
     private sealed class Watching : IDisposable
     {
@@ -87,7 +107,10 @@ public sealed class WatchTests
                 Out = new AnsiConsoleOutput(_output),
             });
             var suite = choice.Catalog.Open(lab);
-            _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab));
+            _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab))
+            {
+                Findings = choice.Given is null ? new WatchFindings(choice.Catalog, lab) : null,
+            };
             _run = Task.Run(() => _session.Run(_end.Token));
         }
 

@@ -1,0 +1,67 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
+/// <remarks>The trial runs only once, without events and probes, so each breakpoint is hit in one pass. No file is written, because a
+/// picture of code that isn't woven would lack its lines.</remarks>
+/// <param name="place">The folders of the submission and the repository.</param>
+/// <param name="lab">The lab's name.</param>
+/// <param name="entry">The code in which the debugger stops; null if the suite has none.</param>
+/// <param name="output">The writer that says which trial runs.</param>
+internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttribute? entry, TextWriter output)
+{
+    /// <summary>Runs the trial.</summary>
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="subject">The submission, without weaving.</param>
+    /// <param name="seed">The seed that the student has asked for; null for the trial that was shown.</param>
+    /// <returns>The report; null if the trial has passed.</returns>
+    public FailureReport? Run(Scenario scenario, Subject subject, ulong? seed)
+    {
+        var (trial, stop) = Choose(scenario, seed);
+        output.WriteLine($"Debugging {trial.Describe()}.{(trial.Picture is { } picture ? $" Its picture is {picture}." : "")}");
+        if (stop > 0)
+            output.WriteLine($"The debugger stops before event {stop}. To run without this stop: {ShellWord.Launcher} debug --event 0");
+        bool isStopped = false;
+        var options = new TrialOptions
+        {
+            Probing = Probing.Never,
+            Schedule = trial.Attempt.Schedule,
+            Servers = trial.Attempt.Servers,
+            Stop = trial.StopBefore(stop) is { } point ? point with { Reached = Stop } : null,
+        };
+        var result = TrialRunner.Run(scenario, subject, trial.Attempt.Seed, options);
+        bool isSame = trial.TraceHash == 0 || trial.TraceHash == result.Run.TraceHash;
+        if (stop > 0 && !isStopped)
+            output.WriteLine($"The debugger did not stop, because no code ran at event {stop} or after it.");
+        if (!isSame)
+            output.WriteLine("This run differed from the one that was shown. Has your code, a test or the course changed since?");
+        return result.Verdict == Verdict.Passed ? null : FailureReport.Of(scenario, result) with
+        {
+            Handout = $"labs/{lab}/README.md",
+            PathFor = place.PathFor,
+            Picture = isSame ? trial.Picture : null,
+        };
+
+        void Stop(string node)
+        {
+            isStopped = true;
+            entry?.StopBefore($"event {stop}: {node}");
+        }
+    }
+
+    private (ShownTrial Trial, int Stop) Choose(Scenario scenario, ulong? seed)
+    {
+        if (seed is null && place.Root is { } root)
+        {
+            if (new ShownTrials(root).ToDebug(lab, scenario.Name) is { } shown)
+                return shown;
+            if (new RememberedSeeds(root).Of(lab, scenario.SeedName) is [var failed, ..])
+                seed = failed;
+        }
+
+        ulong chosen = seed ?? Seeds.OfLab(lab);
+        var attempt = scenario.Planned?.Attempt ?? new Attempt(chosen, scenario.ServersOf(chosen), Schedule.Everything);
+        return (new ShownTrial(lab, scenario.Name, attempt, TraceHash: 0), 0);
+    }
+}

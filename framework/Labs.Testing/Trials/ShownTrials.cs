@@ -1,0 +1,155 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Remembers the trials that reports have shown, in the folder <c>.labs</c>, so that a debugger runs the same ones.</summary>
+/// <remarks>Each scenario has its last trial, and perhaps a shrunk run of it. A file that can't be read or written counts as
+/// missing.</remarks>
+/// <param name="root">The repository's root.</param>
+public sealed partial class ShownTrials(string root)
+{
+    private const string TrialSchema = "labs-trial/1";
+    private const string StartSchema = "labs-start/1";
+
+    private readonly string _start = Path.Combine(root, ".labs", "start-here.json");
+
+    /// <summary>Makes a trial the one that a debugger runs for its scenario.</summary>
+    /// <remarks>A shrunk run stays for as long as the reports show the run that it was shrunk from.</remarks>
+    /// <returns>The trial that is kept. If this one has no picture, that is an earlier one of the same run that has one.</returns>
+    public ShownTrial Keep(ShownTrial trial)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        var (lab, scenario, hash) = (trial.Lab, trial.Scenario, trial.TraceHash);
+        var shrunk = Find(lab, scenario, isShrunk: true);
+        if (trial.ShrunkFrom is null && shrunk is not null && shrunk.ShrunkFrom != hash && shrunk.TraceHash != hash)
+            Try(() => File.Delete(PathOf(lab, scenario, isShrunk: true)));
+        if (trial is { Picture: null, ShrunkFrom: null } && new[] { shrunk, Find(lab, scenario, isShrunk: false) }
+            .FirstOrDefault(known => known?.Picture is not null && known.TraceHash == hash) is { } drawn)
+            return drawn;
+        Write(PathOf(lab, scenario, trial.ShrunkFrom is not null), StoredTrial.Of(trial), Json.Default.StoredTrial);
+        return trial;
+    }
+
+    /// <summary>Keeps a trial, and makes it the one that was shown last, in any lab.</summary>
+    public void Show(ShownTrial trial) => StartWith(Keep(trial));
+
+    /// <summary>Makes a trial that was kept the one that was shown last, in any lab.</summary>
+    /// <param name="trial">The trial.</param>
+    /// <param name="stop">The number of the event before which a debugger stops; 0 for none.</param>
+    public void StartWith(ShownTrial trial, int stop = 0)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        Write(_start, new Start(StartSchema, trial.Lab, trial.Scenario, trial.ShrunkFrom is not null, stop), Json.Default.Start);
+    }
+
+    /// <summary>Returns the trial that was shown last, in any lab; null if there is none.</summary>
+    public ShownTrial? Last() => ReadStart() is { } start ? Find(start.Lab, start.Scenario, start.IsShrunk) : null;
+
+    /// <summary>Chooses the trial that a debugger runs for a scenario.</summary>
+    /// <returns>The trial, and the number of the event before which to stop, or 0. Null if no trial was shown.</returns>
+    public (ShownTrial Trial, int Stop)? ToDebug(string lab, string scenario)
+    {
+        // The number of an event belongs to the picture that was shown last, even if there is a shrunk run.
+        if (ReadStart() is { Stop: > 0 } start && (start.Lab, start.Scenario) == (lab, scenario) && Last() is { } last)
+            return (last, start.Stop);
+        return (Find(lab, scenario, isShrunk: true) ?? Find(lab, scenario, isShrunk: false)) is { } trial ? (trial, 0) : null;
+    }
+
+    private static void Write<T>(string path, T value, JsonTypeInfo<T> type) => Try(() =>
+    {
+        // Commands and tests of several labs may run at once.
+        string temporary = $"{path}.{Path.GetRandomFileName()}";
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllBytes(temporary, JsonSerializer.SerializeToUtf8Bytes(value, type));
+        File.Move(temporary, path, overwrite: true);
+    });
+
+    private static void Try(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or FormatException)
+        {
+            // The report was printed, which is what the student asked for.
+        }
+    }
+
+    private Start? ReadStart()
+    {
+        Start? start = null;
+        if (File.Exists(_start))
+            Try(() => start = JsonSerializer.Deserialize(File.ReadAllText(_start), Json.Default.Start));
+        return start is { Schema: StartSchema } ? start : null;
+    }
+
+    private ShownTrial? Find(string lab, string scenario, bool isShrunk)
+    {
+        ShownTrial? trial = null;
+        string path = PathOf(lab, scenario, isShrunk);
+        if (File.Exists(path))
+            Try(() => trial = JsonSerializer.Deserialize(File.ReadAllText(path), Json.Default.StoredTrial)?.Read(lab, scenario));
+        return trial;
+    }
+
+    private string PathOf(string lab, string scenario, bool isShrunk) =>
+        Path.Combine(root, ".labs", lab, $"{scenario}{(isShrunk ? ".shrunk" : "")}.trial.json");
+
+    private sealed record Start(string Schema, string Lab, string Scenario, bool IsShrunk, int Stop);
+
+    private sealed record StoredStop(int Event, long Iteration, string? Node, long Ticks);
+
+    private sealed record StoredTrial(
+        string Schema,
+        bool IsMine,
+        string Seed,
+        int Servers,
+        int Variation,
+        IReadOnlyList<string>? Deviations,
+        string TraceHash,
+        string? ShrunkFrom,
+        string? Picture,
+        int LastEvent,
+        IReadOnlyList<StoredStop> Stops)
+    {
+        public static StoredTrial Of(ShownTrial trial) => new(
+            TrialSchema,
+            trial.IsMine,
+            Seeds.Format(trial.Attempt.Seed),
+            trial.Attempt.Servers,
+            trial.Attempt.Schedule.Variation,
+            trial.Attempt.Schedule.Keys,
+            Seeds.Format(trial.TraceHash),
+            trial.ShrunkFrom is { } hash ? Seeds.Format(hash) : null,
+            trial.Picture,
+            trial.LastEvent,
+            [.. trial.Stops.Select(stop => new StoredStop(stop.Event, stop.Point.Iteration, stop.Point.Node, stop.Point.At.Ticks))]);
+
+        public ShownTrial? Read(string lab, string scenario)
+        {
+            if (Schema != TrialSchema || Servers < 1)
+                return null;
+            var attempt = new Attempt(Seeds.Parse(Seed), Servers, new Schedule(Deviations, Variation));
+            return new ShownTrial(lab, scenario, attempt, Seeds.Parse(TraceHash))
+            {
+                IsMine = IsMine,
+                Picture = Picture,
+                ShrunkFrom = ShrunkFrom is null ? null : Seeds.Parse(ShrunkFrom),
+                LastEvent = LastEvent,
+                Stops = [.. Stops.Select(stop => (stop.Event, new StopPoint(stop.Iteration, stop.Node, TimeSpan.FromTicks(stop.Ticks))))],
+            };
+        }
+    }
+
+    [JsonSourceGenerationOptions(
+        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(Start))]
+    [JsonSerializable(typeof(StoredTrial))]
+    private sealed partial class Json : JsonSerializerContext;
+}

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
+using Labs.Testing;
+
+namespace Labs.Grader.Commands;
+
+/// <summary><c>labs debug</c>: says which trial a debugger runs, chooses an event to stop at, and builds the program to debug.</summary>
+internal static class DebugCommand
+{
+    public static Command Make(CommandContext context)
+    {
+        var stop = Inputs.Count(
+            "--event", "Stop before the event with this number in the last picture; 0 for no stop", int.MaxValue, min: 0);
+        var build = new Option<bool>("--build")
+        {
+            Description = "Build .labs/debug/trial.dll, which runs the trial; F5 in VS Code does this",
+        };
+        var command = new Command("debug", "Says which trial your debugger runs, and lets it stop at an event of the picture.")
+        {
+            stop, build,
+        };
+        command.SetAction(parsed => Run(LabCatalog.Find(context), parsed.GetValue(stop), parsed.GetValue(build), context));
+        return command;
+    }
+
+    private static int Run(LabCatalog catalog, int? number, bool builds, CommandContext context)
+    {
+        var shown = new ShownTrials(catalog.Root);
+        var last = shown.Last() ?? throw new InputException(
+            $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
+        if (number is { } chosen) shown.StartWith(last, Check(last, chosen));
+        var (trial, stop) = shown.ToDebug(last.Lab, last.Scenario) ?? (last, 0);
+        context.Print($"The debugger runs {trial.Describe()}.");
+        if (trial.Picture is { } picture) context.Print($"  picture  {SourcePaths.FromHere(catalog, picture)}");
+        if (trial.StopBefore(stop) is { } point)
+            context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
+        string tests = $"labs/{catalog.Require(trial.Lab)}/{(trial.IsMine ? MyTests.Folder : "tests")}";
+        if (!builds)
+        {
+            context.Print($"  next     press F5 in VS Code; in Visual Studio or Rider, debug the test {trial.Scenario} of {tests}");
+            return ExitStatus.Passed;
+        }
+
+        if (catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
+        context.Print($"Building {tests} ...");
+        return Dotnet.Run(catalog.Root, "build", tests, "-t:BuildForDebugger") is { } errors
+            ? throw new InputException($"{tests} can't be built:\n{errors}")
+            : ExitStatus.Passed;
+    }
+
+    private static int Check(ShownTrial trial, int number) =>
+        number == 0 || trial.StopBefore(number) is not null ? number
+        : trial.LastEvent == 0 ? throw new InputException($"{trial.Describe()} has no picture, and so no events; set a breakpoint instead")
+        : number > trial.LastEvent ? throw new InputException(
+            $"the last event of {trial.Picture ?? trial.Describe()} has the number {trial.LastEvent}; take the number from that run")
+        : throw new InputException($"event {number} has no code to stop at; choose a later event");
+}

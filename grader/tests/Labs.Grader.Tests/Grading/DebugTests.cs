@@ -1,0 +1,74 @@
+using System.Text.RegularExpressions;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests that each command leaves the trial that it has shown for a debugger.</summary>
+public sealed class DebugTests
+{
+    [Test]
+    public void The_debugger_gets_the_trial_that_was_shown_last_or_its_shrunk_run()
+    {
+        using var course = Forgetful();
+        Assert.That(course.Run("debug").Error, Does.StartWith("labs: no failure was shown yet"));
+
+        string[] shrink = Regex.Match(course.Grade("--scenario", "Search*").Output, "lab (shrink .*)").Groups[1].Value.Split(' ');
+        Assert.That(course.Run("debug").Output, Does.Contain($"runs the trial with seed {shrink[^1]} of 'Search in crashes'"));
+        Assert.That(new RememberedSeeds(course.Root).Of("keeper", "Search_in_crashes").Select(Seeds.Format), Is.EqualTo([shrink[^1]]));
+
+        course.Run(shrink);
+        course.Grade("--scenario", "Search*");
+        Assert.That(course.Run("debug").Output, Does.Contain("the shrunk run").And.Contain(".labs/keeper/Search_in_crashes.shrunk.html\n"));
+
+        // The number is from the picture that the grade has just named.
+        Assert.That(
+            course.Run("debug", "--event", "3").Output,
+            Does.Contain("the trial with seed").And.Contain("Search_in_crashes.html\n  stop     before event 3, "));
+        Assert.That(course.Run("debug", "--event", "99999").Error, Does.Contain("last event of .labs/keeper/Search_in_crashes.html"));
+        Assert.That(course.Run("debug", "--event", "0").Output, Does.Contain("the shrunk run").And.Not.Contain("stop"));
+    }
+
+    [Test]
+    public void A_search_leaves_its_shrunk_run_and_a_replay_of_it_changes_nothing()
+    {
+        using var course = Forgetful();
+
+        string found = course.Run("search", "keeper", "--jobs", "1", "--seed", "0x1").Output;
+        string afterSearch = course.Run("debug").Output;
+        course.Run(Regex.Match(found, "lab (replay .*)").Groups[1].Value.Split(' '));
+
+        Assert.That(afterSearch, Does.StartWith("The debugger runs the shrunk run").And.Contain("Search_in_crashes.shrunk.html\n"));
+        Assert.That(course.Run("debug").Output, Is.EqualTo(afterSearch));
+    }
+
+    [Test]
+    public void An_own_scenario_is_debugged_in_my_tests()
+    {
+        using var course = new KeeperCourse();
+        course.WriteMine(MyTestsTests.Failing);
+
+        course.Grade("--mine");
+
+        Assert.That(course.Run("debug").Output, Does.EndWith("debug the test It_forgets of labs/keeper/my-tests\n"));
+    }
+
+    [Test]
+    public void A_secret_seed_is_not_left_for_a_debugger()
+    {
+        using var course = Forgetful();
+        course.Write("secret", "a secret that is long enough for a class of students");
+
+        var outcome = course.Grade("--seed-secret", "secret", "--trials", "1");
+
+        Assert.That(outcome.Output, Does.Contain("Start here"));
+        Assert.That(course.PathOf(".labs"), Does.Not.Exist);
+    }
+
+    private static KeeperCourse Forgetful()
+    {
+        var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        return course;
+    }
+}
