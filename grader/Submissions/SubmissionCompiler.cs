@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Basic.Reference.Assemblies;
+using Labs.Testing;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
@@ -99,13 +100,15 @@ internal static class SubmissionCompiler
                 .OrderBy(found => found.Location.SourceTree?.FilePath, StringComparer.Ordinal)
                 .ThenBy(found => found.Location.SourceSpan.Start),
         ];
-        var lines = errors.Take(ErrorsMax).Select(Describe).Prepend($"{what} does not compile:");
+        var lines = errors.Take(ErrorsMax).Select(error => Describe(error, isScenario: what == MyTests.Folder))
+            .Prepend($"{what} does not compile:");
         if (errors.Length > ErrorsMax) lines = lines.Append($"... and {errors.Length - ErrorsMax} more errors");
         return string.Join('\n', lines);
     }
 
-    private static string Describe(Diagnostic error) =>
-        $"{(error.Location.SourceTree is null ? "" : $"{PlaceOf(error)}: ")}error {error.Id}: {error.GetMessage()}";
+    private static string Describe(Diagnostic error, bool isScenario) =>
+        $"{(error.Location.SourceTree is null ? "" : $"{PlaceOf(error)}: ")}error {error.Id}: {error.GetMessage()}"
+        + (CompileHints.For(error, isScenario) is { } hint ? $"\n  {hint}" : "");
 
     // Uses the real position, because a #line directive could point anywhere.
     private static SourceLocation PlaceOf(Diagnostic found)

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -7,7 +6,7 @@ namespace Labs.Grader.Authoring;
 /// <summary>Selects the files of a course's labs that students get: the sources, the built suites and the solution file.</summary>
 /// <remarks>Only the kinds of files that are listed here are included.</remarks>
 /// <param name="catalog">The course.</param>
-internal sealed partial class CourseFiles(LabCatalog catalog)
+internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly string[] Extensions =
         [".cs", ".csproj", ".css", ".gif", ".jpg", ".js", ".json", ".md", ".plan", ".png", ".props", ".svg", ".targets", ".txt"];
@@ -35,7 +34,7 @@ internal sealed partial class CourseFiles(LabCatalog catalog)
         ];
         var sources = new FileTree(catalog.Course)
             .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !leftOut.Contains(path.Split('/')[1]))
-            .Select(file => WithoutLinks(file, leftOut))
+            .Select(file => PageLinks.Without(file, path => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab)))
             .ToList();
         var paths = sources.Select(file => file.Path).ToHashSet(StringComparer.Ordinal);
         foreach (string lab in labs) RefuseIncomplete(lab, labs, paths);
@@ -75,17 +74,4 @@ internal sealed partial class CourseFiles(LabCatalog catalog)
 
     private static bool IsSource(string path) =>
         Extensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));
-
-    // A link to a lab that students don't have yet becomes plain text.
-    private static HandoutFile WithoutLinks(HandoutFile file, string[] leftOut)
-    {
-        if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
-        string text = Link().Replace(
-            file.Text, link => leftOut.Contains(link.Groups["lab"].Value) ? link.Groups["text"].Value : link.Value);
-        return text == file.Text ? file : HandoutFile.OfText(file.Path, text);
-    }
-
-    [GeneratedRegex(
-        @"\[(?<text>[^\[\]]*)\]\((\.\./)?(?<lab>[^/()]+)/[^()]*\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Link();
 }

@@ -21,7 +21,12 @@ internal sealed class HandoutFiles(LabCatalog catalog, Feed feed)
 
     private List<HandoutFile> Complete(IReadOnlyList<string> labs, IEnumerable<HandoutFile> more)
     {
-        List<HandoutFile> files = [.. _course.Of(labs), .. CourseSetup.Files(feed, catalog.Course), .. more];
+        List<HandoutFile> files =
+        [
+            .. _course.Of(labs).Concat(CourseSetup.Files(feed, catalog.Course)).Concat(more)
+                .Where(file => !Kit.IsForInstructors(file.Path))
+                .Select(file => PageLinks.Without(file, Kit.IsForInstructors)),
+        ];
         var manifest = Manifest.FilesFor([.. files.Select(file => new SourceFile(file.Path, file.Content))]);
         files.AddRange(manifest.Select(file => new HandoutFile(file.Path, file.Content)));
         return [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];

@@ -168,6 +168,11 @@ public sealed class HandoutTests
     }
 
     [Test]
+    public void Students_get_their_own_pages_but_not_those_of_instructors() => Assert.That(
+        _files.Keys,
+        Does.Contain("labs/SCENARIOS.md").And.Contain("grader/reference/questions.md").And.No.Member("grader/reference/classes.md"));
+
+    [Test]
     public void Handouts_are_reproducible_even_from_a_handout()
     {
         string other = Path.Combine(_folder.Path, "other");
