@@ -37,6 +37,11 @@ internal sealed class HuntCommand
         return command;
     }
 
+    private static string NoBug(string? parts, bool hasAvoided) =>
+        $"no {(hasAvoided ? "new " : "")}bug was found that shows only after a fault"
+        + (parts is null ? "" : $" of part {parts}, and in no earlier part")
+        + (hasAvoided ? "; the next hunt may repeat one of your last hunts" : "; hunt in a later part, or first solve more of the lab");
+
     // Without a desktop, the system might start a browser in this terminal.
     private void Open(string path)
     {
@@ -67,7 +72,11 @@ internal sealed class HuntCommand
         var dialogue = Dialogue.On(_context);
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
-        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed), _context);
+        var last = new LastHunts(catalog, suite.Suite.Lab.Name);
+        var avoided = last.Avoided(parsed.GetValue(_seed));
+        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoided), _context);
+        if (hunt is not null || avoided.Count > 0) last.Add(seed, hunt?.Change, avoided);
+        if (hunt is null) throw new InputException(NoBug(parsed.GetValue(_part), hasAvoided: avoided.Count > 0));
         OutputFile.Write(picture, hunt.Draw);
         dialogue.Say($"\nOne line was changed, and this run of '{hunt.Failing.Scenario.Title}' now fails:\n");
         foreach (string line in Story.Of(hunt.Failing.Result.WithoutCode().Run)) dialogue.Say(line);

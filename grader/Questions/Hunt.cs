@@ -19,29 +19,32 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
     // A broken rule of safety shows more than a run that stands still, so it is worth this many changes.
     private const int ChangesForSafety = 8;
 
-    /// <summary>Plants a bug.</summary>
+    /// <summary>Plants a bug that needs a fault, and that the earlier parts don't notice.</summary>
     /// <param name="runner">The runner of the student's code.</param>
-    /// <param name="scenarios">The scenarios that may show the bug. Searches are preferred.</param>
+    /// <param name="scenarios">The scenarios of the chosen parts. Searches are preferred.</param>
     /// <param name="seed">The seed from which all choices are drawn.</param>
-    /// <exception cref="InputException">The code passes no scenario, or no change breaks a rule.</exception>
-    public static Hunt Plant(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
+    /// <param name="avoided">The marks of the lines that must stay as they are.</param>
+    /// <returns>Null if no such bug was found.</returns>
+    /// <exception cref="InputException">The code passes no scenario.</exception>
+    public static Hunt? Plant(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
     {
         var random = new DeterministicRandom(seed);
         var passed = scenarios.GroupBy(scenario => scenario.IsSearch).OrderBy(kind => !kind.Key)
             .Select(kind => kind.Where(scenario => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes).ToList())
             .FirstOrDefault(kind => kind.Count > 0)
             ?? throw new InputException($"a hunt needs code that works, and this passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
+        var filter = new BugFilter(runner, scenarios, random);
         List<Bug> waiting = [];
-        foreach (var (tried, found) in new BugSearch(runner, passed, random).Try().Take(ChangesMax).Index())
+        var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Mark)).Take(ChangesMax);
+        foreach (var (tried, found) in tries.Index())
         {
-            if (found is not null) waiting.Add(found);
+            if (found is not null && !filter.FailsAtOnce(found) && filter.NeedsFault(found)) waiting.Add(found);
             if ((tried < ChangesForSafety ? waiting.Find(IsUnsafe) : waiting.FirstOrDefault()) is not { } bug) continue;
             waiting.Remove(bug);
-            if (Prepare(runner, bug) is { } hunt) return hunt;
+            if (Prepare(runner, filter, bug) is { } hunt) return hunt;
         }
 
-        return waiting.Select(bug => Prepare(runner, bug)).FirstOrDefault(hunt => hunt is not null)
-            ?? throw new InputException("no change of one line made this code break a rule; try again, or first solve more of the lab");
+        return waiting.Select(bug => Prepare(runner, filter, bug)).FirstOrDefault(hunt => hunt is not null);
 
         static bool IsUnsafe(Bug bug) => bug.Failing.Result.Run.Failure!.Kind == FailureKind.Safety;
     }
@@ -73,11 +76,13 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         return null;
     }
 
-    private static Hunt? Prepare(Runner runner, Bug bug)
+    private static Hunt? Prepare(Runner runner, BugFilter filter, Bug bug)
     {
+        runner.Renew();
+        if (!filter.PassesWithoutFaults(bug) || !filter.PassesEarlierParts(bug)) return null;
         var failing = runner.Shrink(bug.Job, bug.Failing);
         var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
-        return failing.BreaksRule && original.Passes
+        return failing.BreaksRule && original.Passes && filter.NeedsFault(bug with { Failing = failing })
             ? new Hunt(bug.Change!, failing, original, [.. runner.Code.Own.Trees.Select(tree => tree.FilePath)])
             : null;
     }

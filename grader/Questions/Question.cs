@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Labs.Grader.Questions;
 
 /// <summary>A question about a run of a student's code, with its key.</summary>
-internal sealed record Question
+internal sealed partial record Question
 {
     // The characters that fit into a printed line of prose, and into a row of the table or an option. See sheet.liquid.
     private const int ProseWidth = 120;
@@ -25,6 +27,9 @@ internal sealed record Question
     /// <summary>The reason for the answer.</summary>
     public required string Explanation { get; init; }
 
+    /// <summary>A sentence about the plan that repeats the run, which only a key has; empty if there is none.</summary>
+    public string PlanNote { get; init; } = "";
+
     /// <summary>The student's lines that decide the answer.</summary>
     public required IReadOnlyList<CodeLines> Lines { get; init; }
 
@@ -44,8 +49,9 @@ internal sealed record Question
     /// <summary>Returns the letter of an option.</summary>
     public static char Letter(int option) => (char)('A' + option);
 
-    /// <summary>Whether it shows few enough events, and needs at most this many printed lines.</summary>
-    public bool Fits(int height) => Height <= height && Rows.Sum(row => row.Events.Count) <= NodeHistory.EventsMax;
+    /// <summary>Whether it shows few enough events and no control character, and needs at most this many printed lines.</summary>
+    public bool Fits(int height) => Height <= height && Rows.Sum(row => row.Events.Count) <= NodeHistory.EventsMax
+        && !Rows.Select(row => row.Text).Concat(Kind == QuestionKind.Change ? [] : Options).Append(Prompt).Any(Unreadable().IsMatch);
 
     // Fills lines with words. Letters of other scripts can be twice as wide.
     private static int Count(string text, int width)
@@ -55,4 +61,8 @@ internal sealed record Question
             (lines, used) = used + 1 + word <= width ? (lines, used + 1 + word) : (lines + 1 + (word / width), word % width);
         return lines;
     }
+
+    // A search also draws texts with characters that don't print, which a table shows as escapes.
+    [GeneratedRegex(@"\\[0abfnrtuUvx]|[\p{Cc}\p{Cf}\uFFFD]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Unreadable();
 }

@@ -20,7 +20,7 @@ internal sealed class Quiz
 
     // A change costs about a second to compile and try. So that a sheet costs less than a grade, a quick lab gets fewer of them.
     private const int GradeSecondsForChange = 3;
-    private const int ChangesMin = 7;
+    private const int ChangesMin = 12;
     private const int ChangesMax = 20;
 
     private readonly Runner _runner;
@@ -39,7 +39,7 @@ internal sealed class Quiz
         var quiz = new Quiz(runner, seed);
         var failed = quiz.Survey(scenarios);
         runner.Renew();
-        var aboutBugs = quiz.AskAboutBugs([.. scenarios.Except(failed.Select(run => run.Scenario))], failed);
+        var aboutBugs = quiz.AskAboutBugs(scenarios, [.. scenarios.Except(failed.Select(run => run.Scenario))], failed);
         runner.Renew();
         List<Question> questions = [.. InOrder(quiz.AskAboutRuns(aboutBugs)), .. aboutBugs];
         if (questions.Count > 0) return questions;
@@ -70,9 +70,10 @@ internal sealed class Quiz
     }
 
     // The two questions need different bugs, because that about a fault names its change.
-    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> passed, List<Run> failed)
+    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<Run> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
+        var filter = new BugFilter(_runner, chosen, _random);
         var (changes, faults) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
         const int Height = PageHeight / LongOnes;
         var fault = failed.Where(run => run.BreaksRule).Select(run => faults.Make(Shrunk(new Bug(null, _runner.Code.Job, run)), Height))
@@ -84,6 +85,7 @@ internal sealed class Quiz
         foreach (var found in search.Try(IsFree).Take(tries).OfType<Bug>())
         {
             if (change is not null && !faults.MayNeedFault(found)) continue;
+            if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
             if (fault is null && (fault = faults.Make(bug, Height)) is not null && change is null) continue;
             change ??= changes.Make(bug, fault?.Change, Height);
@@ -101,7 +103,8 @@ internal sealed class Quiz
     // They fill the first page, and the places of missing questions about bugs. A kind is repeated only if the lab lacks another.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
-        var (nodes, reads) = (new NodeQuestions(_runner, _runs, _random), new ReadQuestions(_runner, _runs, _random));
+        var nodes = new NodeQuestions(_runner, _runs, _random) { IsWorthAReply = history => !history.IsLookUp };
+        var reads = new ReadQuestions(_runner, _runs, _random);
         var kinds = new Queue<QuestionKind>([QuestionKind.Read, QuestionKind.Restart, QuestionKind.Reply]);
         List<Question> questions = [];
         while (questions.Count + aboutBugs.Count < ShortOnes + LongOnes && kinds.TryDequeue(out var kind))

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Reporting;
@@ -48,6 +49,9 @@ internal sealed class CodeChange
         (_text.ToString(TextSpan.FromBounds(Whole.Start, _mutation.Span.Start)) + _mutation.Replacement
             + _text.ToString(TextSpan.FromBounds(_mutation.Span.End, Whole.End))).Trim()) is not "{ }" and var line ? line : "";
 
+    /// <summary>A short hash of the line's file and text. It stays the same if the line moves, and doesn't give the line away.</summary>
+    public string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Path}\n{Before}")), 0, 4);
+
     private TextLine Whole => _text.Lines[Line - 1];
 
     private string Old => _text.ToString(_mutation.Span);
@@ -62,10 +66,14 @@ internal sealed class CodeChange
     {
         BaseFieldDeclarationSyntax or EnumDeclarationSyntax or AttributeSyntax or ParameterSyntax or ThrowStatementSyntax => true,
         InterpolatedStringExpressionSyntax => true,
-        InvocationExpressionSyntax call => SourceIndex.NameOf(call) is "Log" or "Delay",
+        InvocationExpressionSyntax call => SourceIndex.NameOf(call) is "Log" or "Show" or "Delay",
+        IfStatementSyntax { Condition: MemberAccessExpressionSyntax { Name.Identifier.Text: "IsLogging" } } => true,
+        MemberDeclarationSyntax member when member.ChildNodes().OfType<ExplicitInterfaceSpecifierSyntax>().FirstOrDefault() is { } owner =>
+            owner.Name.ToString().EndsWith("Probe", StringComparison.Ordinal),
         TypeDeclarationSyntax { BaseList.Types: [var only] } => only.ToString().EndsWith("Probe", StringComparison.Ordinal),
         _ => false,
-    }) || (_node is ExpressionStatementSyntax statement && IsNeeded(statement));
+    }) || (_node is ExpressionStatementSyntax statement && IsNeeded(statement))
+        || (_node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax removed } && SourceIndex.NameOf(removed) == "Show");
 
     /// <summary>Lists the changes of some files in a random order, in which subtle ones tend to come first.</summary>
     public static IReadOnlyList<CodeChange> Draw(SourceIndex sources, Random random) =>

@@ -120,6 +120,9 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         var wording = new Wording(run);
         var told = Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
             .Select(sentence => (sentence.Text, Event: run.Index.Find(sentence.Event)!)).ToList();
+        // A step that calls a client says the same as the call.
+        told.RemoveAll(one => one.Event.Event == EventKind.Invoke
+            && run.Index.Find(one.Event.Cause) is { } cause && cause.At == one.Event.At && Steps.At(cause) is not null);
         int repair = told.FindIndex(one => Steps.IsRepair(one.Event));
         Row[] rows = [.. told.Take(repair < 0 ? told.Count : repair + 1).Select(one => new Row(TextOf(one.Event, one.Text), [one.Event]))];
         int[] options = [.. faults.Select(fault => RowOf($"{PlanStep.Of(fault)!.Number}"))];
@@ -141,9 +144,9 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
                 + "Without which one of these faults does it pass?",
             Options = [.. options.Select(row => $"row {row}: {rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
-            Explanation = $"Without row {right}, the run passes; to see this, delete step {PlanStep.Of(faults[0])!.Number} from the plan. "
-                + "Without any of the others, it fails in the same way."
+            Explanation = $"Without row {right}, the run passes. Without any of the others, it fails in the same way."
                 + (first?.IsShown(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
+            PlanNote = $"To see the run pass, delete step {PlanStep.Of(faults[0])!.Number} (row {right}) from the plan that is named below.",
             Lines = bug.Change is { } change ? [CodeLines.Of(change.Member, change.Line)] : [],
             Run = run,
             Change = bug.Change,

@@ -20,6 +20,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private readonly HashSet<string> _asked = [];
     private readonly HashSet<Run> _used = [];
 
+    /// <summary>Whether to ask for the reply that follows a history.</summary>
+    public Func<NodeHistory, bool> IsWorthAReply { get; init; } = _ => true;
+
     private StudentCode Code => runner.Code;
 
     /// <summary>Makes a question; returns null if the runs offer none.</summary>
@@ -93,6 +96,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         var history = new NodeHistory(run, Code, last, showsSaves: false);
         if (!history.IsComplete || !NodeHistory.IsShown(answer, Code)) return null;
         if (history.Events.Count is < RowsMin or > NodeHistory.EventsMax) return null;
+        if (isReply && !IsWorthAReply(history)) return null;
         if (isReply ? answer.Source is null : !history.Events.Any(shown => shown.At == answer.At && shown.Event != EventKind.Crash))
             return null;
         var rows = history.Rows(history.Events);

@@ -24,8 +24,8 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             .SelectMany(KeyHistory.In, (run, history) => (Source: run, History: history, Draft: Ask(run, history)))
             .Where(one => one.Draft is not null)
             .Select(one => (one.Source, one.History, one.Draft!.Value.Question, one.Draft.Value.States))
-            .Where(one => one.Question.Fits(height) && (one.History.HasRace || _used.Count == 0))
-            .OrderBy(one => one.Question.Right.Count > 1 != wantsSeveral).ThenBy(one => !one.History.HasRace)
+            .Where(one => one.Question.Fits(height) && one.History.HasRace)
+            .OrderBy(one => one.Question.Right.Count > 1 != wantsSeveral)
             .ThenBy(one => -one.Question.Options.Count).ThenBy(_ => random.Next());
         foreach (var (source, history, question, states) in questions.Where(one => Holds(one.Question)))
         {

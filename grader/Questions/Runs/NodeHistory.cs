@@ -55,6 +55,11 @@ internal sealed class NodeHistory
     /// <summary>The events, oldest first.</summary>
     public IReadOnlyList<TraceEvent> Events => _events;
 
+    /// <summary>Whether the node has only answered clients, without a restart. Then it replies what an earlier row has stored.</summary>
+    public bool IsLookUp => _events.TrueForAll(happened => happened.Event == EventKind.Start
+        ? happened.Variant == EventVariant.None
+        : happened.Peer is null || TracedEvents.GroupOf(happened.Peer) == "client");
+
     /// <summary>A sentence that says what the table shows.</summary>
     public string Caption =>
         $"The table has all that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."

@@ -86,7 +86,8 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     /// <inheritdoc/>
     public void Dispose() => _pool.Dispose();
 
-    private Run Try(WorkerJob job, Scenario scenario, Attempt attempt, bool keepTrace)
+    /// <summary>Runs an attempt.</summary>
+    public Run Try(WorkerJob job, Scenario scenario, Attempt attempt, bool keepTrace)
     {
         var order = TrialOrder.For(scenario, attempt, keepTrace) with
         {

@@ -125,7 +125,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
                 {
                     Kind = question.Kind.ToString().ToLowerInvariant(),
                     question.Answer,
-                    question.Explanation,
+                    Explanation = $"{question.Explanation} {question.PlanNote}".TrimEnd(),
                     Lines = question.Lines.Select(part => new { part.Path, part.Text }).ToList(),
                     Replay = replays[i],
                 },

@@ -22,7 +22,25 @@ public sealed class HuntTests
         using var compiler = new Compiler(CompilerLimits.Default);
         var choice = new SubmissionChoice(catalog, catalog.SolutionsFolder, []);
         using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, default), default);
-        _hunt = Hunt.Plant(runner, suite.Suite.Scenarios, seed: 1);
+        _hunt = Hunt.Plant(runner, suite.Suite.Scenarios, seed: 1, avoided: [])!;
+    }
+
+    // The other lines of this solution fail without a crash if they are changed.
+    [Test]
+    public void The_bug_needs_a_fault() => Assert.That(_hunt.Change.Before, Does.Contain("Persister"));
+
+    [Test]
+    public void A_hunt_avoids_the_last_ones_until_there_is_no_other_bug_and_its_seed_brings_it_back()
+    {
+        using var course = new KeeperCourse();
+
+        string first = course.Run("hunt", "keeper").Output;
+        var second = course.Run("hunt", "keeper");
+        string again = course.Run("hunt", "keeper", "--seed", Regex.Match(first, "0x[0-9a-f]+").Value).Output;
+
+        Assert.That(first, Does.Contain("One line was changed"));
+        Assert.That(second.Error, Does.StartWith("labs: no new bug was found that shows only after a fault; the next hunt may repeat"));
+        Assert.That(again, Is.EqualTo(first));
     }
 
     [TestCase("KeeperServer.cs:{0}")]

@@ -74,6 +74,16 @@ public sealed class QuestionTests : IDisposable
     }
 
     [Test]
+    public void A_quiz_asks_for_no_look_up_and_shows_no_control_character()
+    {
+        var questions = Quiz.Make(_runner, [_runs[0].Scenario], seed: 1);
+        var noisy = questions[0] with { Rows = [questions[0].Rows[0] with { Text = @"puts ""a\u{0}""" }] };
+
+        Assert.That(questions.Select(question => question.Kind), Does.Contain(QuestionKind.Read).And.No.Member(QuestionKind.Reply));
+        Assert.That((questions[0].Fits(100), noisy.Fits(100)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
     public void A_result_has_an_order_exactly_if_the_checker_allows_it()
     {
         var verdicts = _runs.SelectMany(KeyHistory.In)
@@ -128,6 +138,22 @@ public sealed class QuestionTests : IDisposable
 
         static SourceFile Sum(string path, int terms) =>
             new(path, Encoding.UTF8.GetBytes($"class C {{ int F(int a) => a{string.Concat(Enumerable.Repeat("\n+ a", terms))}; }}"));
+    }
+
+    [Test]
+    public void No_change_only_affects_what_a_node_shows()
+    {
+        const string Source = """
+            class C : IRaft, IRaftProbe
+            {
+                int IRaftProbe.Term => _term + 1;
+                void F() { node.Show("next", () => _next - 1); if (node.IsLogging) _lines++; _term++; }
+            }
+            """;
+
+        var changes = CodeChange.Draw(new SourceIndex([new("C.cs", Encoding.UTF8.GetBytes(Source))]), new DeterministicRandom(1));
+
+        Assert.That(changes.Select(change => change.After), Is.Not.Empty.And.All.Contains("- 1); if (node.IsLogging) _lines++;"));
     }
 
     [TestCase("ana", "ana")]
