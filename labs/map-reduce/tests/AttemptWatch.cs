@@ -11,6 +11,9 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     private readonly Dictionary<string, (SimulatedNode Worker, TimeSpan At)> _lastCalm = [];
     private TimeSpan? _firstReduce;
     private TimeSpan _latencyMax = 1.Milliseconds();
+    private TimeSpan _lastChange;
+    private int _crashes;
+    private bool _hasOtherFaults;
 
     /// <summary>The time of an operation on a file, from now on.</summary>
     public TimeSpan Latency
@@ -21,8 +24,14 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     // The time from getting a task to the first call of the application.
     private TimeSpan Slack => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
 
-    /// <summary>Notes that a fault has hit a worker.</summary>
-    public void Disturb(SimulatedNode worker) => _disturbed.Add(worker);
+    /// <summary>Notes that a fault of a worker begins or ends.</summary>
+    public void Disturb(Harm harm, SimulatedNode worker, bool begins)
+    {
+        _disturbed.Add(worker);
+        _lastChange = cluster.World.Now;
+        _crashes += harm == Harm.Crash && begins ? 1 : 0;
+        _hasOtherFaults |= harm != Harm.Crash;
+    }
 
     /// <summary>Whether a worker's latest task had been begun before.</summary>
     public bool IsRepeating(SimulatedNode worker) => _repeating.Contains(worker);
@@ -31,6 +40,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     public void Check(RunningTask task)
     {
         var now = cluster.World.Now;
+        CheckStandstill(task, now);
         if (!_begun.Add(task))
             return;
         if (_begun.Count(other => other.Name == task.Name) > 1)
@@ -49,6 +59,20 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         _lastCalm[task.Name] = (task.Worker, now);
     }
 
+    // If all faults were crashes, the job stands still only while the time of a lost task runs out.
+    private void CheckStandstill(RunningTask task, TimeSpan now)
+    {
+        var still = now - (_lastChange > cluster.Watch.LastWork ? _lastChange : cluster.Watch.LastWork);
+        _lastChange = now;
+        // A request of a crashed worker may wait at the coordinator, and take that task once more.
+        var limit = Rules.NextWorker.Limit + Slack + cluster.Grace + (Math.Max(0, _crashes - 1) * Pace.TaskTimeout);
+        if (!_hasOtherFaults && still > limit)
+        {
+            _ = Rules.NextWorker.Fail(
+                cluster.World, $"worker {task.Worker.Id} begins {task.Name} only after {TraceText.Seconds(still)} in which it was idle");
+        }
+    }
+
     // Throws no exception, because it would pass through the student's code.
-    private void Fail(string what) => cluster.World.Fail(FailureKind.Budget, $"{what}; {Handout.See("budget")}");
+    private void Fail(string what) => _ = Rules.OneWorker.Fail(cluster.World, what);
 }

@@ -17,11 +17,12 @@ public sealed class CrashScenarios
         foreach (var worker in crashed)
             worker.Crash();
         // After ten seconds, the last worker gets their tasks, one after the other.
-        await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced, Limits.TwoCrashes);
+        await cluster.WhenAsync(
+            Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);
         foreach (var worker in crashed)
             worker.Restart();
         (await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing)).Crash();
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
         // The first two workers restarted when their maps were done.
         cluster.CheckMaps(2, "only its first worker had crashed");
     }
@@ -45,7 +46,7 @@ public sealed class CrashScenarios
         await cluster.PassAsync(3.Seconds());
         // This changes the time of day, but not the time since a worker got its task.
         cluster.Coordinator.JumpClock(3600.Seconds());
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
         cluster.CheckDoneOnce();
     }
 
@@ -74,22 +75,14 @@ public sealed class CrashScenarios
             first.Restart();
         }
 
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
         // After ten seconds, an idle worker gets the task, even if the first one is busy with it.
-        Expect.Progress(
-            cluster.World,
-            cluster.Watch.Maps[slow],
-            isRestarted ? 3 : 2,
-            "starts of a map that takes longer than ten seconds",
-            Handout.See("the-job-never-ends"));
+        var (starts, least) = (cluster.Watch.Maps[slow], isRestarted ? 3 : 2);
+        Rules.NextWorker.Check(starts >= least, $"a map that takes longer than ten seconds began only {starts} times, instead of {least}");
         // Every ten seconds, one more worker can get the task. To write and report it takes less than a second.
         long workers = (isRestarted ? 2 : 1) + ((lost + needed + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
-        Expect.Budget(
-            cluster.World,
-            cluster.Watch.Maps[slow],
-            workers,
-            "maps of a file that takes longer than ten seconds",
-            JobCluster.Search($"map {slow}"));
+        Rules.OneWorker.Times(workers).Check(
+            cluster.World, starts, "maps of a file that takes longer than ten seconds", JobCluster.Search($"map {slow}"));
         // The other workers report this map when the reduces are done.
         cluster.CheckReduces("each takes less than a second");
     }
@@ -113,7 +106,7 @@ public sealed class CrashScenarios
         }
 
         cluster.EndFaults();
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>The job continues after all workers have crashed at the same time, more than once, even if only one of them restarts in the
@@ -137,7 +130,7 @@ public sealed class CrashScenarios
                 worker.Restart();
         }
 
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>Seven workers finish a job of 200 small tasks although one of them crashes every second.</summary>
@@ -159,12 +152,11 @@ public sealed class CrashScenarios
             victim.Restart();
         }
 
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
         // A crash costs only the tasks that were under way.
-        Expect.Budget(
+        Rules.OneWorker.Times(plan.Inputs.Count).Plus(3 * crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum(),
-            plan.Inputs.Count + (3 * crashes),
             "maps of 180 files, while a worker crashed every second",
             "look for maps that were done again although they were finished");
     }

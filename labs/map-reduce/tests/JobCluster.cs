@@ -56,6 +56,7 @@ public sealed class JobCluster : Cluster
             });
             return worker;
         });
+        World.AddInvariant(CheckEnd);
         Workers = [.. nodes.Select(node => new JobWorker(node, this))];
     }
 
@@ -104,7 +105,10 @@ public sealed class JobCluster : Cluster
     /// <param name="holds">Whether they do it.</param>
     /// <param name="within">The time limit.</param>
     public Task WhenAsync(string what, Func<bool> holds, TimeSpan? within = null) =>
-        UntilAsync(within ?? Limits.Job, what, "while the job is under way", holds, Handout.See("the-job-never-ends"));
+        WhenAsync(JobWithin(within ?? Rules.Job.Limit), what, holds);
+
+    /// <summary>Waits until workers do something that happens in every job, within the limit of a rule.</summary>
+    public Task WhenAsync(TimeRule rule, string what, Func<bool> holds) => UntilAsync(rule, what, "while the job is under way", holds);
 
     /// <summary>Waits until a worker does something that happens in every job, and returns this worker.</summary>
     /// <remarks>A scenario can't know which worker gets a task. If workers can do several tasks at once, one may get none.</remarks>
@@ -118,16 +122,18 @@ public sealed class JobCluster : Cluster
 
     /// <summary>Waits for the end of the job, and then for the end of all workers.</summary>
     /// <param name="within">The time limit for the job.</param>
-    public async Task FinishAsync(TimeSpan within)
+    public Task FinishAsync(TimeSpan within) => FinishAsync(JobWithin(within));
+
+    /// <summary>Waits for the end of the job, within the limit of a rule, and then for the end of all workers.</summary>
+    public async Task FinishAsync(TimeRule rule)
     {
-        await UntilAsync(within, "the end of the job", "IsDone", () => IsDone, Handout.See("the-job-never-ends"));
+        await UntilAsync(rule, "the end of the job", "IsDone", () => IsDone);
         Watch.CheckDone();
         await UntilAsync(
-            Limits.WorkersEnd,
+            Rules.WorkersEnd,
             "the end of all workers",
             "after the end of the job",
-            () => Workers.All(worker => worker.HasEnded || !worker.IsUp),
-            Handout.See("a-worker-never-ends"));
+            () => Workers.All(worker => worker.HasEnded || !worker.IsUp));
     }
 
     /// <summary>Checks that only one worker did each task.</summary>
@@ -143,7 +149,7 @@ public sealed class JobCluster : Cluster
     internal void CheckMaps(int most, string why)
     {
         var (file, maps) = Watch.Maps.MaxBy(map => map.Value);
-        Expect.Budget(World, maps, most, $"maps of one file, although {why}", Search($"map {file}"));
+        Rules.OneWorker.Times(most).Check(World, maps, $"maps of one file, although {why}", Search($"map {file}"));
     }
 
     /// <summary>Checks that each reduce was done once.</summary>
@@ -151,7 +157,7 @@ public sealed class JobCluster : Cluster
     internal void CheckReduces(string why)
     {
         var (key, reduces) = Watch.Reduces.MaxBy(reduce => reduce.Value);
-        Expect.Budget(World, reduces, 1, $"reduces of one key, although {why}", Search(Watch.ReduceOf(key)));
+        Rules.OneWorker.Check(World, reduces, $"reduces of one key, although {why}", Search(Watch.ReduceOf(key)));
     }
 
     /// <summary>Says how to find the workers that did a task, for the end of a message.</summary>
@@ -162,5 +168,13 @@ public sealed class JobCluster : Cluster
         string running = string.Join(", ", Watch.Running.Select(task => $"worker {task.Worker.Id} runs {task.Name}"));
         string missing = string.Join(", ", Watch.Missing);
         return $"{(running.Length == 0 ? "no worker runs a task" : running)}; missing: {(missing.Length == 0 ? "nothing" : missing)}";
+    }
+
+    private static TimeRule JobWithin(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
+
+    private void CheckEnd(SimulatedNode node)
+    {
+        if (Watch.HasEnded(node) && !IsDone)
+            throw Rules.EndAfterJob.Fail(World, $"worker {node.Id} has ended, but the coordinator's IsDone is still false");
     }
 }

@@ -10,7 +10,7 @@ public sealed class JobScenarios
     public async Task One_worker_counts_the_words_of_all_files(JobCluster cluster)
     {
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 4, reduces: 3));
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
     }
 
     /// <summary>A job can have values that contain spaces, such as these file names.</summary>
@@ -19,7 +19,7 @@ public sealed class JobScenarios
     public async Task An_index_lists_the_files_of_each_word(JobCluster cluster)
     {
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 6, reduces: 4));
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
     }
 
     /// <summary>A partition without keys has an empty output file.</summary>
@@ -31,7 +31,7 @@ public sealed class JobScenarios
         string empty = plan.Job.Inputs[cluster.RandomFor(1).Next(plan.Job.Inputs.Count)];
         var inputs = plan.Inputs.ToDictionary(input => input.Key, input => input.Key == empty ? "" : input.Value);
         cluster.Start(plan with { Inputs = inputs });
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
     }
 
     /// <summary>All workers run maps at the same time, and later all run reduces.</summary>
@@ -43,14 +43,10 @@ public sealed class JobScenarios
         cluster.Start(plan with { KeyTime = _ => 500.Milliseconds() });
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
         await cluster.UntilAsync(
-            Limits.NextPhase,
-            "reduces on all workers",
-            "after the last map",
-            () => cluster.Watch.ReducesAtOnce == cluster.Workers.Count,
-            Handout.See("one-after-the-other"));
-        await cluster.FinishAsync(Limits.Job);
-        CheckAllTookPart(cluster, cluster.Watch.MapsAtOnce, "maps");
-        CheckAllTookPart(cluster, cluster.Watch.ReducesAtOnce, "reduces");
+            Rules.NextPhase, "reduces on all workers", "after the last map", () => cluster.Watch.ReducesAtOnce == cluster.Workers.Count);
+        await cluster.FinishAsync(Rules.Job);
+        var (atOnce, all) = (cluster.Watch.MapsAtOnce, cluster.Workers.Count);
+        Rules.TwelveMaps.Check(atOnce == all, $"only {atOnce} of {all} workers ran maps at the same time");
     }
 
     /// <summary>Without failures, each task is done only once, and no worker is idle while there are tasks.</summary>
@@ -60,8 +56,8 @@ public sealed class JobScenarios
     {
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 12, reduces: 4);
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
-        await cluster.WhenAsync("the first reduce after 12 maps of 2 s on 4 workers", () => cluster.Watch.HasReduced, Limits.TwelveMaps);
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.WhenAsync(Rules.TwelveMaps, "the first reduce after 12 maps of 2 s on 4 workers", () => cluster.Watch.HasReduced);
+        await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
     }
 
@@ -81,12 +77,9 @@ public sealed class JobScenarios
             MapTime = file => file == lastMap ? 8.Seconds() : 1.Seconds(),
             KeyTime = key => Job.PartitionOf(key, plan.Reduces) == lastReduce ? 300.Milliseconds() : 20.Milliseconds(),
         });
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
         long requests = cluster.Workers.Max(worker => worker.Node.Calls) / (long)cluster.World.Now.TotalSeconds;
-        Expect.Budget(cluster.World, requests, Limits.RequestsInASecond, "requests of one worker in a second");
+        Rules.Requests.Check(cluster.World, requests, "requests of one worker in a second");
     }
-
-    private static void CheckAllTookPart(JobCluster cluster, int atOnce, string what) => Expect.Progress(
-        cluster.World, atOnce, cluster.Workers.Count, $"workers ran {what} at the same time", Handout.See("one-after-the-other"));
 }

@@ -2,24 +2,38 @@ namespace Labs.MapReduceLab.Tests;
 
 /// <summary>The search: a small job, which the seed draws, with faults at single steps of its workers.</summary>
 /// <remarks>One worker always remains, and the coordinator never fails. The job must end without the workers that are gone
-/// forever.</remarks>
+/// forever. So the usual end is quiet and has faults that stay, and there are no other endings.</remarks>
 internal sealed class JobSearch : PlanSearch
 {
     // How often one word can occur, which is more than a solution may expect of a key.
     private const int FrequentWord = 2500;
 
+    // Each task may take some requests, however short it is.
+    private const int RequestsPerTask = 10;
+
+    // A long time matters only while the job is under way, so the job begins with this many short steps.
+    private const int ShortRuns = 12;
+
+    private static readonly TimeSpan ShortRun = 100.Milliseconds();
+
     private readonly JobCluster _cluster;
+    private readonly JobPlan _job;
     private readonly Action<TimeSpan> _run;
     private readonly Action<TimeSpan> _slowFolder;
     private readonly AttemptWatch _attempts;
     private int _pointsUntilReturn;
     private int _failuresLeft;
+    private Action? _chooseInput;
 
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
     {
         _cluster = cluster;
-        var plan = DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None);
+        // Only the input can be long in this lab, so this dimension stands for all large inputs.
+        Scale.Allow(
+            harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
+            harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
+        var plan = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None));
         World.Tell($"the job has {plan.Inputs.Count} input files and {plan.Reduces} reduces");
         cluster.Start(plan, pollInterval: 500.Milliseconds());
         World.AddInvariant(node =>
@@ -36,40 +50,43 @@ internal sealed class JobSearch : PlanSearch
 
         Faults.Allow(harms, cluster.Workers);
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
-        (Faults.Permits, Faults.Changed) = (LeavesAWorker, (_, node, _) => _attempts.Disturb(node));
+        (Faults.Permits, Faults.Changed) = (LeavesAWorker, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
         _run = Steps.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
         _slowFolder = Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)
             return;
-        DefineStart("a job of one map and two reduces", () => _run(Limits.Job));
+        DefineStart("a job of one map and two reduces", () => _run(Rules.Job.Limit));
         NameSituations();
     }
 
     protected override void Draw()
     {
-        if (Dice.Chance(35))
-            _slowFolder(Dice.OneOf(20, 100, 400).Milliseconds());
+        _chooseInput?.Invoke();
+        if (Scale.Drawn != Dimensions.Lengths && Dice.Chance(Odds.SlowFolder))
+            _slowFolder(Dice.Pick(Odds.FolderMilliseconds).Milliseconds());
         RandomFaults.DrawStyle();
-        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.OneOf(30, 60, 120), Dice.OneOf(1, 2, 3, 4, 6));
-        if (Faults.Allowed != Harm.None && Dice.Chance(8))
+        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
+        for (int run = 0; run < ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
+            _run(ShortRun);
+        if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FailingAttempts))
         {
-            (_failuresLeft, RandomFaults.Left) = (Dice.Between(2, 6), Dice.OneOf(0, 0, 1));
-            _run(Limits.Job);
+            (_failuresLeft, RandomFaults.Left) = (Dice.Pick(Odds.FailedAttempts), Dice.Pick(Odds.FaultsBesidesFailedAttempts));
+            _run(Rules.Job.Limit);
         }
-        else if (Faults.Allowed != Harm.None && Dice.Chance(25))
+        else if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FaultAtAnyTime))
         {
-            _run(Dice.Between(TimeSpan.Zero, 4.Seconds()));
-            if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(15))
-                Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(60.Seconds(), 130.Seconds()));
-            else if (Dice.Chance(40))
-                Faults.Jump(_cluster.Coordinator, Dice.OneOf(-3600, -15, 15, 3600));
+            _run(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
+            if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCut))
+                Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(Odds.LongCutTime.Min, Odds.LongCutTime.Max));
+            else if (Dice.Chance(Odds.ClockJump))
+                Faults.Jump(_cluster.Coordinator, Dice.Pick(Odds.JumpSeconds));
             else
                 RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
         }
 
-        _run(Limits.Job);
+        _run(Rules.Job.Limit);
     }
 
     // A worker that seemed dead often comes back while another one repeats its task.
@@ -78,62 +95,95 @@ internal sealed class JobSearch : PlanSearch
         base.DrawAt(point);
         if (point.IsIdle)
             return;
-        if (point.What is "map" or "reduce" && _failuresLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(60)))
+        bool isTask = point.What is "map" or "reduce";
+        if (isTask && _failuresLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
             FailAttempt(point.Node);
-        else if (point.What is "map" or "reduce" && _attempts.IsRepeating(point.Node))
-            _pointsUntilReturn = Dice.Between(1, 8);
+        else if (isTask && _attempts.IsRepeating(point.Node))
+            _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
         if (--_pointsUntilReturn != 0)
             return;
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
-            if (Dice.Chance(50) && point.Message is null)
-                Faults.Pause(point.Node, Dice.Between(1.Milliseconds(), Dice.OneOf(5, 1000, 5000).Milliseconds()));
+            if (Dice.Chance(Odds.PauseAtReturn) && point.Message is null)
+                Faults.Pause(point.Node, Dice.Between(1.Milliseconds(), Dice.Pick(Odds.PauseMillisecondsMax).Milliseconds()));
         }
         else if (Messages.Held is [var held, ..])
         {
             Messages.Deliver(held);
         }
-        else if (_cluster.Workers.Count > 1 && Faults.Allows(Harm.Pause, point.Node) && Dice.Chance(40))
+        else if (_cluster.Workers.Count > 1 && Faults.Allows(Harm.Pause, point.Node) && Dice.Chance(Odds.PauseOfRepeater))
         {
-            Faults.Pause(point.Node, Dice.Between(5.Seconds(), 15.Seconds()));
+            Faults.Pause(point.Node, Dice.Between(Odds.RepeaterPause.Min, Odds.RepeaterPause.Max));
         }
     }
 
     protected override async Task FinishAsync()
     {
+        if (Faults.Allowed == Harm.None && _cluster.Files.Latency <= 1.Milliseconds() && World.Now >= Rules.Job.Limit + _cluster.Grace)
+            Rules.Job.Check(_cluster.IsDone, $"the job has not ended after {TraceText.Seconds(World.Now)}: {_cluster.Describe()}");
         // Only the faults that last forever remain.
-        while (!_cluster.IsDone && Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever) && World.Now < 20 * Limits.Job)
+        while (!_cluster.IsDone && Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever) && World.Now < 20 * Rules.Job.Limit)
             await _cluster.PassAsync(1.Seconds());
         if (Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever))
             Repair();
-        await _cluster.UntilAsync(Limits.JobWithFaults, "the end of the job", "IsDone", () => _cluster.IsDone, Handout.See("the-job-never-ends"));
+        await _cluster.UntilAsync(Rules.JobWithFaults, "the end of the job", "IsDone", () => _cluster.IsDone);
         Repair();
-        await _cluster.FinishAsync(Limits.Job);
+        await _cluster.FinishAsync(Rules.Job);
+        if (Faults.Allowed == Harm.None)
+            CheckRequests();
     }
 
-    // Several attempts in a row fail, so the coordinator may blame a task or a worker. The last worker that fails doesn't come back.
+    // The last worker that fails doesn't come back.
     private void FailAttempt(SimulatedNode worker) => Faults.Crash(
         worker, --_failuresLeft == 0 ? SearchFaults.Forever : Dice.Between(Pace.TaskTimeout * 11 / 10, Pace.TaskTimeout * 18 / 10));
+
+    private void CheckRequests()
+    {
+        long seconds = (World.Now.Ticks / TimeSpan.TicksPerSecond) + 1;
+        long requests = _cluster.Workers.Max(worker => worker.Node.Calls) - (RequestsPerTask * (_job.Inputs.Count + _job.Reduces));
+        Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests of one worker in a second, besides those for its tasks");
+    }
+
+    // The coordinator gets its job before the first step, so these steps only say which input it has got.
+    private JobPlan ChooseInput(JobPlan usual)
+    {
+        var dice = new Dice(World.RandomFor("kind of input"));
+        var drawn = Scale.Drawn == Dimensions.Lengths ? dice.Pick(JobInput.Large)
+            : dice.Chance(Odds.UnusualInput) ? JobInput.Unusual
+            : null;
+        var job = usual;
+        foreach (var input in JobInput.Large.Append(JobInput.Unusual))
+        {
+            var step = Steps.Define(input.Sentence, () =>
+            {
+                if (input != JobInput.Unusual)
+                    Scale.Grow(job.Inputs.Count * job.Reduces);
+            });
+            if (WillHave(input.Sentence, isDrawn: input == drawn))
+                (job, _chooseInput) = (input.Draw(new Dice(World.RandomFor("input")), usual), step);
+        }
+
+        return job;
+    }
 
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)
-            : dice.Chance(6) ? dice.OneOf((12, 2), (2, 12))
-            : (dice.OneOf(1, 1, 2, 2, 3, 4), dice.OneOf(1, 1, 2, 2, 3));
-        var plan = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.OneOf(3, 5, 9));
-        bool isOdd = !HasStart && dice.Chance(25);
-        bool isSlow = !HasStart && hasSlowTasks && dice.Chance(20);
+            : dice.Chance(Odds.TwelveTasks) ? dice.OneOf((12, 2), (2, 12))
+            : (dice.Pick(Odds.Files), dice.Pick(Odds.Reduces));
+        var plan = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
+        bool isOdd = !HasStart && dice.Chance(Odds.OddFiles);
+        bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJob);
         string first = plan.Inputs.Values.First();
         var inputs = plan.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
-        if (!HasStart && dice.Chance(hasSlowTasks ? 1 : 8))
+        if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
             inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", FrequentWord));
-        // Workers whose maps take equally long do the same things at nearly the same time.
-        bool isEven = !HasStart && dice.Chance(20);
+        bool isEven = !HasStart && dice.Chance(Odds.EqualMaps);
         var times = inputs.Keys.ToDictionary(file => file, _ => isEven ? 100.Milliseconds()
-            : isSlow && dice.Chance(40) ? dice.Between(8.Seconds(), 16.Seconds())
-            : dice.Between(10.Milliseconds(), dice.OneOf(100, 1500).Milliseconds()));
-        var keyTime = (isSlow && files < 4 ? dice.OneOf(20, 2000) : dice.OneOf(1, 20, 200)).Milliseconds();
+            : isSlow && dice.Chance(Odds.SlowMap) ? dice.Between(8.Seconds(), 16.Seconds())
+            : dice.Between(10.Milliseconds(), dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
+        var keyTime = dice.Pick(isSlow && files < 4 ? Odds.SlowKeyMilliseconds : Odds.KeyMilliseconds).Milliseconds();
         return plan with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 

@@ -46,6 +46,9 @@ internal sealed class JobWatch
     /// <summary>The number of reduces of each key.</summary>
     public IReadOnlyDictionary<string, int> Reduces => _reduces;
 
+    /// <summary>The last time at which a call of the application has ended, or a file has changed.</summary>
+    public TimeSpan LastWork { get; private set; }
+
     /// <summary>The callback for each call of the application that begins.</summary>
     public Action<RunningTask>? Begun { get; set; }
 
@@ -77,7 +80,7 @@ internal sealed class JobWatch
     public void End(RunningTask task)
     {
         _running.Remove(task);
-        _lastEnd[task.Worker] = _world.Now;
+        LastWork = _lastEnd[task.Worker] = _world.Now;
     }
 
     /// <summary>Returns the name of a worker's current task; <see langword="null"/> if it has none.</summary>
@@ -94,23 +97,27 @@ internal sealed class JobWatch
     {
         _ended.Add((worker, worker.Incarnation));
         if (Missing is [var first, ..])
-            throw Expect.Unsafe(_world, $"worker {worker.Id} has ended, but {Loss(first)}");
+            throw Rules.EndAfterJob.Fail(_world, $"worker {worker.Id} has ended, but {Loss(first)}");
     }
 
     /// <summary>Checks that the output is complete when the coordinator says that the job is done.</summary>
     public void CheckDone()
     {
         if (Missing is [var first, ..])
-            throw Expect.Unsafe(_world, $"the coordinator says that the job is done, but {Loss(first)}");
+            throw Rules.DoneWhenWritten.Fail(_world, $"the coordinator says that the job is done, but {Loss(first)}");
     }
 
     /// <summary>Compares a call of the map function with the job. A wrong call ends the run.</summary>
     public bool IsRightMap(SimulatedNode worker, string file, string text)
     {
         if (!_plan.Inputs.TryGetValue(file, out string? right))
-            return Refuse(worker, $"maps the file '{file}', which is not an input of the job", "wrong-call");
+            return Refuse(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
         if (text != right)
-            return Refuse(worker, $"maps '{file}' with another text than the file's: {TraceText.Difference(text, right)}", "wrong-call");
+        {
+            return Refuse(
+                Rules.RightCalls, worker, $"maps '{file}' with another text than the file's: {TraceText.Difference(text, right)}");
+        }
+
         _maps[file] = _maps.GetValueOrDefault(file) + 1;
         return true;
     }
@@ -120,7 +127,7 @@ internal sealed class JobWatch
     {
         var right = _right.ValuesOf(key);
         if (right.Count == 0)
-            return Refuse(worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned", "wrong-call");
+            return Refuse(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
         if (values.Order(StringComparer.Ordinal).SequenceEqual(right))
         {
             _reduces[key] = _reduces.GetValueOrDefault(key) + 1;
@@ -130,15 +137,21 @@ internal sealed class JobWatch
 
         // Too many values are mostly values that were counted twice. But a value can also have been cut into several.
         if (values.Count > right.Count && values.FirstOrDefault(value => !right.Contains(value)) is { } part)
-            return Refuse(worker, $"reduces \"{key}\" with the value {TraceText.Excerpt(part, 0)}, which no map has returned for it", "wrong-call");
+        {
+            return Refuse(
+                Rules.RightCalls,
+                worker,
+                $"reduces \"{key}\" with the value {TraceText.Excerpt(part, 0)}, which no map has returned for it");
+        }
+
         if (values.Count != right.Count)
         {
-            string anchor = values.Count < right.Count ? "values-are-missing" : "too-many-values";
-            return Refuse(worker, $"reduces \"{key}\" with {values.Count} values, but the maps have {right.Count}", anchor);
+            var rule = values.Count < right.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
+            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} values, but the maps have {right.Count}");
         }
 
         string difference = TraceText.Difference(string.Join(", ", values), string.Join(", ", right));
-        return Refuse(worker, $"reduces \"{key}\" with other values than those of the maps: {difference}", "wrong-call");
+        return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with other values than those of the maps: {difference}");
     }
 
     // Says what became of the task that writes a missing file. One without keys calls no function.
@@ -146,11 +159,12 @@ internal sealed class JobWatch
     {
         string task = $"reduce {Enumerable.Range(0, _plan.Reduces).First(number => Job.OutputOf(number) == output)}";
         string fate = _right.Outputs[output].Length == 0 ? "" : _begun.Contains(task) ? $": {task} has not ended" : $": {task} has not begun";
-        return $"{output} is missing{fate}; {Handout.See("ended-too-early")}";
+        return $"{output} is missing{fate}";
     }
 
     private void CheckOutput(SimulatedNode worker, string name)
     {
+        LastWork = _world.Now;
         // A rename first removes the old name. A file that is written in place may simply not be finished.
         bool isRenamed = _hasRemoved;
         _hasRemoved = _files.Read(name) is null;
@@ -164,24 +178,29 @@ internal sealed class JobWatch
         }
 
         if (_files.Read(name) is not { } text)
-            throw Unsafe(worker, $"renames {name}, which is a finished output file", "wrong-output");
+            throw Unsafe(Rules.RightOutput, worker, $"renames {name}, which is a finished output file");
         if (isRenamed && right.StartsWith(text, StringComparison.Ordinal)
             && keys.FirstOrDefault(key => !_reduced.Contains(key)).Key is { } skipped)
-            throw Unsafe(worker, $"writes {name} with {Lines(text)} of its {Lines(right)} lines, and has not reduced \"{skipped}\"", "values-are-missing");
+        {
+            throw Unsafe(
+                Rules.AllValues,
+                worker,
+                $"writes {name} with {Lines(text)} of its {Lines(right)} lines, and has not reduced \"{skipped}\"");
+        }
+
         if (right.StartsWith(text, StringComparison.Ordinal))
-            throw Unsafe(worker, $"shows {name} with {Lines(text)} of its {Lines(right)} lines", "half-a-file");
-        throw Unsafe(worker, $"writes a wrong {name}: {TraceText.Difference(text, right)}", "wrong-output");
+            throw Unsafe(Rules.WholeFiles, worker, $"shows {name} with {Lines(text)} of its {Lines(right)} lines");
+        throw Unsafe(Rules.RightOutput, worker, $"writes a wrong {name}: {TraceText.Difference(text, right)}");
     }
 
     // Throws no exception, because it would pass through the student's code.
-    private bool Refuse(SimulatedNode worker, string what, string anchor)
+    private bool Refuse(Rule rule, SimulatedNode worker, string what)
     {
-        _world.Fail(FailureKind.Safety, $"worker {worker.Id} {what}; {Handout.See(anchor)}");
+        _ = Unsafe(rule, worker, what);
         return false;
     }
 
     private static int Lines(string text) => text.Count(letter => letter == '\n');
 
-    private FailureException Unsafe(SimulatedNode worker, string what, string anchor) =>
-        Expect.Unsafe(_world, $"worker {worker.Id} {what}; {Handout.See(anchor)}");
+    private FailureException Unsafe(Rule rule, SimulatedNode worker, string what) => rule.Fail(_world, $"worker {worker.Id} {what}");
 }

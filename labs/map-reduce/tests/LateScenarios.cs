@@ -22,7 +22,7 @@ public sealed class LateScenarios
         late.PauseOrResume();
         await cluster.PassAsync(random.Between(5.Seconds(), 10.Seconds()));
         late.PauseOrResume();
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>Two workers that do the same map or the same reduce at the same time don't damage each other's files.</summary>
@@ -38,7 +38,7 @@ public sealed class LateScenarios
         string map = cluster.Watch.Running.First(task => task.Worker == slow.Node).Name;
         slow.PauseOrResume();
         await cluster.WhenAsync(
-            "the same map on another worker", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2, Limits.NextWorker);
+            Rules.NextWorker, "the same map on another worker", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2);
         cluster.Files.Latency = 500.Milliseconds();
         // The slow worker's map time is over, so it begins to write immediately, like the other one.
         await cluster.PassAsync(cluster.RandomFor(1).Between(1500.Milliseconds(), 2500.Milliseconds()));
@@ -51,11 +51,11 @@ public sealed class LateScenarios
         string reduce = cluster.Watch.Running.First(task => task.Worker == slow.Node && !task.IsMap).Name;
         slow.PauseOrResume();
         await cluster.WhenAsync(
-            "the same reduce on another worker", () => cluster.Watch.Running.Count(task => task.Name == reduce) >= 2, Limits.NextWorker);
+            Rules.NextWorker, "the same reduce on another worker", () => cluster.Watch.Running.Count(task => task.Name == reduce) >= 2);
         cluster.Files.Latency = 500.Milliseconds();
         await cluster.PassAsync(cluster.RandomFor(2).Between(TimeSpan.Zero, 800.Milliseconds()));
         slow.PauseOrResume();
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>A report that arrives twice, or seconds later in the next phase, counts only once.</summary>
@@ -65,7 +65,7 @@ public sealed class LateScenarios
     {
         cluster.Profile = Networks.TwiceAndLate;
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 6, reduces: 6));
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>The output is right although one message in ten is lost in each direction.</summary>
@@ -75,7 +75,7 @@ public sealed class LateScenarios
     {
         cluster.Profile = cluster.Unreliable;
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 8, reduces: 5));
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>The job ends although the coordinator also gives tasks to a worker that gets no replies.</summary>
@@ -85,9 +85,9 @@ public sealed class LateScenarios
     {
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 5));
         cluster.Draw(cluster.RandomFor(1)).CutAnswers();
-        await cluster.WhenAsync("the whole output", () => cluster.Watch.Missing.Count == 0, Limits.JobWithFaults);
+        await cluster.WhenAsync(Rules.JobWithFaults, "the whole output", () => cluster.Watch.Missing.Count == 0);
         cluster.EndFaults();
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
     }
 
     /// <summary>A worker that can't reach the coordinator for some seconds or minutes doesn't end, and works again later.</summary>
@@ -118,7 +118,7 @@ public sealed class LateScenarios
             cluster.Network.Heal();
         }
 
-        await cluster.FinishAsync(Limits.Job);
+        await cluster.FinishAsync(Rules.Job);
     }
 
     /// <summary>The job ends with the right output after a random mix of all faults.</summary>
@@ -130,6 +130,6 @@ public sealed class LateScenarios
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
         cluster.EndFaults();
-        await cluster.FinishAsync(Limits.JobWithFaults);
+        await cluster.FinishAsync(Rules.JobWithFaults);
     }
 }

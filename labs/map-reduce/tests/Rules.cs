@@ -1,0 +1,91 @@
+namespace Labs.MapReduceLab.Tests;
+
+/// <summary>The demands of the handout. A comment gives the reference's worst value in a soak.</summary>
+internal static class Rules
+{
+    public static readonly Rule RightCalls = Rule.Safety(
+        "right-calls",
+        "all",
+        "The map function gets the name and the text of an input file. The reduce function gets keys and values as the maps returned them.",
+        "wrong-call");
+
+    public static readonly Rule AllValues = Rule.Safety(
+        "all-values", "all", "The reduce function gets all values of its key in one call, and each value once.", "values-are-missing");
+
+    public static readonly Rule WholeFiles = Rule.Safety(
+        "whole-files", "all", "An output file is complete as soon as it exists.", "half-a-file");
+
+    public static readonly Rule RightOutput = Rule.Safety(
+        "right-output",
+        "all",
+        "An output file has the text of a sequential run, and stays. Another worker may replace it with an identical file.",
+        "wrong-output");
+
+    public static readonly Rule DoneWhenWritten = Rule.Safety(
+        "done-when-written", "all", "`IsDone` is true only when all output files exist.", "ended-too-early");
+
+    public static readonly Rule EndAfterJob = Rule.Safety(
+        "end-after-job", "all", "A worker's `RunAsync` completes only when the job is done, and `IsDone` is true.", "ended-too-early");
+
+    // 20.5 s. A worker may still be doing a task that was given to another one.
+    public static readonly TimeRule WorkersEnd = Rule.Within(
+        "workers-end", "all", "When the job is done, each worker ends within {}.", 60.Seconds(), "a-worker-never-ends");
+
+    // 14.1 s
+    public static readonly TimeRule Job = Rule.Within(
+        "job-ends",
+        "A",
+        "A job with a dozen tasks of a few seconds each ends within {}.",
+        60.Seconds(),
+        "the-job-never-ends");
+
+    // 6.1 s. A single worker takes twice as long as the limit.
+    public static readonly TimeRule TwelveMaps = Rule.Within(
+        "parallel-maps",
+        "A",
+        "Four workers run maps at the same time, and do 12 maps of 2 s within {}.",
+        12.Seconds(),
+        "one-after-the-other") with
+    {
+        OnlyStaged = "The limit is for one particular job. In the small jobs of a search, one worker may take all tasks.",
+    };
+
+    // An idle worker asks every 0.2 s.
+    public static readonly TimeRule NextPhase = Rule.Within(
+        "parallel-reduces",
+        "A",
+        "If there are enough tasks, all workers reduce within {} after the first reduce has begun.",
+        2.Seconds(),
+        "one-after-the-other") with
+    {
+        OnlyStaged = "The jobs of a search have too few reduces, and these are too short, for every worker to get one.",
+    };
+
+    // 5
+    public static readonly AmountRule Requests = Rule.AtMost(
+        "few-requests", "A", "On average, a worker sends at most {} requests a second.", 10, "budget");
+
+    public static readonly AmountRule OneWorker = Rule.AtMost(
+        "no-needless-work",
+        "all",
+        "A task goes to {} worker, and to one more each time its ten seconds are over. A task that is done is not given out again. A crash "
+            + "may cost three maps.",
+        1,
+        "budget");
+
+    // The coordinator has 11 s, and the idle worker asks every 0.2 s.
+    public static readonly TimeRule NextWorker = Rule.Within(
+        "next-worker",
+        "B",
+        "If a task is not done, an idle worker begins it at most {} after the previous one. Two late tasks don't delay each other.",
+        12500.Milliseconds(),
+        "the-job-never-ends");
+
+    // 75.9 s
+    public static readonly TimeRule JobWithFaults = Rule.Within(
+        "job-survives",
+        "B",
+        "A job ends within {} under any faults of this lab, as long as one worker remains.",
+        300.Seconds(),
+        "the-job-never-ends");
+}
