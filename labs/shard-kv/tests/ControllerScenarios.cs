@@ -24,13 +24,10 @@ public sealed class ControllerScenarios
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
             // The first time, this is too long for a controller that gives up after many attempts, or that pauses longer and longer.
             await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer);
-            Expect.Safety(
-                !change.IsCompleted,
-                $"{down} {(isLeaving ? "has left" : "has joined")}, but all of its servers are down; {Handout.See("two-owners")}");
+            Rules.OneOwner.Check(!change.IsCompleted, $"{down} {(isLeaving ? "has left" : "has joined")}, but all of its servers are down");
             var now = await cluster.AddController().QueryAsync();
-            Expect.Safety(
-                now.Number == before.Number,
-                $"a controller returns configuration {now.Number}, but the change to it is not complete; {Handout.See("wrong-configuration")}");
+            Rules.RightConfiguration.Check(
+                now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
             down.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);
             await cluster.GetAllAsync();
@@ -82,17 +79,17 @@ public sealed class ControllerScenarios
                 await RestartFromSnapshotsAsync(cluster);
             await cluster.ChangedAsync($"{second}", second.RecoverAsync());
             var after = await second.QueryAsync();
-            Expect.Safety(
+            Rules.RightConfiguration.Check(
                 (after.Number == before.Number && after.Owners.SequenceEqual(before.Owners))
                     || (after.Number == next.Number && after.Owners.SequenceEqual(next.Owners)),
                 $"a controller crashed while it made configuration {next.Number}, and after the recovery there is configuration {after.Number}, "
-                + $"but neither the old one nor the new one; {Handout.See("wrong-configuration")}");
+                + $"but neither the old one nor the new one");
             await cluster.GetAllAsync();
             var later = await second.QueryAsync();
-            Expect.Safety(
+            Rules.RightConfiguration.Check(
                 later.Number == after.Number,
                 $"after the recovery there is configuration {after.Number}, and a moment later configuration {later.Number}, so the recovery "
-                + $"returned too early; {Handout.See("wrong-configuration")}");
+                + $"returned too early");
 
             Task ChangeAsync() => before.Groups.Count == 2 ? first.LeaveAsync(group) : first.JoinAsync(group);
         }
@@ -135,7 +132,7 @@ public sealed class ControllerScenarios
                 await RestartFromSnapshotsAsync(cluster);
             await cluster.PassAsync(Limits.LateOrder);
             foreach (var key in load.Keys)
-                await cluster.WithinAsync(Limits.Rerouted, "a key after a late order", key, observer.GetAsync(key), Handout.See("no-answer"));
+                await cluster.WithinAsync(Rules.Rerouted, "a key after a late order", key, observer.GetAsync(key));
         }
 
         await cluster.ConcludeAsync(load.StopAsync());
@@ -156,8 +153,7 @@ public sealed class ControllerScenarios
         // Two groups join at the same time, before there is any configuration.
         Group[] founders = [cluster.AddGroup(), cluster.AddGroup()];
         List<Task> joins = [.. founders.Select(group => cluster.RunAsync(() => JoinAsync(cluster.AddController(), group)))];
-        await cluster.WithinAsync(
-            Limits.RivalControllers, "the first two joins", "at the same time", Task.WhenAll(joins), Handout.See("no-change"));
+        await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
         await cluster.StartAsync(0, 3);
         cluster.Patience = null;
         if (cluster.RandomFor(0).Next(2) == 0)
@@ -166,8 +162,7 @@ public sealed class ControllerScenarios
         load.Start(cluster.Clients);
         var groups = Enumerable.Range(0, 4).Select(_ => cluster.AddGroup()).ToList();
         List<Task> plans = [.. groups.Select(group => cluster.RunAsync(() => ComeAndGoAsync(cluster, group)))];
-        await cluster.WithinAsync(
-            Limits.RivalControllers, "the changes of four controllers", "that work at once", Task.WhenAll(plans), Handout.See("no-change"));
+        await cluster.WithinAsync(Rules.SlowChange, "the changes of four controllers", "that work at once", Task.WhenAll(plans));
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
@@ -203,9 +198,8 @@ public sealed class ControllerScenarios
             if (isDown)
             {
                 await cluster.PassAsync(100.Milliseconds());
-                Expect.Safety(
-                    !completion.IsCompleted,
-                    $"{successor} says that {joining} has joined, but all of its servers are down; {Handout.See("two-owners")}");
+                Rules.OneOwner.Check(
+                    !completion.IsCompleted, $"{successor} says that {joining} has joined, but all of its servers are down");
             }
 
             joining.RestartAll();
@@ -219,9 +213,9 @@ public sealed class ControllerScenarios
             cluster.EndFaults();
             await cluster.FinishAsync($"{old}", change);
             var now = await successor.QueryAsync();
-            Expect.Safety(
+            Rules.RightConfiguration.Check(
                 now.Groups.Any(group => group.Id == joining.Id),
-                $"{old} says that {joining} has joined, but configuration {now.Number} doesn't have it; {Handout.See("wrong-configuration")}");
+                $"{old} says that {joining} has joined, but configuration {now.Number} doesn't have it");
         }
 
         await cluster.ConcludeAsync(load.StopAsync());
@@ -284,10 +278,10 @@ public sealed class ControllerScenarios
     private static async Task CheckAsync(Controller controller, Group group, bool isIn)
     {
         var now = await controller.QueryAsync();
-        Expect.Safety(
+        Rules.RightConfiguration.Check(
             now.Groups.Any(member => member.Id == group.Id) == isIn,
             $"{controller} says that {group} has {(isIn ? "joined" : "left")}, but configuration {now.Number} {(isIn ? "doesn't have" : "still has")} "
-            + $"it; {Handout.See("wrong-configuration")}");
+            + $"it");
     }
 
     /// <summary>Waits for something that a node does, unless the node crashes.</summary>

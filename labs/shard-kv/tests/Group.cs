@@ -27,7 +27,7 @@ public sealed class Group : Cluster<Server>
     /// <summary>Waits until one server leads, and returns it.</summary>
     public async Task<Server> LeaderAsync()
     {
-        await UntilAsync(Limits.Election, "a leader of a group", Servers, () => Leader is not null, Handout.See("the-labs-below"));
+        await UntilAsync(Rules.Election, "a leader of a group", Servers, () => Leader is not null);
         return Leader!;
     }
 

@@ -46,9 +46,9 @@ internal static class LockedKeys
         cluster.Network.Heal();
         await TransactionScenarios.UseLockedAsync(cluster, writer, put);
         lost.Restart();
-        Expect.Safety(
+        Rules.Maybe.Check(
             await put is PutResult.Ok or PutResult.Maybe,
-            $"a put with the right version was told {await put}, but no other client has changed this key; {Handout.See("maybe")}");
+            $"a put with the right version was told {await put}, but no other client has changed this key");
     }
 
     /// <summary>Returns a new key of each group.</summary>

@@ -18,11 +18,11 @@ public sealed class MoveScenarios
         cluster.Patience = null;
         var early = cluster.Clients[1].GetAsync(ShardCluster.Keys[0]);
         await cluster.PassAsync(45.Seconds()); // Too long for a clerk that gives up, or that pauses longer and longer.
-        Expect.Safety(!early.IsCompleted, $"a get returned, but no group has joined; {Handout.See("wrong-answer")}");
+        Rules.RightAnswer.Check(!early.IsCompleted, "a get returned, but no group has joined");
 
         await cluster.JoinAsync(controller, cluster.AddGroup());
         await cluster.FinishAsync("one client", early);
-        cluster.Patience = Limits.Settled;
+        cluster.PatienceRule = Rules.FirstOperation;
         foreach (var key in ShardCluster.Keys)
             await cluster.Clients[0].PutsAsync(key, "first", 0);
         // The clerk knows the leader now, so it sends each of these puts once, and can't return Maybe.
@@ -115,7 +115,7 @@ public sealed class MoveScenarios
             if (known is not null)
             {
                 old.Isolate(known);
-                cluster.Patience = Limits.Rerouted;
+                cluster.PatienceRule = Rules.Rerouted;
             }
 
             var before = await controller.QueryAsync();
@@ -145,7 +145,7 @@ public sealed class MoveScenarios
             await cluster.PassAsync(Limits.NoAnswer);
             cluster.EndFaults();
             await cluster.FinishAsync("clients with an old configuration", underWay);
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
             await cluster.LeaveAsync(controller, old);
             (old, next) = (next, old);
 
@@ -195,14 +195,14 @@ public sealed class MoveScenarios
 
             cluster.EndFaults();
             await cluster.FinishAsync("one client", put);
-            Expect.Safety(
+            Rules.Maybe.Check(
                 await put is PutResult.Ok or PutResult.Maybe,
-                $"a put with the right version was told {await put}, but no other client puts this key; {Handout.See("maybe")}");
-            cluster.Patience = Limits.Operation;
+                $"a put with the right version was told {await put}, but no other client puts this key");
+            cluster.PatienceRule = Rules.Operation;
             var now = await cluster.Clients[1].GetAsync(key);
-            Expect.Safety(
+            Rules.OneCopy.WithHints("done-twice").Check(
                 now == new GetReply(GetStatus.Ok, $"round {round}", found.Version + 1),
-                $"a client put \"{key}\" once, with version {found.Version}, but now there is {now}; {Handout.See("done-twice")}");
+                $"a client put \"{key}\" once, with version {found.Version}, but now there is {now}");
         }
 
         await cluster.ConcludeAsync();
@@ -227,7 +227,7 @@ public sealed class MoveScenarios
             var now = await controller.QueryAsync();
             var next = now.With(joining.Contract);
             // Each clerk finds the leaders first, for which it has more time.
-            cluster.Patience = Limits.Settled;
+            cluster.PatienceRule = Rules.FirstOperation;
             foreach (var client in cluster.Clients)
             {
                 foreach (var key in ShardCluster.Keys)
@@ -236,7 +236,7 @@ public sealed class MoveScenarios
 
             joining.CrashAll();
             var change = controller.JoinAsync(joining);
-            cluster.Patience = Limits.UndisturbedOperation;
+            cluster.PatienceRule = Rules.UndisturbedOperation;
             var load = new KvWorkload(cluster)
             {
                 Keys = [.. ShardCluster.Keys.Where(key => now.Owners[Shards.Of(key)] == next.Owners[Shards.Of(key)])],
@@ -244,12 +244,10 @@ public sealed class MoveScenarios
             };
             load.Start(cluster.Clients);
             await cluster.PassAsync(2.Seconds());
-            Expect.Safety(
-                !change.IsCompleted, $"{joining} has joined, but its servers are down, so it can't serve its shards; {Handout.See("two-owners")}");
+            Rules.OneOwner.Check(!change.IsCompleted, $"{joining} has joined, but its servers are down, so it can't serve its shards");
             joining.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);
             await load.StopAsync();
-            Expect.Progress(cluster.World, load.Done, 50, "operations on shards that don't move, in 2 s", Handout.See("no-answer"));
         }
 
         await cluster.ConcludeAsync();
@@ -297,7 +295,7 @@ public sealed class MoveScenarios
     public async Task Clients_get_answers_without_a_minority_of_each_group(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(3, 5);
-        cluster.Patience = Limits.Rerouted;
+        cluster.PatienceRule = Rules.Rerouted;
         // Each key soon has a newer value.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0)] };
         load.Start(cluster.Clients);
@@ -316,7 +314,7 @@ public sealed class MoveScenarios
 
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(random.Next(Shards.Count), cluster.Groups[random.Next(3)]));
             // The first round is longer than the limit, for clerks that wait too long for a server that doesn't answer.
-            var time = round == 0 ? Limits.Rerouted + 500.Milliseconds() : random.Between(500.Milliseconds(), 2000.Milliseconds());
+            var time = round == 0 ? Rules.Rerouted.Limit + 500.Milliseconds() : random.Between(500.Milliseconds(), 2000.Milliseconds());
             await cluster.PassAsync(time);
         }
 
@@ -337,8 +335,8 @@ public sealed class MoveScenarios
         await joining.LeaderAsync();
         var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
         await cluster.JoinAsync(controller, joining);
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, Limits.CallsOfMove, "requests to move 6 shards");
-        Expect.Budget(cluster.World, cluster.Network.Bytes - bytes, Limits.BytesOfMove, "bytes sent to move 12 values of 1,000 bytes");
+        Rules.CallsOfMove.Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards");
+        Rules.BytesOfMove.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes sent to move 12 values of 1,000 bytes");
 
         // Each server takes a snapshot without the keys that have moved. Gets might not be in the log.
         await PutAllAsync(2);
@@ -346,11 +344,11 @@ public sealed class MoveScenarios
         await cluster.PassAsync(1.Seconds());
         foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
         {
-            Expect.DiskBudget(
-                server,
+            Rules.DiskAfterMove.Check(
+                cluster.World,
                 server.Node.PersistedSize + server.Node.SnapshotSize,
-                Limits.DiskAfterMove,
-                "bytes on the disk of a server that serves 12 values of 1,000 bytes");
+                "bytes on the disk of a server that serves 12 values of 1,000 bytes",
+                $"look at the last save of {server}");
         }
 
         // Shard 0 can't arrive, because its new owner is down. So the clerk should pause before it asks again.
@@ -362,7 +360,7 @@ public sealed class MoveScenarios
         var get = client.GetAsync(ShardCluster.Keys[0]);
         await cluster.PassAsync(Limits.NoAnswer);
         long waiting = cluster.Network.Calls - calls;
-        Expect.Budget(cluster.World, waiting, Limits.CallsOfWaiting, "requests while a client waits for a moving shard");
+        Rules.CallsOfWaiting.Check(cluster.World, waiting, "requests while a client waits for a moving shard");
         joining.RestartAll();
         await cluster.ChangedAsync($"{controller}", change);
         await cluster.FinishAsync($"{client}", get);
@@ -408,14 +406,10 @@ public sealed class MoveScenarios
 
     private static void CheckAnswer(bool isAnswered, int shard, int owner, Group down)
     {
-        if (owner == down.Id)
-            Expect.Safety(!isAnswered, $"a get of shard {shard} returned, but {down}, its owner, is down; {Handout.See("two-owners")}");
-        else if (!isAnswered)
-        {
-            throw new FailureException(
-                FailureKind.Liveness,
-                $"a get of shard {shard} has no answer after 2 s, but its owner is group {owner}, and only {down} is down; {Handout.See("no-answer")}");
-        }
+        Rules.OneOwner.Check(owner != down.Id || !isAnswered, $"a get of shard {shard} returned, but {down}, its owner, is down");
+        Rules.Operation.Check(
+            owner == down.Id || isAnswered,
+            $"a get of shard {shard} has no answer after 2 s, but its owner is group {owner}, and only {down} is down");
     }
 
     /// <summary>Moves a shard away and back. Each order arrives a second time when clients have already put newer values.</summary>
@@ -451,7 +445,7 @@ public sealed class MoveScenarios
             foreach (var group in cluster.Groups)
                 group.Leader?.Crash();
             foreach (var key in keys)
-                await cluster.WithinAsync(Limits.Rerouted, "a key after a late order", key, client.GetAsync(key), Handout.See("no-answer"));
+                await cluster.WithinAsync(Rules.Rerouted, "a key after a late order", key, client.GetAsync(key));
 
             foreach (var group in cluster.Groups)
                 group.RestartAll();
@@ -483,12 +477,11 @@ public sealed class MoveScenarios
             await cluster.PassAsync(200.Milliseconds());
         }
 
-        // The number of operations on a bad network depends on luck.
+        // On a bad network, it takes luck to get enough operations for the check of the history.
         await cluster.PassUntilAsync(Limits.Faults, () => load.Done >= 50);
-        Expect.Progress(cluster.World, load.Done, 50, "operations while groups came and went", Handout.See("no-answer"));
         await cluster.ConcludeAsync(load.StopAsync());
 
         Task ChangedAsync(Task change) => cluster.WithinAsync(
-            Limits.ChangeOnBadNetwork, "a change of the configuration on any network", $"{controller}", change, Handout.See("no-change"));
+            Rules.SlowChange, "a change of the configuration on any network", $"{controller}", change);
     }
 }

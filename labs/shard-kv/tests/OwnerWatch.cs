@@ -18,7 +18,7 @@ internal sealed class OwnerWatch(IReadOnlyList<Group> groups)
         foreach (var (other, (_, shards)) in _served.Where(entry => entry.Key != group))
         {
             int[] common = [.. served.Intersect(shards)];
-            Expect.Safety(common.Length == 0, $"{group} and {other} both serve shard {common.FirstOrDefault()}; {Handout.See("two-owners")}");
+            Rules.OneOwner.Check(common.Length == 0, $"{group} and {other} both serve shard {common.FirstOrDefault()}");
         }
     }
 }

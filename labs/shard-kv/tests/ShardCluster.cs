@@ -15,14 +15,9 @@ public sealed class ShardCluster : Cluster
         : base(trial)
     {
         _trial = trial;
-        Patience = Limits.Operation;
+        PatienceRule = Rules.Operation;
         Store = World.AddGroup("store", 1, (node, _) => new StoreProgram(node))[0];
-        History = new VersionedHistory(World, anchor => Handout.See(anchor switch
-        {
-            "never-put" => "wrong-answer",
-            "done-or-not" => "maybe",
-            _ => anchor,
-        }));
+        History = new VersionedHistory(World, Rules.OfHistory);
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)
             : null);
@@ -84,10 +79,10 @@ public sealed class ShardCluster : Cluster
         AddClients(clients);
         for (var i = 0; i < groups; i++)
             await JoinAsync(controller, AddGroup());
-        Patience = Limits.Settled;
+        PatienceRule = Rules.FirstOperation;
         foreach (var key in Keys)
             await _clients[0].PutsAsync(key, "first", 0);
-        Patience = Limits.Operation;
+        PatienceRule = Rules.Operation;
         return controller;
     }
 
@@ -107,7 +102,7 @@ public sealed class ShardCluster : Cluster
 
     /// <summary>Waits for a change while all groups are up.</summary>
     public Task ChangedAsync(string of, Task change) =>
-        WithinAsync(Limits.Change, "a change of the configuration", of, change, Handout.See("no-change"));
+        WithinAsync(Rules.Change, "a change of the configuration", of, change);
 
     private async Task ChangeAsync(Controller controller, Func<Configuration, Configuration> expected, Func<Task> change)
     {
@@ -116,10 +111,10 @@ public sealed class ShardCluster : Cluster
         Check(await controller.QueryAsync(), expected(before));
     }
 
-    private static void Check(Configuration found, Configuration expected) => Expect.Safety(
+    private static void Check(Configuration found, Configuration expected) => Rules.RightConfiguration.Check(
         found.Number == expected.Number && found.Owners.SequenceEqual(expected.Owners)
             && found.Groups.Select(group => group.Id).SequenceEqual(expected.Groups.Select(group => group.Id)),
-        $"after the change the controller returns {Text(found)} instead of {Text(expected)}; {Handout.See("wrong-configuration")}");
+        $"after the change the controller returns {Text(found)} instead of {Text(expected)}");
 
     internal static string Text(Configuration configuration) =>
         $"configuration {configuration.Number} with the owners {string.Join(' ', configuration.Owners)}";
@@ -136,7 +131,7 @@ public sealed class ShardCluster : Cluster
 
     /// <summary>Waits for everything that was under way at the end of the faults.</summary>
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
-        WithinAsync(Limits.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay), Handout.See("no-answer"));
+        WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
     /// <summary>Ends all faults, crashes each group's leader, gets all keys, and checks that all operations are linearizable.</summary>
     public async Task ConcludeAsync(params IReadOnlyList<Task> underWay)
@@ -144,7 +139,7 @@ public sealed class ShardCluster : Cluster
         EndFaults();
         Patience = null;
         await FinishAsync("all clients", underWay);
-        Patience = Limits.AfterFaults;
+        PatienceRule = Rules.AfterFaults;
         foreach (var group in _groups)
             (await group.LeaderAsync()).Crash();
         await GetAllAsync();

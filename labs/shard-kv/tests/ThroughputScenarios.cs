@@ -27,7 +27,7 @@ public sealed class ThroughputScenarios
             cluster.World.Tell($"{(groups == 1 ? "1 group does" : $"{groups} groups do")} {last / Length.TotalSeconds:N0} operations a second");
         }
 
-        Expect.Progress(cluster.World, last, 4 * first, "operations by 8 groups in 1 s", Handout.See("one-group-does-it-all"));
+        Rules.Speedup.Times(first).Check(cluster.World, last, "operations by 8 groups in 1 s");
         await cluster.FinishAsync("one client", cluster.RunAsync(() => PutOldVersionsAsync(cluster, controller)));
         await cluster.ConcludeAsync();
     }

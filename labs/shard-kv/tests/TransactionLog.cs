@@ -108,21 +108,18 @@ internal sealed class TransactionLog(ShardCluster cluster)
                 cluster.World.NoteOperation(shown.Client.Node, "conflict", anomaly.Summary, shown.Key, shown.Began, shown.Ended);
         }
 
-        string reason = $"{anomaly.Summary}; {Handout.See("not-serializable")}";
         // No fault excuses this failure, so it is valid even in a shrunk run.
         var told = anomaly.Tell(transaction => $"client {transaction.Client}: ", time => TraceText.Time(TimeSpan.FromTicks(time)));
-        cluster.World.Fail(FailureKind.Safety, reason, string.Join('\n', told));
-        throw new FailureException(FailureKind.Safety, reason);
+        throw Rules.Serializable.Fail(cluster.World, anomaly.Summary, string.Join('\n', told));
     }
 
     // Versions only rise.
     private async Task CheckRefusalAsync(Client client, string key, long version)
     {
         var (_, _, found) = await ReadAsync(client, key);
-        Expect.Safety(
+        Rules.RightAnswer.Check(
             found != version,
-            $"{client} puts \"{key}\" with version {version} and is told {PutResult.VersionMismatch}, but then it gets this version; "
-            + Handout.See("wrong-answer"));
+            $"{client} puts \"{key}\" with version {version} and is told {PutResult.VersionMismatch}, but then it gets this version");
     }
 
     private async Task<T> RunAsync<T>(Client client, string text, string key, Task<T> coming)
@@ -130,7 +127,11 @@ internal sealed class TransactionLog(ShardCluster cluster)
         var world = cluster.World;
         int began = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", $"{client} {text}", key) : 0;
         if (cluster.Patience is { } patience)
-            await cluster.WithinAsync(patience, "the end of an operation", $"{client} {text}", coming, Handout.See("no-answer"));
+        {
+            var rule = cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
+            await cluster.WithinAsync(rule, "the end of an operation", $"{client} {text}", coming);
+        }
+
         var told = await coming;
         if (world.Tester.IsLogging)
             _lastOf[client] = (key, began, world.NoteOperation(client.Node, "return", $"{client} {text}, and is told {told}", key, began));
@@ -143,7 +144,7 @@ internal sealed class TransactionLog(ShardCluster cluster)
         foreach (string word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!long.TryParse(word, CultureInfo.InvariantCulture, out long value))
-                throw Expect.Unsafe(cluster.World, $"{client} reads \"{text}\" in \"{key}\", which no client has put; {Handout.See("wrong-answer")}");
+                throw Rules.RightAnswer.Fail(cluster.World, $"{client} reads \"{text}\" in \"{key}\", which no client has put");
             list.Add(value);
         }
 

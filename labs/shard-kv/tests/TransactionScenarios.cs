@@ -39,20 +39,20 @@ public sealed class TransactionScenarios
             bool isLossy = round % 2 == 1;
             if (isLossy)
                 await LoseAnswersAsync(cluster, client);
-            var limit = isLossy || isMoving ? Limits.AfterFaults : Limits.Operation;
-            await cluster.WithinAsync(limit, "the end of several puts", $"{client}", coming, Handout.See("no-answer"));
+            var limit = isLossy || isMoving ? Rules.AfterFaults : Rules.Operation;
+            await cluster.WithinAsync(limit, "the end of several puts", $"{client}", coming);
             bool isDone = await coming;
-            Expect.Safety(
+            Rules.AllOrNothing.Check(
                 isDone == (wrong < 0),
                 $"{client} is alone, and {(wrong < 0 ? "all versions are right" : $"the version of \"{keys[wrong]}\" is wrong")}, but {(isMoving ? "while a group joins, " : "")}several puts "
-                + $"return {isDone}; {Handout.See("several-puts")}");
+                + $"return {isDone}");
             await change;
             foreach (var put in puts.Where(put => isDone && put.Value is not null))
                 held[put.Key] = new GetReply(GetStatus.Ok, put.Value!, put.Version + 1);
             foreach (var key in Lists)
             {
-                var found = await GetAsync(cluster, key, Limits.Operation);
-                Expect.Safety(found == held[key], $"\"{key}\" holds {found} instead of {held[key]}; {Handout.See("several-puts")}");
+                var found = await GetAsync(cluster, key, Rules.Operation);
+                Rules.AllOrNothing.Check(found == held[key], $"\"{key}\" holds {found} instead of {held[key]}");
             }
         }
 
@@ -81,21 +81,21 @@ public sealed class TransactionScenarios
             for (var i = 0; i < 10; i++)
             {
                 bool isAloneDone = await log.TransactAsync(cluster.Clients[0], [.. own[false]], _ => true);
-                Expect.Safety(isAloneDone, $"a transaction on the other group's keys failed while {down} was down; {Handout.See("several-puts")}");
+                Rules.AllOrNothing.Check(isAloneDone, $"a transaction on the other group's keys failed while {down} was down");
             }
 
             await cluster.PassAsync(Limits.NoAnswer);
-            Expect.Safety(
-                !common.IsCompleted || !await common, $"a transaction on keys of {down} was done, but the group is down; {Handout.See("several-puts")}");
+            Rules.AllOrNothing.Check(
+                !common.IsCompleted || !await common, $"a transaction on keys of {down} was done, but the group is down");
             down.RestartAll();
             await cluster.FinishAsync("a transaction on both groups", common);
             bool isDone = await common;
             foreach (var key in both)
             {
-                var found = await GetAsync(cluster, key, Limits.AfterFaults);
-                Expect.Safety(
+                var found = await GetAsync(cluster, key, Rules.AfterFaults);
+                Rules.AllOrNothing.Check(
                     found.Status == (isDone ? GetStatus.Ok : GetStatus.NoKey),
-                    $"two puts at one instant return {isDone}, but \"{key}\" holds {found}; {Handout.See("several-puts")}");
+                    $"two puts at one instant return {isDone}, but \"{key}\" holds {found}");
             }
         }
 
@@ -293,17 +293,17 @@ public sealed class TransactionScenarios
     }
 
     /// <summary>Gets a key that no other client uses.</summary>
-    private static async Task<GetReply> GetAsync(ShardCluster cluster, string key, TimeSpan within)
+    private static async Task<GetReply> GetAsync(ShardCluster cluster, string key, TimeRule within)
     {
         var client = cluster.Clients[0];
         var coming = client.LookAsync(key);
-        await cluster.WithinAsync(within, "the end of an operation", $"{client} gets \"{key}\"", coming, Handout.See("no-answer"));
+        await cluster.WithinAsync(within, "the end of an operation", $"{client} gets \"{key}\"", coming);
         return await coming;
     }
 
     /// <summary>Waits until a client has used keys that a silent client has locked.</summary>
     internal static Task UseLockedAsync(ShardCluster cluster, Client client, Task use) => cluster.WithinAsync(
-        Limits.OldLocks, "the use of keys that a silent client has locked", $"{client}", use, Handout.See("no-answer"));
+        Rules.OldLocks, "the use of keys that a silent client has locked", $"{client}", use);
 
     /// <summary>Crashes the leader of a transaction's home right after it has told the decision, and pauses the client. Another client must
     /// get the same decision from the next leader.</summary>
@@ -353,8 +353,8 @@ public sealed class TransactionScenarios
         await cluster.ChangedAsync($"{controller}", change);
         var (calls, start) = (cluster.Network.Calls, cluster.World.Now);
         await UseLockedAsync(cluster, other, log.ReadAsync(other, keys));
-        long allowed = Limits.CallsForLocks * (1 + (long)(cluster.World.Now - start).TotalSeconds);
-        Expect.Budget(cluster.World, cluster.Network.Calls - calls, allowed, "requests while a client waits for locked keys");
+        Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
+            .Check(cluster.World, cluster.Network.Calls - calls, "requests while a client waits for locked keys");
         cluster.EndFaults();
         await cluster.FinishAsync($"{slow}", transaction);
     }
@@ -449,8 +449,7 @@ public sealed class TransactionScenarios
         await cluster.PassAsync(random.Between(0.Milliseconds(), 100.Milliseconds()));
         var both = Task.WhenAll(first, log.TransactAsync(near, reads, key => !appended.Contains(key)));
         var all = Task.WhenAll(both, LookAsync(cluster.Clients[2], lists), LookAsync(cluster.Clients[3], [lists[1], lists[0]]));
-        await cluster.WithinAsync(
-            Limits.OldLocks, "the end of two transactions on the same keys", $"{distant} and {near}", all, Handout.See("no-answer"));
+        await cluster.WithinAsync(Rules.OldLocks, "the end of two transactions on the same keys", $"{distant} and {near}", all);
 
         async Task LookAsync(Client client, string[] keys)
         {
@@ -485,7 +484,8 @@ public sealed class TransactionScenarios
 
         cluster.EndFaults();
         await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - before >= least);
-        Expect.Progress(cluster.World, log.Committed - before, least, "transactions while the clients worked", Handout.See("no-answer"));
+        Rules.Transactions.Times(least / Rules.Transactions.Limit)
+            .Check(cluster.World, log.Committed - before, "transactions while the clients worked");
         await cluster.FinishAsync("all clients", load.StopAsync(), stop?.Invoke() ?? Task.CompletedTask);
         await cluster.ConcludeAsync();
         // The second reads show half a transaction, whichever half is missing.

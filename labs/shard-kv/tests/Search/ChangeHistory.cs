@@ -99,14 +99,14 @@ internal sealed class ChangeHistory(ShardCluster cluster)
         int asked = ++_moment;
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
-            throw Expect.Unsafe(cluster.World, $"{controller} returns null instead of a configuration; {Handout.See("wrong-configuration")}");
+            throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
         var attempts = Since(before.Asked).ToList();
-        if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => Sleeper(attempt, from, to) is null))
+        if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => DownGroup(attempt, from, to) is null))
         {
-            Group? sleeper = null;
+            Group? down = null;
             bool isEarly = Leads(before.Configuration, found, attempts, made, (attempt, from, to) =>
             {
-                sleeper ??= Sleeper(attempt, from, to);
+                down ??= DownGroup(attempt, from, to);
                 return true;
             });
             var others = attempts.Select(attempt => attempt.Change).Where(change => change != made).Distinct().ToList();
@@ -114,9 +114,10 @@ internal sealed class ChangeHistory(ShardCluster cluster)
             string instead = others.Count == 0
                 ? $" instead of {Text(made?.After(before.Configuration) ?? before.Configuration)}"
                 : $", which can't follow from {Text(before.Configuration)}, even with {string.Join(" and ", others)} under way";
-            throw Expect.Unsafe(cluster.World, isEarly
-                ? $"{told}, but {sleeper} must give or take a shard, and has been down since the change began; {Handout.See("two-owners")}"
-                : $"{told}{instead}; {Handout.See("wrong-configuration")}");
+            throw isEarly
+                ? Rules.OneOwner.Fail(
+                    cluster.World, $"{told}, but {down} must give or take a shard, and has been down since the change began")
+                : Rules.RightConfiguration.Fail(cluster.World, $"{told}{instead}");
         }
 
         if ((found.Number, asked).CompareTo((Known.Number, _known.Asked)) > 0)
@@ -124,7 +125,7 @@ internal sealed class ChangeHistory(ShardCluster cluster)
     }
 
     /// <summary>Returns a group that must give or take a shard, but has not run since the change began.</summary>
-    private Group? Sleeper(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
+    private Group? DownGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
         TurnsOf(group) == attempt.Turns[group.Id - 1]
         && from.Owners.Zip(to.Owners).Any(owners => owners.First == group.Id != (owners.Second == group.Id)));
 

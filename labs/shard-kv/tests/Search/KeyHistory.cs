@@ -23,7 +23,7 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
         var get = Begin(client, [new(key, null, 0)], $"gets {Quote(key)}", null);
         var reply = await (hasTransactions ? client.LookAsync(key) : client.GetAsync(key));
         if (reply is not { Value: not null } || reply.Status == GetStatus.Ok != reply.Version > 0)
-            throw Unsafe($"{get.Text} and is told {reply?.ToString() ?? "null"}, which no key can have", "wrong-answer");
+            throw Rules.RightAnswer.Fail(_world, $"{get.Text} and is told {reply?.ToString() ?? "null"}, which no key can have");
         get.Puts = [new(key, reply.Value, reply.Version)];
         End(get, Claim.Found, Describe(get.Puts[0]));
         Learn(key, reply.Version);
@@ -70,13 +70,13 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {Describe(order.Keys.GetValueOrDefault(put.Key))}");
         bool isGivenUp = blocked is { IsTransaction: true, Claims: Claim.Refused };
         string reason = $"no order of the operations explains that {blocked}: in the longest order that works, {string.Join(", ", keys)}"
-            + $"{(isGivenUp ? ", and no other client was in the way" : "")}; "
-            + Handout.See(isGivenUp ? "several-puts" : hasTransactions ? "not-serializable" : "not-linearizable");
+            + $"{(isGivenUp ? ", and no other client was in the way" : "")}";
+        var rule = isGivenUp ? Rules.AllOrNothing : hasTransactions ? Rules.Serializable : Rules.OneCopy;
         if (hasTransactions)
             _world.NoteOperation(blocked.Client.Node, "conflict", reason, blocked.Puts[0].Key, blocked.Events.Began, blocked.Events.Ended);
-        var violation = Violation.Read(reason) with { Topic = ViolationTopic.Order };
+        var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
         _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
-        throw new FailureException(FailureKind.Safety, reason);
+        throw rule.Broken(reason);
     }
 
     private static string Quote(string text) => StepWord.Text.Write(text);
@@ -115,6 +115,4 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
         if (hasTransactions && _world.Tester.IsLogging)
             operation.Events = (began, _world.NoteOperation(operation.Client.Node, "return", operation.Text, operation.Puts[0].Key, began));
     }
-
-    private FailureException Unsafe(string what, string anchor) => Expect.Unsafe(_world, $"{what}; {Handout.See(anchor)}");
 }

@@ -12,8 +12,9 @@ internal sealed class KeyOrder
     // A key's last write is the one with the highest version, so the operations that have written determine the state.
     private readonly HashSet<(BigInteger Done, BigInteger Written)> _tried = [];
     private readonly List<KeyOperation> _order = [];
+    private readonly bool[] _isDone;
 
-    private KeyOrder(IReadOnlyList<KeyOperation> operations) => _operations = operations;
+    private KeyOrder(IReadOnlyList<KeyOperation> operations) => (_operations, _isDone) = (operations, new bool[operations.Count]);
 
     /// <summary>The order that explains the results for the longest time.</summary>
     public IReadOnlyList<KeyOperation> Longest { get; private set; } = [];
@@ -37,23 +38,40 @@ internal sealed class KeyOrder
     {
         if (!_tried.Add((done, written)))
             return false;
-        List<int> left = [.. Enumerable.Range(0, _operations.Count).Where(i => (done >> i).IsEven)];
+        var (candidates, due) = Candidates();
         // The operations of crashed clients need no place.
-        if (left.Select(i => _operations[i]).MinBy(operation => operation.Returned) is not { } due || due.Returned == TimeSpan.MaxValue)
+        if (due is null || due.Returned == TimeSpan.MaxValue)
             return true;
         if (Blocked is null || (due.Returned, _order.Count).CompareTo((Blocked.Returned, Longest.Count)) > 0)
             (Blocked, Longest, Keys) = (due, [.. _order], keys);
-        foreach (int i in left.TakeWhile(i => _operations[i].Called < due.Returned))
+        foreach (int i in candidates.TakeWhile(i => _operations[i].Called < due.Returned))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
             if (operation.Apply(keys) is not { } next || (next == keys && operation.Returned == TimeSpan.MaxValue))
                 continue;
             _order.Add(operation);
+            _isDone[i] = true;
             if (Extend(done | bit, next == keys ? written : written | bit, next))
                 return true;
+            _isDone[i] = false;
             _order.RemoveAt(_order.Count - 1);
         }
 
         return false;
+    }
+
+    // Finds the operation without a place that returns first, and those that may come before it.
+    private (List<int> Candidates, KeyOperation? Due) Candidates()
+    {
+        (List<int> candidates, KeyOperation? due) = ([], null);
+        for (int i = 0; i < _operations.Count && (due is null || _operations[i].Called < due.Returned); i++)
+        {
+            if (_isDone[i])
+                continue;
+            candidates.Add(i);
+            due = due is null || _operations[i].Returned < due.Returned ? _operations[i] : due;
+        }
+
+        return (candidates, due);
     }
 }

@@ -30,6 +30,7 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
         () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Endings[Old].Trim()}' or '{Endings[TooHigh].Trim()}'")
     {
         Examples = ["\"x\" in \"k1\""],
+        ChangeTexts = (put, change) => put with { Value = put.Value is null ? null : change(put.Value), Key = change(put.Key) },
     };
 
     // Commas separate the puts of a transaction.

@@ -1,259 +1,455 @@
-using Labs.KvRaftLab;
-
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The fault model and the steps of the search, with three groups, three clients, and the controllers of a part.</summary>
-/// <remarks>It sees only the results of operations, and who sends a message to whom. Progress is demanded only at the end, after all
-/// faults.</remarks>
-internal sealed partial class ShardSearch : PlanSearch
+/// <summary>Draws plans. A change or a transaction is a chain of messages, so the plan often interrupts an operation at one of them.
+/// Meanwhile, others use and move the same few keys, and old requests arrive again. Then the operation goes on.</summary>
+internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
-    private readonly ShardCluster _cluster;
-    private readonly (bool Recovery, bool Rivals, bool Transactions) _has;
-    private readonly IReadOnlyList<Group> _groups;
-    private readonly IReadOnlyList<Server> _servers;
-    private readonly IReadOnlyList<Client> _clients;
-    private readonly IReadOnlyList<Controller> _controllers;
-    private readonly Controller? _observer;
-    private readonly KeyHistory _history;
-    private readonly ChangeHistory _changes;
-    private readonly HashSet<Group> _shutDown = [];
-    private readonly HashSet<Client> _hindered = [];
-    private readonly Action<Client, string> _get;
-    private readonly Action<Client, PlannedPut> _put;
-    private readonly Action<Client, IReadOnlyList<PlannedPut>> _putAll;
-    private readonly Action<Controller, Group> _join;
-    private readonly Action<Controller, Group> _leave;
-    private readonly Action<Controller, int, Group> _move;
-    private readonly Action<Controller> _recover;
-    private readonly Action _query;
-    private readonly Action<Group> _restart;
-    private readonly Action<Group> _retire;
-    private readonly Action _awaitLeaders;
-    private readonly Action<TimeSpan, NodeHandle> _await;
+    // The numbers of requests among which these operations are interrupted: about as many as the reference sends.
+    private const int RequestsOfMove = 7;
+    private const int RequestsOfRecovery = 6;
+    private const int RequestsOfLeave = 4;
 
-    // It rises whenever a fault begins or ends, and with each change.
-    private int _disturbances;
+    private static readonly string AllUnusual = string.Concat(UnusualTexts.All);
 
-    public ShardSearch(ShardCluster cluster, char part)
-        : base(cluster)
+    // Long enough for a usual resend, and for a clerk that waits for a few seconds before it releases an old lock.
+    private static readonly TimeSpan ShortWait = 450.Milliseconds();
+    private static readonly TimeSpan LongWait = 5.Seconds();
+    private static readonly TimeSpan Instant = 25.Milliseconds();
+
+    private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
+    private readonly List<Drawn> _drawn = [];
+    private readonly Stack<Drawn> _interrupted = [];
+    private IReadOnlyList<string> _keys = [];
+    private IReadOnlyList<Group> _used = [];
+    private IReadOnlyList<Action> _moves = [];
+    private IReadOnlyList<Action> _movesMeanwhile = [];
+    private IReadOnlyList<Action<SearchMessage>> _interruptions = [];
+    private (int Interrupt, int Race, int Equal, int Check, int Read, int Old) _percent;
+    private Action? _firstMeanwhile;
+    private bool _isInterleaving;
+    private int _movesLeft;
+    private int _outagesLeft;
+    private int _transactionsMeanwhile;
+    private int _values;
+
+    protected override void Draw()
     {
-        (_cluster, _has) = (cluster, (part is 'B' or 'C', part == 'C', part == 'D'));
-        (cluster.Patience, cluster.LogLimit) = (null, new Dice(cluster.RandomFor(0)).OneOf(500, 1500, 4000));
-        World.Tell($"a snapshot is due at {cluster.LogLimit} bytes");
-        _groups = [.. Enumerable.Range(0, 3).Select(_ => cluster.AddGroup(cluster.DrawnGroupSize))];
-        _controllers = [.. Enumerable.Range(0, _has.Rivals ? 3 : 1).Select(_ => cluster.AddController())];
-        _observer = _has.Recovery ? cluster.AddController() : null;
-        cluster.AddClients(3);
-        (_servers, _clients) = ([.. _groups.SelectMany(group => group.Servers)], cluster.Clients);
-        (_history, _changes) = (new(cluster, _has.Transactions), new(cluster));
-        AllowFaults();
-
-        var (client, controller) = (StepWord.OneOf(_clients), StepWord.OneOf(_controllers));
-        var (group, shard) = (StepWord.Choice("GROUP", _groups, one => $"{one}"), StepWord.Number(0, Shards.Count - 1));
-        _get = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Operate(one, () => _history.GetAsync(one, key)));
-        _put = Steps.Define("{} puts {}", client, PlannedPut.Word, (one, put) => Operate(one, () => PutAsync(one, put)));
-        _putAll = Steps.Define("{} puts at one instant {}", client, StepWord.ListOf(PlannedPut.Word), PutAll);
-        _join = Steps.Define("{} lets {} join", controller, group, (one, joining) => Make(one, new Change.Join(joining)));
-        _leave = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => Make(one, new Change.Leave(leaving)));
-        _move = Steps.Define("{} moves shard {} to {}", controller, shard, group, (by, moved, to) => Make(by, new Change.Move(moved, to)));
-        _recover = Steps.Define("{} completes the change under way", controller, Recover);
-        _query = Steps.Define("an operator reads the configuration", Query);
-        _restart = Steps.Define("restart {}", group, RestartServers);
-        _retire = Steps.Define("shut down {}", group, ShutDown);
-        _awaitLeaders = Steps.Define("wait for the elections", () => Time.WaitUntil(Limits.Election, HaveElected));
-        _await = Steps.Define(
-            "wait up to {} for {}",
-            StepWord.Time,
-            StepWord.OneOf<NodeHandle>([.. _clients, .. _controllers]),
-            (time, one) => Time.WaitUntil(time, () => !IsAtWork(one)));
-        DefineStarts();
-        NameSituations();
-    }
-
-    protected override async Task FinishAsync()
-    {
-        Repair();
-        // The wrong answers so far explain more than a missing one.
-        _history.Check();
-        await _cluster.UntilAsync(
-            _has.Rivals ? Limits.RivalControllers : Limits.AfterFaults,
-            $"the pending change{(_has.Rivals ? "s" : "")} after all faults",
-            string.Join(", ", _controllers.Where(controller => !IsReady(controller))),
-            () => _controllers.All(IsReady),
-            Handout.See("no-change"));
-        var last = _controllers[0];
-        await _cluster.ChangedAsync($"{last}", _changes.NeedsRecovery ? _changes.RecoverAsync(last) : _changes.QueryAsync(last));
-        if (_changes.Known.Groups.Count == 0)
-            await _cluster.ChangedAsync($"{last}", MakeAsync(last, new Change.Join(_groups[0])));
-        await WithinAsync("all clients", Operations);
-
-        // Each clerk may still know another configuration.
-        List<string> keys = [.. _history.Keys.DefaultIfEmpty(ShardCluster.Keys[0])];
-        foreach (var client in _clients)
+        DrawKeys();
+        _used = [.. Dice.Shuffled(Groups).Take(Dice.Pick(Odds.Groups))];
+        AwaitLeaders();
+        foreach (var group in _used.Take(Dice.Chance(_odds.FirstJoins) ? Dice.Pick(_odds.JoinedGroups) : 0))
         {
-            foreach (string key in keys)
-                await WithinAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
-            if (client == _clients[0])
-                await WithinAsync($"{client} puts a last value", PutLastAsync(client, keys));
+            JoinStep(Controllers[0], group);
+            if (IsAtWork(Controllers[0]))
+                AwaitStep(LongWait, Controllers[0]);
         }
 
-        _history.Check();
-    }
-
-    private void AllowFaults()
-    {
-        const Harm Delays = Harm.Messages | Harm.Cut | Harm.Pause | Harm.Drift;
-        Faults.Allow(Delays | Harm.Crash, _servers);
-        Faults.Allow(Delays | (_has.Recovery ? Harm.Crash : Harm.None), _controllers);
-        Faults.Allow(Delays | (_has.Transactions ? Harm.Crash | Harm.Jump : Harm.None), _clients);
-        // Otherwise, a dead controller could still store its plan after the recovery, and work beside the next controller.
-        Messages.CanBeLate = message =>
-            !_has.Recovery || message.To != _cluster.Store || _clients.Any(client => client.Node == message.From);
-        Faults.Changed = (harm, node, _) =>
+        for (int round = 0; round < Odds.Rounds; round++)
         {
-            _disturbances++;
-            _hindered.UnionWith(_clients.Where(client => Hinders(harm, node, client)));
-            if (harm == Harm.Duplicate && _clients.FirstOrDefault(client => client.Node == node) is { } caller)
-                caller.WasDuplicated = true;
-        };
-    }
-
-    // ---- Clients -------------------------------------------------------------------------------------------------------------
-
-    // If each group has only its leader and nothing else happens, each request gets an answer at once.
-    private async Task PutAsync(Client client, PlannedPut put)
-    {
-        int before = _disturbances;
-        bool isCalm = !_has.Transactions && _servers.All(server => server.Leads) && !Faults.InForce.Any() && _changes.UnderWay == 0;
-        if (await _history.PutAsync(client, put) == PutResult.Maybe && isCalm && _disturbances == before)
-        {
-            throw Expect.Unsafe(
-                World, $"{client} puts \"{put.Key}\" and is told Maybe, but each of its requests got an answer; {Handout.See("maybe")}");
+            DrawStyle();
+            for (_movesLeft = Dice.Between(Odds.MovesMin, Odds.MovesMax); _movesLeft-- > 0;)
+            {
+                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? Outage : Dice.Pick(_moves))();
+                for (int left = Dice.Chance(Odds.FaultsEnd) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
+                    Recover();
+            }
         }
+
+        if (Dice.Chance(Odds.RestartAtEnd))
+            Restart(_used);
+        for (int left = Dice.Pick(Odds.OldRequestsAtEnd); left > 0; left--)
+            DeliverOld();
     }
 
-    private void PutAll(Client client, IReadOnlyList<PlannedPut> puts)
+    protected override void DrawAt(SearchPoint point)
     {
-        if (_has.Transactions && puts.Count > 0)
-            Operate(client, () => PutAllAsync(client, puts));
-    }
-
-    private Task<bool> PutAllAsync(Client client, IReadOnlyList<PlannedPut> puts)
-    {
-        _hindered.Remove(client);
-        if (!_servers.All(server => server.Leads) || Faults.InForce.Any(fault => Hinders(fault.Harm, fault.Node, client)))
-            _hindered.Add(client);
-        return _history.PutAllAsync(client, puts.DistinctBy(put => put.Key), () => _hindered.Contains(client));
-    }
-
-    private bool Hinders(Harm harm, SimulatedNode node, Client client) =>
-        node == client.Node ? harm != Harm.Lose : GroupOf(node) is not null;
-
-    // A late request of a crashed client can still change a key, or lock it.
-    private async Task PutLastAsync(Client client, List<string> keys)
-    {
-        while (_has.Transactions
-            ? !await _history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "last")), wasHindered: () => true)
-            : await _history.PutAsync(client, new(keys[0], "last")) is not (PutResult.Ok or PutResult.Maybe))
+        if (point is not { IsIdle: false, Message: { } message } || LastOf(message.Caller) is not { } operation)
         {
-            _history.Check();
-            await _cluster.PassAsync(500.Milliseconds());
-            foreach (string key in keys)
-                await _history.GetAsync(client, key);
-        }
-    }
-
-    private Task WithinAsync(string of, Task task) => _has.Transactions
-        ? _cluster.WithinAsync(Limits.OldLocks, "the use of keys after all faults", of, task, Handout.See("no-answer"))
-        : _cluster.FinishAsync(of, task);
-
-    // ---- Operators -----------------------------------------------------------------------------------------------------------
-
-    private void Make(Controller controller, Change change) => Operate(controller, () => MakeAsync(controller, change));
-
-    private Task MakeAsync(Controller controller, Change change)
-    {
-        _disturbances++;
-        if (change is Change.Join && _shutDown.Remove(change.Group))
-            change.Group.RestartAll();
-        return _changes.MakeAsync(controller, change);
-    }
-
-    private void Recover(Controller controller)
-    {
-        if (_has.Recovery)
-            Operate(controller, () => _changes.RecoverAsync(controller));
-    }
-
-    private void Query()
-    {
-        if (_observer is not null)
-            Operate(_observer, () => _changes.QueryAsync(_observer));
-    }
-
-    private void RestartServers(Group group)
-    {
-        foreach (var server in group.Servers)
-            Faults.Crash(server.Node, TimeSpan.Zero);
-    }
-
-    // A slow controller may still need a group that has left.
-    private void ShutDown(Group group)
-    {
-        if (!_changes.IsOutside(group) || _changes.UnderWay > 0 || !_controllers.All(IsReady))
+            base.DrawAt(point);
             return;
-        _disturbances++;
-        _shutDown.Add(group);
-        group.CrashAll();
-    }
-
-    private bool IsAtWork(NodeHandle caller) => caller is { IsUp: true, Node.IsPaused: false } && !IsReady(caller);
-
-    private bool HaveElected() => _groups.All(group => group.Servers.Any(server => server.Leads)
-        || _shutDown.Contains(group) || Faults.InForce.Any(fault => GroupOf(fault.Node) == group));
-
-    // ---- Starts and situations -----------------------------------------------------------------------------------------------
-
-    private void DefineStarts() => DefineStart("a shard moves, and clients use one of its keys", () =>
-    {
-        var (operating, key, other) = (_controllers[0], ShardCluster.Keys[0], ShardCluster.Keys[^1]);
-        _awaitLeaders();
-        foreach (var group in _groups.Take(2))
-        {
-            _join(operating, group);
-            _await(Limits.Change, operating);
         }
 
-        _put(_clients[0], new(key, "a"));
-        _move(operating, Shards.Of(key), _groups[1]);
-        _putAll(_clients[1], [new(key, "b"), new(other, "b")]);
-        _put(_clients[0], new(key, "c"));
-        _get(_clients[2], key);
-        Time.Wait(1.Seconds());
-    });
-
-    private void NameSituations()
-    {
-        Sometimes("a client asks a group during a change", point => _changes.UnderWay > 0 && IsCall(point, _clients));
-        Sometimes("a client asks a group that has left", point => IsCall(point, _clients)
-            && GroupOf(point!.Node) is { } group && _changes.IsOutside(group));
-        Sometimes("a put returns Maybe", point => point is null && _history.Operations.Any(
-            operation => operation is { Claims: KeyOperation.Claim.Either } && operation.Returned < TimeSpan.MaxValue));
-        if (_has.Recovery)
-            Sometimes("a controller repeats the orders of a crashed one", point => _changes.NeedsRecovery && IsCall(point, _controllers));
-        if (_has.Rivals)
-            Sometimes("three changes are under way", _ => _changes.UnderWay >= 3);
-        if (!_has.Transactions)
-            return;
-        Sometimes("a shard moves while a transaction's client is paused", point => IsCall(point, _controllers) && Stalled().Any());
-        Sometimes("a client uses a key of a transaction whose client is paused", point => point is null && Stalled().Any(stalled =>
-            _history.Operations.Any(other =>
-                other.Called > stalled.Called && other.Returned < TimeSpan.MaxValue && stalled.Uses(other.Puts[0].Key))));
-
-        IEnumerable<KeyOperation> Stalled() => _history.Operations.Where(
-            operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.Returned == TimeSpan.MaxValue);
+        bool isOfGroup = Callee(message) != Cluster.Store;
+        if (isOfGroup && !message.IsReply)
+            operation.Requests.Add(message);
+        if ((isOfGroup || operation.Caller is Controller) && message.IsReply == operation.CountsReplies && --operation.Countdown == 0)
+        {
+            operation.IsInterrupted = true;
+            (_isInterleaving ? TakeTurn : Dice.Pick(_interruptions))(message);
+        }
+        else if (Dice.Chance(_percent.Race))
+        {
+            Dice.OneOf<Func<Drawn?>>(BeginGet, BeginGet, BeginWrite, BeginWrite, BeginChange)();
+        }
+        else
+        {
+            base.DrawAt(point);
+        }
     }
 
-    private bool IsCall(SearchPoint? point, IEnumerable<NodeHandle> callers) =>
-        point?.Message is { IsReply: false } message && message.To != _cluster.Store && callers.Any(caller => caller.Node == message.From);
+    private void DrawKeys()
+    {
+        // Two neighbours in this list belong to the same shard.
+        var all = ShardCluster.Keys;
+        int first = Dice.Between(0, all.Count - 1);
+        string[] more = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, 4).Select(_ => Dice.Pick(all))];
+        int count = Dice.Pick(_odds.Keys);
+        _keys = [.. Dice.Shuffled(more).Prepend(all[first]).Distinct().Take(count)];
+    }
+
+    private string UnusualText() => Dice.OneOf("", AllUnusual, Dice.Pick(UnusualTexts.All));
+
+    private void DrawStyle()
+    {
+        RandomFaults.Timeout = 400.Milliseconds();
+        RandomFaults.DrawStyle();
+        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
+        _percent = (
+            Interrupt: Dice.Pick(Odds.Interruptions),
+            Race: Dice.Pick(Odds.Races),
+            Equal: Dice.Pick(Odds.EqualValues),
+            Check: Dice.Pick(Odds.CheckedKeys),
+            Read: Dice.Pick(Odds.ReadsBeforeWrite),
+            Old: Dice.Pick(Odds.OldRequestsMeanwhile));
+        Action get = () => Follow(BeginGet()), change = () => Follow(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
+        List<Action> moves = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
+        List<Action> meanwhile = [get, Write, Recover, .. Dice.SomeOf(get, Write, Write, DeliverOld, change, change, ReadAll)];
+        moves.AddRange(Has.Transactions
+            ? [Write, Write, .. Dice.SomeOf(change, Write)]
+            : [change, change, .. Dice.SomeOf(change, change, Write)]);
+        if (Has.Recovery)
+            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Follow(Begin(Controllers, RequestsOfRecovery, RecoverStep))));
+        if (Dice.Chance(_odds.Interleaving))
+            moves.AddRange([Interleave, Interleave]);
+        if (Dice.Chance(Odds.RestartMeanwhile))
+            meanwhile.Add(restart);
+        if (Dice.Chance(Servers.Count > Groups.Count ? Odds.ServerFaultsInLargeGroups : Odds.ServerFaultsOfSingleServers))
+            moves.Add(Dice.OneOf(() => RandomFaults.HarmNode(), HarmServer, HarmServer, restart, () => ShutDownStep(Dice.Pick(_used))));
+        if (Dice.Chance(_odds.GroupWithoutShards))
+            moves.Add(GiveAwayAllShards);
+        _outagesLeft = Dice.Chance(_odds.Outage) ? 1 : 0;
+        _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
+        (_moves, _movesMeanwhile, _firstMeanwhile) = (moves, meanwhile, Dice.OneOf(Write, change, null));
+        _interruptions = DrawInterruptions();
+    }
+
+    // ---- Operations ----------------------------------------------------------------------------------------------------------
+
+    private Drawn? BeginGet() => Begin(Clients, Dice.Chance(Odds.InterruptedGet) ? 1 : 0, client => GetStep(client, Dice.Pick(_keys)));
+
+    private Drawn? BeginWrite()
+    {
+        if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
+            return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
+        int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
+        string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
+        int checks = !Dice.Chance(_percent.Check) ? 0
+            : Dice.Chance(Odds.OnlyChecks) ? keys.Length
+            : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
+        var puts = Dice.Shuffled(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
+        return Begin(Clients, (2 * puts.Length) + 1, client => PutAllStep(client, puts));
+    }
+
+    private PlannedPut DrawPut(string key, bool isCheck) => new(
+        key,
+        isCheck ? null : Dice.Chance(_percent.Equal) ? Dice.OneOf("x", UnusualText()) : $"v{++_values}",
+        Dice.Chance(_odds.WrongVersion) ? Dice.OneOf(PlannedPut.Old, PlannedPut.Old, PlannedPut.TooHigh) : 0);
+
+    private Drawn? BeginChange()
+    {
+        int shard = Shards.Of(Dice.Pick(_keys));
+        var targets = _used.Where(Changes.IsMember)
+            .Where(one => one.Id != Changes.Known.Owners[shard] || Dice.Chance(Odds.NeedlessChange)).ToList();
+        if (targets.Count > 0 && Dice.Chance(_odds.MoveInsteadOfJoin))
+            return Begin(Controllers, RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
+        var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
+        var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
+        var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
+        return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
+    }
+
+    /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it at a request or a reply.</summary>
+    private Drawn? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
+        where T : NodeHandle
+    {
+        if (callers.Where(IsReady).ToList() is not { Count: > 0 } ready)
+            return null;
+        var caller = Dice.Pick(ready);
+        // An operation of the other kind is the more interesting one to meet half-way.
+        int waiting = _interrupted.Count(other => other.Caller is T);
+        bool isAimedAt = requests > 0 && Dice.Chance(_percent.Interrupt / ((2 * waiting) + 1));
+        int countdown = _isInterleaving ? 1 : isAimedAt ? Dice.Between(1, requests) : 0;
+        var operation = new Drawn(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
+        _drawn.Add(operation);
+        step(caller);
+        return operation;
+    }
+
+    /// <summary>Lets an operation go on until it ends, is blocked, or is interrupted.</summary>
+    private void Follow(Drawn? operation)
+    {
+        if (operation is not { Caller: var caller })
+        {
+            Recover();
+            return;
+        }
+
+        if (IsAtWork(caller))
+            AwaitStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? ShortWait : Instant, caller);
+        if (IsAtWork(caller) && (!MayBeBlocked(caller) || Dice.Chance(Odds.LongWaitWhileBlocked)))
+            AwaitStep(LongWait, caller);
+        if (IsAtWork(caller) && Dice.Chance(Odds.PauseWhileBlocked))
+            Faults.Pause(caller.Node, SearchFaults.Forever);
+        if (!operation.IsInterrupted)
+            return;
+        operation.IsInterrupted = false;
+        _interrupted.Push(operation);
+        MoveMeanwhile();
+        _interrupted.Pop();
+        if (Dice.Chance(Odds.ResumeInterrupted))
+            Recover(caller.Node);
+        if (_interrupted.Count == 0 && caller is Client && IsReady(caller) && Dice.Chance(Odds.ReadAfterResume))
+            ReadAll();
+    }
+
+    private void MoveMeanwhile()
+    {
+        if (Dice.Chance(_percent.Old))
+            DeliverOld();
+        if (Dice.Chance(Odds.UsualFirstMove) && _movesLeft-- > -Odds.ExtraMovesMax)
+            _firstMeanwhile?.Invoke();
+        for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _movesLeft-- > -Odds.ExtraMovesMax; left--)
+            Dice.Pick(_movesMeanwhile)();
+        if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
+            RunManyTransactions();
+        if (Dice.Chance(Odds.ReadMeanwhile))
+            ReadAll();
+    }
+
+    private void Write()
+    {
+        if (Dice.Chance(_percent.Read))
+            ReadAll();
+        Follow(BeginWrite());
+    }
+
+    private void ReadAll()
+    {
+        foreach (string key in Dice.Shuffled(_keys))
+        {
+            if (Begin(Clients, 0, client => GetStep(client, key)) is not { } get)
+                return;
+            Follow(get);
+            if (!IsReady(get.Caller))
+                return;
+        }
+    }
+
+    // So many transactions pass that a group may be tempted to forget the earlier ones.
+    private void RunManyTransactions()
+    {
+        int left = _transactionsMeanwhile;
+        for (_transactionsMeanwhile = 0; left > 0 && Clients.FirstOrDefault(IsReady) is { } client; left--)
+        {
+            var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_values}")).ToList();
+            Begin([client], 0, one => PutAllStep(one, puts));
+            if (IsAtWork(client))
+                AwaitStep(LongWait, client);
+            if (IsAtWork(client))
+                return;
+        }
+    }
+
+    // A group gives away all of its shards, one by one, and may then leave.
+    private void GiveAwayAllShards()
+    {
+        var groups = Dice.Shuffled(_used);
+        foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.Known.Owners[shard] == groups[0].Id))
+        {
+            if (Changes.IsMember(groups[1]))
+                Follow(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
+        }
+
+        if (Dice.Chance(Odds.LeaveWithoutShards))
+            Follow(Begin(Controllers, RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
+    }
+
+    // ---- Faults --------------------------------------------------------------------------------------------------------------
+
+    private static SimulatedNode Callee(SearchMessage message) => message.IsReply ? message.From : message.To;
+
+    private IReadOnlyList<Action<SearchMessage>> DrawInterruptions()
+    {
+        Action<SearchMessage> stop = Stop, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
+        List<Action<SearchMessage>> all =
+        [
+            stop,
+            lose + stop,
+            lose + stop,
+            lose + stop,
+            lose + stop,
+            hold + stop,
+            lose + KeepAway,
+            lose,
+            message => Messages.Hold(Dice.OneOf(10.Milliseconds(), SearchFaults.Forever)),
+            message => Faults.Crash(Callee(message), Dice.OneOf(TimeSpan.Zero, SearchFaults.Forever)),
+        ];
+        if (Servers.Count > Groups.Count)
+            all.AddRange([Isolate, Isolate, Isolate]);
+        return Dice.SomeOf(all);
+    }
+
+    private void Stop(SearchMessage message)
+    {
+        if (Faults.Allows(Harm.Crash, message.Caller) && Dice.Chance(_odds.CrashInsteadOfPause))
+            Faults.Crash(message.Caller, TimeSpan.Zero);
+        else
+            Faults.Pause(message.Caller, SearchFaults.Forever);
+    }
+
+    // The caller still reaches all other groups.
+    private void KeepAway(SearchMessage message) => Faults.Separate(
+        [message.Caller],
+        GroupOf(Callee(message))?.Servers.Select(server => server.Node).ToList() ?? [Cluster.Store],
+        SearchFaults.Forever);
+
+    // Whatever the server answers now, its group won't know. The next interruption may stop the caller with that answer.
+    private void Isolate(SearchMessage message)
+    {
+        Isolate(Callee(message));
+        var operation = LastOf(message.Caller)!;
+        (operation.Countdown, operation.CountsReplies) = (Dice.Between(0, 2), Dice.Chance(Odds.ReplyAfterCut));
+    }
+
+    // Clients and controllers still reach the server.
+    private void Isolate(SimulatedNode node)
+    {
+        if (GroupOf(node) is { } group)
+            Faults.Separate([node], [.. group.Servers.Select(server => server.Node).Where(other => other != node)], SearchFaults.Forever);
+    }
+
+    // Several operations begin together, and take turns of a few requests each. So any of them can overtake any other, at any request.
+    private void Interleave()
+    {
+        _isInterleaving = true;
+        Func<Drawn?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
+            : [BeginWrite, Dice.OneOf(BeginChange, BeginWrite), Dice.OneOf(BeginGet, BeginWrite)];
+        List<Drawn> all = [.. rivals.Take(Dice.Pick(Odds.Rivals)).Select(begin => begin()).OfType<Drawn>()];
+        for (int left = Odds.TurnsMax; left > 0 && all.FindAll(one => one.Caller.Node.IsPaused) is [_, ..] waiting; left--)
+        {
+            var next = Dice.Pick(waiting);
+            next.Countdown = Dice.Pick(Odds.RequestsInTurn);
+            Faults.Recover(next.Caller.Node);
+            AwaitStep(Instant, next.Caller);
+        }
+
+        _isInterleaving = false;
+        all.ForEach(one => one.IsInterrupted = false);
+        ReadAll();
+        foreach (var operation in Dice.Shuffled(all))
+            Recover(operation.Caller.Node);
+    }
+
+    private void TakeTurn(SearchMessage message) => Faults.Pause(message.Caller, SearchFaults.Forever);
+
+    private void HarmServer()
+    {
+        var group = Dice.Pick(_used);
+        var server = group.Leader is { } leader && Dice.Chance(Odds.HarmLeader) ? leader : Dice.Pick(group.Servers);
+        if (group.Servers.Count == 1 || Dice.Chance(Odds.CrashInsteadOfCut))
+            Faults.Crash(server.Node, SearchFaults.Forever);
+        else
+            Isolate(server.Node);
+        MoveMeanwhile();
+    }
+
+    // A group is down for so long that a caller may be tempted to give up.
+    private void Outage()
+    {
+        _outagesLeft--;
+        var servers = Dice.Pick(_used).Servers;
+        foreach (var server in servers)
+            Faults.Crash(server.Node, SearchFaults.Forever);
+        var change = Dice.Chance(Odds.ChangeInOutage) ? BeginChange() : null;
+        var write = Dice.OneOf<Func<Drawn?>>(BeginWrite, BeginGet)();
+        if (new[] { change, write }.FirstOrDefault(operation => operation is not null && IsAtWork(operation.Caller)) is { } blocked)
+            AwaitStep(Dice.Pick(Odds.OutageSeconds).Seconds(), blocked.Caller);
+        foreach (var server in servers)
+            Recover(server.Node);
+        Follow(change);
+        Follow(write);
+        ReadAll();
+    }
+
+    private void Restart(IReadOnlyList<Group> groups)
+    {
+        foreach (var group in groups)
+            RestartStep(group);
+        AwaitLeaders();
+    }
+
+    // Some requests of an earlier operation arrive again, or for the first time.
+    private void DeliverOld()
+    {
+        var operations = _drawn.FindAll(operation => operation.Requests.Count > (Dice.Chance(Odds.OldRequestsOfShortOperation) ? 0 : 2));
+        if (!(_interrupted.TryPeek(out var chosen) && Dice.Chance(Odds.OldRequestsOfInterrupted)) && operations.Count > 0)
+            chosen = Dice.Pick(operations);
+        if (chosen is not { Requests: [_, ..] requests })
+            return;
+        var older = requests.Take(Dice.Chance(Odds.OnlyOlderRequests) ? Dice.Between(1, requests.Count) : requests.Count);
+        foreach (var request in Dice.Shuffled(older).Take(Dice.Pick(Odds.OldRequests)))
+            Messages.Deliver(request);
+    }
+
+    private void Recover()
+    {
+        if (Faults.InForce.ToList() is { Count: > 0 } faults)
+            Recover(Dice.Pick(faults).Node);
+    }
+
+    private void Recover(SimulatedNode node)
+    {
+        if (Faults.InForce.Any(fault => fault.Node == node))
+            Faults.Recover(node);
+        if (LastOf(node) is not { } operation)
+        {
+            AwaitLeaders();
+            return;
+        }
+
+        operation.Countdown = _movesLeft > 0 && Dice.Chance(_percent.Interrupt / 3) ? Dice.Between(1, 3) : 0;
+        Follow(operation);
+    }
+
+    private void AwaitLeaders()
+    {
+        if (!HaveElected())
+            AwaitLeadersStep();
+    }
+
+    // A client may need a shard that is moving, and anyone may need a group that has lost its majority.
+    private bool MayBeBlocked(NodeHandle caller)
+    {
+        var harmed = Faults.InForce.Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None)
+            .Select(fault => fault.Node).ToList();
+        return (caller is Client && (Changes.UnderWay > 0 || Changes.Known.Number == 0))
+            || harmed.Contains(caller.Node)
+            || Groups.Any(group => group.Servers.Count(server => !harmed.Contains(server.Node)) < group.Majority);
+    }
+
+    private Drawn? LastOf(SimulatedNode node) => _drawn.FindLast(operation => operation.Caller.Node == node);
+
+    /// <summary>An operation that was drawn.</summary>
+    private sealed record Drawn(NodeHandle Caller)
+    {
+        /// <summary>Its requests to groups, without repetitions.</summary>
+        public List<SearchMessage> Requests { get; } = [];
+
+        /// <summary>The number of its requests, or replies, until it is interrupted.</summary>
+        public int Countdown { get; set; }
+
+        public bool CountsReplies { get; set; }
+
+        public bool IsInterrupted { get; set; }
+    }
 }

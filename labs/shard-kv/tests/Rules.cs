@@ -1,0 +1,165 @@
+namespace Labs.ShardKvLab.Tests;
+
+/// <summary>The demands of the handout. A comment gives the reference's worst value in 30 trials of each staged scenario ('soak shard-kv
+/// --trials 30').</summary>
+internal static class Rules
+{
+    private const string ForOneMove = "The limit is for a move of particular data between two groups of three servers.";
+
+    public static readonly Rule OneCopy = Rule.Safety(
+        "one-copy",
+        "all",
+        "Gets and puts are linearizable, also while shards move: no key or put is lost, and no get returns an old or invented value.",
+        "not-linearizable");
+
+    public static readonly Rule Maybe = Rule.Safety(
+        "maybe", "all", "A put that is refused was not executed. A put returns `Maybe` only if a resend has found another version.");
+
+    public static readonly Rule OneOwner = Rule.Safety(
+        "one-owner",
+        "all",
+        "A shard has one owner at a time, and only this group answers for it. A change waits for each group that gives or takes a shard.",
+        "two-owners");
+
+    public static readonly Rule RightConfiguration = Rule.Safety(
+        "right-configuration",
+        "all",
+        "When a change or a recovery returns, its configuration is stored. `QueryAsync` returns the last one whose change is complete.",
+        "wrong-configuration");
+
+    // 0.6 s
+    public static readonly TimeRule Election = Rule.Within(
+        "leader", "all", "A group has a leader {} after its start, or after the crash of its leader.", 5.Seconds(), "the-labs-below") with
+    {
+        OnlyStaged = "A search waits only for operations and changes, so it reports a group without a leader by their limits.",
+    };
+
+    // 0.102 s
+    public static readonly TimeRule Operation = Rule.Within(
+        "fast-operation",
+        "A",
+        "While nothing is wrong, an operation or a transaction without rivals takes at most {}, even if its shard is moving.",
+        2.Seconds(),
+        "no-answer");
+
+    // 0.046 s
+    public static readonly TimeRule UndisturbedOperation = Rule.Within(
+        "staying-shard",
+        "A",
+        "An operation on a shard that stays takes at most {}, even while a change waits for a group that is down.",
+        1.Seconds(),
+        "no-answer");
+
+    // 0.935 s
+    public static readonly TimeRule Rerouted = Rule.Within(
+        "new-leader", "A", "An operation whose group loses its leader takes at most {}.", 6.Seconds(), "no-answer");
+
+    // 0.713 s, including the election in a new group
+    public static readonly TimeRule Change = Rule.Within(
+        "fast-change",
+        "A",
+        "Once all groups are up and connected, a change takes at most {}. So limit growing pauses to a second.",
+        10.Seconds(),
+        "no-change");
+
+    // 8.7 s for four controllers. One that waits a second before it repeats an order, and moves one shard at a time, can need over 30 s.
+    public static readonly TimeRule SlowChange = Rule.Within(
+        "slow-change",
+        "A",
+        "While messages get lost or come late, or a minority of each group is away, a change takes at most {}.",
+        120.Seconds(),
+        "no-change");
+
+    // 2.1 s
+    public static readonly TimeRule AfterFaults = Rule.Within(
+        "after-faults", "A", "Whatever else is pending when all faults end returns within {}.", 20.Seconds(), "no-answer");
+
+    public static readonly TimeRule BadLinks = Rule.Within(
+        "bad-links",
+        "A",
+        "If a client's messages keep taking up to 150 ms each way, or half of them are lost, it still gets an answer within {}.",
+        120.Seconds(),
+        "no-answer") with
+    {
+        IsAdvice = true,
+    };
+
+    // 57
+    public static readonly AmountRule CallsOfMove = Rule.AtMost(
+        "move-requests", "A", "While 6 shards move, all nodes send at most {} requests, including heartbeats.", 400, "budget") with
+    {
+        OnlyStaged = ForOneMove,
+    };
+
+    // 95,814
+    public static readonly AmountRule BytesOfMove = Rule.AtMost(
+        "move-bytes", "A", "While 12 values of 1,000 bytes move, all nodes send at most {} bytes.", 300_000, "budget") with
+    {
+        OnlyStaged = ForOneMove,
+    };
+
+    // 16,328
+    public static readonly AmountRule DiskAfterMove = Rule.AtMost(
+        "disk", "A", "After that move, each server's disk has at most {} bytes, if a snapshot is due at 4,000.", 24_000, "budget") with
+    {
+        OnlyStaged = ForOneMove,
+    };
+
+    public static readonly AmountRule CallsOfWaiting = Rule.AtMost(
+        "waiting-requests", "A", "While a client waits 2 s for a moving shard, all nodes send at most {} requests.", 2000, "budget");
+
+    public static readonly AmountRule Speedup = Rule.AtLeast(
+        "speedup",
+        "A",
+        "If each group executes only 100 commands a second, eight groups do at least {} times as many operations as one.",
+        4,
+        "one-group-does-it-all") with
+    {
+        OnlyStaged = "It needs eight groups and 24 clients, and a search has three of each.",
+    };
+
+    public static readonly Rule AllOrNothing = Rule.Safety(
+        "all-or-nothing",
+        "D",
+        "`PutAllAsync` executes all of its puts or none. It fails only if a version is wrong, or if another client is in the way.",
+        "several-puts");
+
+    public static readonly Rule Serializable = Rule.Safety(
+        "serializable", "D", "Each get, put and transaction takes effect at one instant during its call.", "not-serializable");
+
+    // 2.8 s
+    public static readonly TimeRule OldLocks = Rule.Within(
+        "old-locks", "D", "A client can use up to six keys that a silent client has locked within {} in all.", 30.Seconds(), "no-answer");
+
+    public static readonly AmountRule CallsForLocks = Rule.AtMost(
+        "lock-requests", "D", "While a client waits for locked keys, all nodes send at most {} requests a second.", 1000, "budget") with
+    {
+        OnlyStaged = "A search mostly pauses a client that waits for a lock, and other clients work meanwhile.",
+    };
+
+    public static readonly AmountRule Transactions = Rule.AtLeast(
+        "enough-transactions",
+        "D",
+        "Five clients that share six keys do at least {} successful transactions if messages are lost, twice as many if leaders crash, and "
+            + "otherwise three times as many. They have until 60 s after the last fault.",
+        5,
+        "no-answer") with
+    {
+        OnlyStaged = "The clients of a search don't repeat their transactions.",
+    };
+
+    /// <summary>The rule for the first operations after groups have joined, when a clerk also has to find each leader (0.074 s).</summary>
+    public static TimeRule FirstOperation => Operation.Plus(3.Seconds());
+
+    /// <summary>The rule for a wrong answer to a single operation.</summary>
+    public static Rule RightAnswer => OneCopy.WithHints("wrong-answer");
+
+    /// <summary>Returns the rule that a check of the history belongs to.</summary>
+    public static Rule OfHistory(string check) => check switch
+    {
+        "maybe" or "done-or-not" => Maybe,
+        "no-answer" => Operation,
+        "lost-keys" or "old-values" or "one-version-one-value" or "not-linearizable" => OneCopy.WithHints(check),
+        _ => RightAnswer,
+    };
+}
