@@ -34,11 +34,12 @@ internal static class NewCommand
             foreach (string path in written) context.Print($"  {path}");
             context.Print($"""
 
-                labs/README.md and Labs.sln list it. See it work, then make it yours (framework/LAB-AUTHORS.md in Labs says how):
+                labs/README.md and Labs.sln list it. See it work, then make it yours (framework/LAB-AUTHORS.md says how):
 
                   dotnet test labs/{lab.Folder}/tests
                   {ShellWord.Launcher} grade {lab.Folder} --submission {Path.GetFileName(catalog.SolutionsFolder)}
                   {ShellWord.Launcher} mutants {lab.Folder}
+                  {ShellWord.Launcher} rules {lab.Folder} --search
                 """);
             return ExitStatus.Passed;
         });

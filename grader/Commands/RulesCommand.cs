@@ -20,13 +20,14 @@ internal sealed class RulesCommand(CommandContext context)
         new("--rule") { HelpName = "ID", Description = "Search only for this rule; can be repeated" };
     private readonly Option<int?> _trials =
         Inputs.Count("--trials", "At most this many trials of each search (default: those of a grade)", TrialsMax);
+    private readonly Option<ulong?> _seed = Inputs.Seed("The base seed of the trials; 'random' picks one (default: that of a grade)");
     private readonly Option<int?> _jobs = Inputs.Count("--jobs", "The number of mutants to run at the same time (default: one for each processor)", 1024);
 
     public Command Make()
     {
         var command = new Command("rules", "Checks that the handout states each rule of the suite, and that a mutant breaks it.")
         {
-            _lab, _write, _search, _rules, _trials, _jobs,
+            _lab, _write, _search, _rules, _trials, _seed, _jobs,
         };
         command.SetAction(Run);
         return command;
@@ -44,7 +45,7 @@ internal sealed class RulesCommand(CommandContext context)
                 $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the handout lists them")}");
         var tables = new RuleTables(Path.Combine(catalog.LabsFolder, lab), built.Suite);
         if (parsed.GetValue(_write)) tables.Write();
-        var chain = new RuleChain(catalog, built);
+        var chain = new RuleChain(catalog, built, parsed.GetValue(_seed));
         List<string> problems = [.. tables.Problems(), .. chain.Problems()];
         problems.ForEach(context.Print);
         if (problems.Count == 0) context.Print($"{lab}: the handout states all {Count(rules.Count, "rule")}, and each has a mutant.");

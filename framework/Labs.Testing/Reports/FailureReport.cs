@@ -3,7 +3,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The report of a failed scenario in at most ten lines: what happened, where in the code, what to read, and how to repeat
+/// <summary>The report of a failed scenario in about ten lines: what happened, where in the code, what to read, and how to repeat
 /// it.</summary>
 /// <param name="Part">The scenario's part.</param>
 /// <param name="Scenario">The scenario's name.</param>
@@ -141,6 +141,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         Add(after, "seen at", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line} (the bug may be elsewhere)" : "");
         Add(after, "code", Frame());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
+        Add(after, "rule", Violation.Rule ?? "");
         Add(after, "read", Violation.FirstSection() ?? Explanation());
         Add(after, "picture", Picture ?? "");
         Add(after, "console", HasPrinted && Picture is not null ? "the lines that your code has printed are in the picture" : "");
@@ -150,7 +151,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         List<string> lines = [$"{Title} (part {Part})", $"  {(IsUnwritten ? MissingCode() : $"{Kind}: {ReasonText}")}"];
         if (!IsUnwritten && Counted() is { Length: > 0 } counted)
             lines.Add($"  {counted}");
-        lines.AddRange(Shorten([.. Evidence()], LinesMax - lines.Count - after.Count));
+        lines.AddRange(Shorten([.. Evidence()], Math.Max(1, LinesMax - lines.Count - after.Count)));
         return [.. lines, .. after];
     }
 

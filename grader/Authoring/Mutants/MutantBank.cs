@@ -62,7 +62,7 @@ internal sealed class MutantBank
             [.. In(folder), .. In(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true })];
         return variants.Count > 0
             ? variants
-            : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; CONTRIBUTING.md describes variants");
+            : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; framework/LAB-AUTHORS.md describes variants");
 
         IEnumerable<Mutant> In(string place) =>
             Files(place, VariantExtension).Select(path => Submission(path)).Concat(Folders(place).Select(Whole));

@@ -23,6 +23,9 @@ internal static class Kit
     /// <summary>The readme of the packages.</summary>
     public const string Readme = "grader/Authoring/Packages/README.md";
 
+    /// <summary>The guide for lab authors, which a new course gets.</summary>
+    public const string AuthorsGuide = "framework/LAB-AUTHORS.md";
+
     /// <summary>The license.</summary>
     public const string License = "LICENSE";
 
@@ -46,7 +49,7 @@ internal static class Kit
 
     /// <summary>Reads all files.</summary>
     public static IEnumerable<HandoutFile> All() => Folders.SelectMany(folder => Files.Walk(folder, FileTree.IsNoLitter))
-        .Concat([Files.Read(Readme), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
+        .Concat([Files.Read(Readme), Files.Read(AuthorsGuide), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
         .DistinctBy(file => file.Path);
 
     /// <summary>Reads the license, and the settings for Git and editors.</summary>

@@ -8,7 +8,8 @@ namespace Labs.Grader.Authoring;
 /// <summary>Shows that each rule is really checked: a mutant breaks it, and a search finds that mutant by this rule.</summary>
 /// <param name="catalog">The repository.</param>
 /// <param name="suite">The lab's suite.</param>
-internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite)
+/// <param name="baseSeed">The base seed of the trials; null for that of a grade.</param>
+internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? baseSeed = null)
 {
     private const int ScenariosNamedMax = 4;
 
@@ -66,7 +67,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite)
         {
             foreach (var scenario in scenarios.Where(scenario => trial < scenario.Trials))
             {
-                ulong seed = Seeds.Derive(Seeds.OfLab(suite.Suite.Lab.Name), scenario.SeedName, trial);
+                ulong seed = Seeds.Derive(baseSeed ?? Seeds.OfLab(suite.Suite.Lab.Name), scenario.SeedName, trial);
                 var run = TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never }).Run;
                 if ((run.Failure?.Violation ?? run.Advice) is not { } broken) continue;
                 if (broken.Rule == rule.Id) return (true, $"  {rule.Id}: {mutant.Name} breaks it in trial {trial + 1} of {scenario.Name}");

@@ -1,18 +1,17 @@
+using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 
 namespace Labs.Grader.Tests;
 
 /// <summary>Tests <c>labs new</c>.</summary>
-/// <remarks>The lab <c>keeper</c> beside these tests is its output, so that the build and the grader test it, too.</remarks>
+/// <remarks><c>.ci/packages</c> builds and grades a new lab. The lab <c>keeper</c> beside these tests is the one that release 1.2.0
+/// wrote, without rules.</remarks>
 [TestFixture]
 internal sealed class ScaffoldTests
 {
     private const string Name = "keeper";
 
     private static readonly string[] Places = [$"labs/{Name}", $"solutions-private/{Name}"];
-
-    // The build's folders, and a variant for MutantsTests.
-    private static readonly string[] Others = ["bin", "obj", "variants"];
 
     // The tests share one new lab, because the command starts 'dotnet sln' twice.
     private ScratchFolder _root = null!;
@@ -29,13 +28,24 @@ internal sealed class ScaffoldTests
     public void DeleteLab() => _root.Dispose();
 
     [Test]
-    public void A_new_lab_has_the_same_files_as_the_lab_beside_these_tests()
+    public void A_new_lab_has_rules_and_its_name_in_every_place()
     {
-        Assert.That((_outcome.Status, _outcome.Error), Is.EqualTo((0, "")));
         var written = Files(_root.Path);
-        Assert.That(written.Keys, Is.EquivalentTo(Files(LabsProcess.Root).Keys));
-        Assert.That(written, Is.EqualTo(Files(LabsProcess.Root)), "the lab keeper is outdated; create it again with labs new keeper");
+
+        Assert.That((_outcome.Status, _outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(written.Keys, Is.SupersetOf(["labs/keeper/tests/Rules.cs", "labs/keeper/FAILURES.md"]));
+        Assert.That(written.Keys.Concat(written.Values), Has.None.Match(@"\$\w+\$"));
         foreach (string path in written.Keys) Assert.That(_outcome.Output, Does.Contain($"  {path}\n"));
+    }
+
+    [Test]
+    public void The_guide_links_only_to_files_that_a_new_course_has()
+    {
+        var guide = Kit.Files.Read(Kit.AuthorsGuide);
+        var linked = Regex.Matches(guide.Text, @"\]\(([^)#]+)[^)]*\)")
+            .Select(link => Path.GetRelativePath("/course", Path.Combine("/course/framework", link.Groups[1].Value)).Replace('\\', '/'));
+
+        Assert.That(linked.Distinct(), Is.Not.Empty.And.SubsetOf(Kit.Documents().Select(file => file.Path)));
     }
 
     [Test]
@@ -48,7 +58,7 @@ internal sealed class ScaffoldTests
 
     [Test]
     [Category("Thorough")]
-    public void A_new_labs_solution_gets_all_points_its_skeleton_none_and_its_mutant_dies()
+    public void A_lab_that_release_1_2_0_wrote_still_grades_its_solution_skeleton_and_mutant()
     {
         var solution = LabsProcess.Run("grade", Name, "--submission", "solutions-private", "--trials", "3", "--quiet");
         var skeleton = LabsProcess.Run("grade", Name, "--submission", "labs", "--trials", "3");
@@ -132,7 +142,6 @@ internal sealed class ScaffoldTests
         Places.Select(place => Path.Combine(root, place))
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
             .Select(file => Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/'))
-            .Where(path => !Others.Any(folder => path.Contains($"/{folder}/", StringComparison.Ordinal)))
             .ToDictionary(path => path, path => File.ReadAllText(Path.Combine(root, path))),
         StringComparer.Ordinal);
 }

@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+using Labs.Grader.Authoring;
+using Labs.Grader.Submissions;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that each lab's handout is its specification. <c>.ci/long</c> lets the searches find the rules' mutants.</summary>
+public sealed partial class LabRulesTests
+{
+    private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void The_handout_states_each_rule_and_a_mutant_breaks_it(BuiltLab lab)
+    {
+        Assert.That(lab.Suite.Rules, Is.Not.Empty);
+        Assert.That(new RuleTables(Path.Combine(Catalog.LabsFolder, lab.Name), lab.Suite).Problems(), Is.Empty);
+        Assert.That(new RuleChain(Catalog, Catalog.Open(lab.Name)).Problems(), Is.Empty);
+    }
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void Every_check_belongs_to_a_rule(BuiltLab lab)
+    {
+        var without =
+            from file in Catalog.Open(lab.Name).Sources
+            from Match check in CheckWithoutRule().Matches(System.Text.Encoding.UTF8.GetString(file.Content))
+            select $"{file.Path}: {check.Value}";
+
+        Assert.That(without, Is.Empty);
+    }
+
+    [GeneratedRegex(@"\bHandout\.See\(|\bExpect\.(Safety|Unsafe|Budget|DiskBudget|Progress|Within)\b|\bnew FailureException\((?![^;]*\.Describe\()")]
+    private static partial Regex CheckWithoutRule();
+}
