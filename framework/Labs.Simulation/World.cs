@@ -375,9 +375,14 @@ public sealed partial class World
         Kernel.Trace.Add(TraceKind.Fault, node?.Index ?? 0, 0);
         if (!Kernel.Trace.IsKept)
             return;
-        int fault = Kernel.Trace.Note(TraceEvent.Of(Now, node?.Address ?? "world", kind, text) with { Variant = variant });
-        foreach (var other in _nodes)
-            Kernel.States.NoteCut(other, fault);
+        NoteCuts(Kernel.Trace.Note(TraceEvent.Of(Now, node?.Address ?? "world", kind, text) with { Variant = variant }));
+    }
+
+    /// <summary>Adds changes of links to the trace. Even a suppressed partition restores the links within its sides.</summary>
+    internal void NoteCuts(int cause)
+    {
+        foreach (var node in Kernel.Trace.IsKept ? _nodes : [])
+            Kernel.States.NoteCut(node, cause);
     }
 
     private void Note(Margin margin)

@@ -68,6 +68,8 @@ public sealed partial class Network
 
         if (happens)
             _world.TraceFault(null, EventKind.Partition, Names(" "));
+        else
+            _world.NoteCuts(cause: 0);
 
         string Names(string separator) =>
             string.Join(" | ", sides.Select(side => string.Join(separator, side.Select(node => node.Address))));

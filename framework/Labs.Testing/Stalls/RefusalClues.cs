@@ -28,7 +28,8 @@ internal sealed class RefusalClues(StalledRun run, Refusals refusals)
 
     private StallClue? AlwaysAlike(TracedCall[] rounds)
     {
-        if (rounds is not [var first, ..])
+        // Equal replies are a repetition, which has a separate clue.
+        if (rounds is not [var first, ..] || rounds[^RoundsMin..].All(call => call.Content.Reply == rounds[^1].Content.Reply))
             return null;
         bool isFruitless = !refusals.IsComparable(first) && refusals.FlagsOf(first).Length > 0
             && rounds.DistinctBy(call => call.Content.Reply).Count() >= RoundsMin;
@@ -40,7 +41,7 @@ internal sealed class RefusalClues(StalledRun run, Refusals refusals)
         return new StallClue(text, first.Answer!) { Weight = weight, Source = first.Reply?.Source };
     }
 
-    // A server may have a good reason to refuse all others, but then it has to try itself. The line of its refusal says nothing about that.
+    // A server may have a good reason to refuse all candidates, but then it has to try itself. The line of its refusal shows nothing.
     private StallClue? Idle(TracedCall[] refused)
     {
         if (refused is not [{ Reply: { } reply } first, ..] || !refusals.IsRefusal(first) || !run.IsRunning(first.Target))
@@ -49,8 +50,7 @@ internal sealed class RefusalClues(StalledRun run, Refusals refusals)
         string[] callers = [.. refused.Select(call => call.Caller).Distinct().Order(StringComparer.Ordinal)];
         int own = run.Calls.Where(call => (call.Caller, call.Send.Type) == (first.Target, first.Send.Type) && call.Send.Id > reply.Id)
             .DistinctBy(call => call.Send.At).Count();
-        if (roles.Contains(StateRole.Leads) || (callers.Length < 2 && !roles.Contains(StateRole.Stands))
-            || own * RoundsMin > refused.Length)
+        if (roles.Contains(StateRole.Leads) || !roles.Contains(StateRole.Stands) || own * RoundsMin > refused.Length)
             return null;
         string tries = own == 0 ? "never tries itself" : $"tries only {(own == 1 ? "once" : $"{own} times")} itself";
         string text = $"from {When(reply)} on, {first.Target} replies {refusals.FlagsOf(first)} {run.Times(refused.Length)} to the "

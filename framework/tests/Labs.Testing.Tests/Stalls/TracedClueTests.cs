@@ -96,6 +96,7 @@ public sealed class TracedClueTests
         Add(102, "server/0", "call", "Lead()", cause: Call(100, "server/0", "server/1", "Vote", "Voted { Term = 0, Granted = true }"));
         Show(200, "server/0", new("log", "1:a 2:b", StateRole.Log));
         Show(200, "server/1", new("log", "1:a", StateRole.Log));
+        Show(300, "server/1", new("role", "candidate", StateRole.Stands));
         Add(500, "tester", "expects");
         for (int term = 1; term < 10; term++)
             Call(term * 1000, $"server/{1 + (term % 2)}", "server/0", "Vote", $"Voted {{ Term = {term}, Granted = false }}");

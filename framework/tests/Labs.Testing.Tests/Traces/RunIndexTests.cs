@@ -17,7 +17,8 @@ public sealed class RunIndexTests
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(
-            index.Calls[^1].Events.Select(one => one.Value), Is.EqualTo(["Ask { }", "Ask { }", "Told { Number = 7 }", "Told { Number = 7 }"]));
+            index.Calls[^1].Events.Select(one => one.Value),
+            Is.EqualTo(["Ask { }", "Ask { }", "Told { Number = 7 }", "Told { Number = 7 }"]));
         Assert.That(
             index.ConditionsOf("n/1").Select(now => (now.IsDown, now.Start!.Variant, string.Join(' ', now.CutOff))),
             Is.EqualTo(new[]
