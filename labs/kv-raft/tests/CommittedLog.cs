@@ -25,9 +25,9 @@ internal sealed class CommittedLog
         }
 
         var first = _entries[message.Index - 1];
-        Expect.Safety(
+        Rules.RaftContract.Check(
             first.Term == message.Term && first.Command.AsSpan().SequenceEqual(command),
-            $"the Raft of {first.By} applied at index {message.Index} an entry of term {first.Term}, and that of {server} another one, of term {message.Term}; {Handout.See("the-raft-below")}");
+            $"the Raft of {first.By} applied at index {message.Index} an entry of term {first.Term}, and that of {server} another one, of term {message.Term}");
     }
 
     private sealed class Life(CommittedLog committedLog, Server server) : IRaftHost
@@ -36,18 +36,16 @@ internal sealed class CommittedLog
 
         public void Apply(ApplyMessage message)
         {
-            Expect.Safety(
-                message.Index == _last + 1,
-                $"the Raft of {server} applied index {message.Index} after index {_last}; {Handout.See("the-raft-below")}");
+            Rules.RaftContract.Check(message.Index == _last + 1, $"the Raft of {server} applied index {message.Index} after index {_last}");
             _last = message.Index;
             committedLog.Apply(server, message);
         }
 
         public void ApplySnapshot(SnapshotMessage message)
         {
-            Expect.Safety(
+            Rules.RaftContract.Check(
                 message.LastIncludedIndex >= _last && message.LastIncludedIndex <= committedLog.Count,
-                $"the Raft of {server} applied a snapshot up to index {message.LastIncludedIndex} after index {_last}, but the last index that any server has applied is {committedLog.Count}; {Handout.See("the-raft-below")}");
+                $"the Raft of {server} applied a snapshot up to index {message.LastIncludedIndex} after index {_last}, but the last index that any server has applied is {committedLog.Count}");
             _last = message.LastIncludedIndex;
         }
     }

@@ -35,15 +35,15 @@ internal sealed class ExecutionLog(World world)
     public void Answer(Server server, string command, int before, string answer)
     {
         if (answer.Length == 0 && command.Length > 0)
-            throw Unsafe($"{server} answered {Command.Show(command)} with an empty answer instead of null: in C# 'condition ? answer : null' is an empty answer, so use an if statement", "wrong-answer");
+            throw Rules.OwnAnswer.Fail(world, $"{server} answered {Command.Show(command)} with an empty answer instead of null: in C# 'condition ? answer : null' is an empty answer, so use an if statement");
         var positions = _submitted[command].Positions;
         if (positions.Count == 0)
-            throw Unsafe($"{server} answered \"{answer}\" to {Command.Show(command)}, but no machine has executed it", "wrong-answer");
+            throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but no machine has executed it");
         var fitting = positions.FindAll(position => answer == Machine.Answer(position, command));
         if (fitting.Count == 0)
-            throw Unsafe($"{server} answered \"{answer}\" to {Command.Show(command)}, but the machine's answer was \"{Machine.Answer(positions[^1], command)}\"", "wrong-answer");
+            throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but the machine's answer was \"{Machine.Answer(positions[^1], command)}\"");
         if (fitting.Find(position => position > before && !_answered.Contains(position)) is not (> 0 and var own))
-            throw Unsafe($"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller with an equal command", "wrong-answer");
+            throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller with an equal command");
         _answered.Add(own);
     }
 
@@ -53,16 +53,16 @@ internal sealed class ExecutionLog(World world)
         {
             var first = _executed[position - 1];
             if (first.Command != command)
-                throw Unsafe($"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}", "machines-disagree");
+                throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}");
             return;
         }
 
         if (!_submitted.TryGetValue(command, out var submissions))
-            throw Unsafe($"{server} executed \"{command}\", which no client submitted", "machines-disagree");
+            throw Rules.SameCommands.Fail(world, $"{server} executed \"{command}\", which no client submitted");
         if (submissions.Positions.Count == submissions.Count)
         {
             var counts = submissions.Count == 1 ? "once, but executed twice" : $"{submissions.Count} times, but executed once more";
-            throw Unsafe($"{Command.Show(command)} was submitted {counts}: as number {string.Join(", ", submissions.Positions)} and, by {server}, as number {position}", "machines-disagree");
+            throw Rules.SameCommands.Fail(world, $"{Command.Show(command)} was submitted {counts}: as number {string.Join(", ", submissions.Positions)} and, by {server}, as number {position}");
         }
 
         submissions.Positions.Add(position);
@@ -70,8 +70,6 @@ internal sealed class ExecutionLog(World world)
     }
 
     private ulong HashOf(int commands) => commands == 0 ? 0 : _executed[commands - 1].Hash;
-
-    private FailureException Unsafe(string what, string anchor) => Expect.Unsafe(world, $"{what}; {Handout.See(anchor)}");
 
     /// <summary>Checks the machine of a server in one incarnation.</summary>
     public sealed class Incarnation(ExecutionLog log, Server server) : IMachineWatch
@@ -89,12 +87,11 @@ internal sealed class ExecutionLog(World world)
         {
             _ = int.TryParse(snapshot.Split(' ')[0], out var count);
             // A log may have entries that are not commands, so a snapshot may be that of a new machine.
-            Expect.Safety(
+            Rules.Snapshots.Check(
                 count >= 0 && count <= log.Count && snapshot == Machine.Snapshot(count, log.HashOf(count)),
-                $"the machine of {server} was given the snapshot \"{snapshot}\", which no machine created; {Handout.See("snapshots")}");
-            Expect.Safety(
-                count >= Count,
-                $"the machine of {server} had executed {Count} commands, but was given a snapshot of only {count}; {Handout.See("snapshots")}");
+                $"the machine of {server} was given the snapshot \"{snapshot}\", which no machine created");
+            Rules.Snapshots.Check(
+                count >= Count, $"the machine of {server} had executed {Count} commands, but was given a snapshot of only {count}");
             Count = count;
         }
     }

@@ -5,8 +5,6 @@ namespace Labs.KvRaftLab.Tests;
 /// the run.</remarks>
 internal abstract class GroupSearch : PlanSearch
 {
-    private const int Rounds = 2;
-
     // No link is slower, because its messages are still under way when all faults end.
     private static readonly TimeSpan SlowMessage = 2500.Milliseconds();
 
@@ -18,10 +16,11 @@ internal abstract class GroupSearch : PlanSearch
     private readonly Action<TimeSpan> _sleep;
     private readonly Action<TimeSpan> _waitForAnswers;
     private readonly Action _restartAll;
+    private readonly List<SimulatedNode> _slowReceivers = [];
 
-    // The server that stands for the cut of the last Connect.
+    // The server that owns the cut of the last Connect. The cut ends when this server recovers.
     private Server? _separated;
-    private (int Race, int Split, int Challenge) _percent;
+    private (int Race, int Deposition, int AskOldLeader) _percent;
 
     // The leader that has lost its majority during the current move, and the servers that have left it.
     private (Server Leader, IReadOnlyList<Server> Others)? _split;
@@ -38,6 +37,11 @@ internal abstract class GroupSearch : PlanSearch
         _waitForAnswers = Steps.Define("wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
         _restartAll = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
+        Endings.WithoutMinority(
+            Odds.WithoutMinority,
+            [.. Servers.Select(server => server.Node)],
+            away => Servers.Count - away.Count >= cluster.Majority,
+            away => WorksWithAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
             Sometimes("a server that has a snapshot is down", _ => Servers.Any(server => server is { IsUp: false, Snapshots: > 0 }));
@@ -60,47 +64,48 @@ internal abstract class GroupSearch : PlanSearch
 
     protected sealed override void Draw()
     {
-        for (int round = 0; round < Rounds; round++)
+        DrawOpening();
+        for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
             List<Action> moves = [DrawWork, DrawWork, DrawWork, DrawWork, DrawWork, WaitForAnswers, .. Dice.SomeOf<Action>(
                 Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, Slow, DeliverOld, Sleep, Restart)];
-            for (int left = Dice.Between(5, 18); left > 0; left--)
+            for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
             {
                 Dice.Pick(moves)();
-                if (_split is var (leader, others) && Dice.Chance(_percent.Challenge))
-                    Challenge(leader, others);
+                if (_split is var (leader, others) && Dice.Chance(_percent.AskOldLeader))
+                    AskOldLeader(leader, others);
                 _split = null;
             }
 
-            while (Faults.InForce.ToList() is { Count: > 0 } faults && Dice.Chance(60))
+            while (Faults.InForce.ToList() is { Count: > 0 } faults && Dice.Chance(Odds.Recovery))
                 Faults.Recover(Dice.Pick(faults).Node);
         }
 
-        if (Dice.Chance(_cluster.LogLimit < long.MaxValue ? 12 : 3))
+        if (Dice.Chance(_cluster.LogLimit < long.MaxValue ? Odds.RestartOftenWithSnapshots : Odds.RestartOften))
             RestartOften();
 
-        void Depose() => Split(Dice.Chance(85) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
+        void Depose() => Split(Dice.Chance(Odds.DeposeLeader) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
 
         void Heal() => Connect(Servers);
 
-        void Wait() => Time.Wait(Dice.Between(1, Dice.OneOf(60, 250, 1200)).Milliseconds());
+        void Wait() => Time.Wait(Dice.Between(1, Dice.Pick(Odds.WaitMillisecondsMax)).Milliseconds());
 
-        void WaitForAnswers() => WaitForAnswersUpTo(Dice.OneOf(200, 700, 1500).Milliseconds());
+        void WaitForAnswers() => WaitForAnswersUpTo(Dice.Pick(Odds.AnswerMilliseconds).Milliseconds());
 
         void HarmAny() => RandomFaults.HarmNode();
 
         void HarmLeader() => RandomFaults.HarmNode(Leaders.LastOrDefault()?.Node);
 
         void Slow() => _slowDown(
-            Dice.Chance(60) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
-            Dice.OneOf(1, 20, 80, 900, 2500).Milliseconds());
+            Dice.Chance(Odds.SlowLinksToLeader) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
+            Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
-        void Sleep() => _sleep(Dice.OneOf(2, 12, 70).Seconds());
+        void Sleep() => _sleep(Dice.Pick(Odds.SleepSeconds).Seconds());
 
         void Restart()
         {
-            if (Dice.Chance(50))
+            if (Dice.Chance(Odds.RestartAll))
                 _restartAll();
             else
                 Faults.Crash(Dice.Pick(World.Nodes), TimeSpan.Zero);
@@ -114,31 +119,41 @@ internal abstract class GroupSearch : PlanSearch
             return;
         if (Dice.Chance(_percent.Race))
         {
-            if (Messages.Held.Count > 0 && Dice.Chance(60))
+            if (Messages.Held.Count > 0 && Dice.Chance(Odds.RaceWithHeldMessage))
                 Messages.Deliver(Dice.Pick(Messages.Held));
             else
                 DrawWork();
         }
-        else if (_split is null && !IsAllAnswered && Dice.Chance(_percent.Split * (IsReplyToServer(point) ? 5 : 1))
+        else if (_split is null && !IsAllAnswered
+            && Dice.Chance(_percent.Deposition * (IsReplyToServer(point) ? Odds.DepositionAtReplyFactor : 1))
             && Leaders is [.., var leader])
         {
             Split(leader);
         }
 
         // The leader has lost its majority in the middle of its work. The last replies of its followers may still arrive, much later.
-        if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node && Dice.Chance(85))
+        if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node && Dice.Chance(Odds.HoldLastReplies))
             Messages.Hold(SearchFaults.Forever);
     }
 
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.OneOf(100, 500, 500).Milliseconds(), Dice.OneOf(0, 15, 40, 100));
+        RandomFaults.Timeout = Dice.Pick(Odds.TimeoutMilliseconds).Milliseconds();
+        RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
-        if (_cluster.LogLimit < long.MaxValue && Dice.Chance(30))
-            (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], 12);
-        _percent = (Dice.OneOf(0, 1, 4), Dice.OneOf(0, 0, 1, 3), Dice.OneOf(0, 50, 90));
+        if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesWithSnapshots))
+            (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
+        _percent = (Dice.Pick(Odds.Races), Dice.Pick(Odds.Depositions), Dice.Pick(Odds.AskOldLeader));
     }
+
+    /// <summary>Draws the steps before the first fault, if any.</summary>
+    protected virtual void DrawOpening()
+    {
+    }
+
+    /// <summary>Demands an answer from a majority, while the other servers stay away.</summary>
+    protected abstract Task WorksWithAsync(IReadOnlyList<Server> majority);
 
     /// <summary>Draws a step of a caller.</summary>
     protected abstract void DrawWork();
@@ -163,12 +178,22 @@ internal abstract class GroupSearch : PlanSearch
         _cluster.EndFaults();
     }
 
-    // No server runs for long, so what it counts since its start stays small.
+    /// <summary>Makes the plan's slow links fast again, but keeps the cuts and crashes of an ending.</summary>
+    protected void EndSlowLinks()
+    {
+        foreach (var receiver in _slowReceivers.Distinct())
+        {
+            foreach (var server in Servers.Where(server => server.Node != receiver))
+                _cluster.Network.SetLatency(server.Node, receiver, TimeSpan.Zero, 1.Milliseconds());
+        }
+    }
+
+    // No server runs for long between two restarts, so a counter that begins at each start stays small.
     private void RestartOften()
     {
         RandomFaults.PerMille = 0;
         _percent = default;
-        for (int left = Dice.Between(4, 12); left > 0; left--)
+        for (int left = Dice.Between(Odds.RestartsMin, Odds.RestartsMax); left > 0; left--)
         {
             _restartAll();
             Connect(Servers);
@@ -188,19 +213,19 @@ internal abstract class GroupSearch : PlanSearch
         Connect(others);
     }
 
-    // The others do some work. Then the old leader gets the chance to contradict them, and what was held for it arrives.
-    private void Challenge(Server leader, IReadOnlyList<Server> others)
+    // The other servers change the state. Then callers ask, and may still reach the old leader, before and after its held replies arrive.
+    private void AskOldLeader(Server leader, IReadOnlyList<Server> others)
     {
         var style = (_percent, RandomFaults.PerMille);
         (_percent, RandomFaults.PerMille) = (default, 0);
         Connect(others);
         DrawChange();
         WaitForAnswersUpTo(1.Seconds());
-        for (int left = Dice.Between(0, 3); left > 0; left--)
+        for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
-        for (int left = Dice.Between(0, 3); left > 0; left--)
+        for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
 
         (_percent, RandomFaults.PerMille) = style;
@@ -228,6 +253,7 @@ internal abstract class GroupSearch : PlanSearch
 
     private void SlowDown(SimulatedNode receiver, TimeSpan time)
     {
+        _slowReceivers.Add(receiver);
         foreach (var server in Servers.Where(server => server.Node != receiver && time > TimeSpan.Zero && time <= SlowMessage))
             _cluster.Network.SetLatency(server.Node, receiver, time / 2, time);
     }
@@ -242,7 +268,8 @@ internal abstract class GroupSearch : PlanSearch
 
     private void DeliverOld()
     {
-        if (RandomFaults.OldMessage(Dice.Chance(70) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(Servers).Node, 400) is { } old)
+        var receiver = Dice.Chance(Odds.OldMessageToLeader) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers);
+        if (RandomFaults.OldMessage(receiver.Node, Odds.OldMessagesMax) is { } old)
             Messages.Deliver(old);
     }
 }

@@ -13,15 +13,8 @@ public sealed class KvCluster : ServiceCluster
     public KvCluster(Trial trial)
         : base(trial)
     {
-        Patience = Limits.Agreement;
-        History = new VersionedHistory(World, anchor => Handout.See(anchor switch
-        {
-            "lost-keys" => "old-values",
-            "never-put" => "wrong-answer",
-            "done-or-not" => "maybe",
-            "answer-from-nowhere" => "minority",
-            _ => anchor,
-        }));
+        PatienceRule = Rules.AfterFaults;
+        History = new VersionedHistory(World, Rules.OfHistory);
     }
 
     /// <summary>All clients, ordered by number.</summary>
@@ -43,17 +36,17 @@ public sealed class KvCluster : ServiceCluster
         await _clients[0].PutsAsync("greeting", value, 0, PutResult.Ok);
         foreach (var client in _clients)
             await client.GetsAsync("greeting", value, 1);
-        Patience = Limits.Operation;
+        PatienceRule = Rules.Operation;
         return _clients;
     }
 
     /// <summary>Waits for operations that were under way at the end of the faults.</summary>
     internal Task ReturnAsync(string of, Task operations) =>
-        WithinAsync(Limits.AfterFaults, "the pending operations after the end of all faults", of, operations, Handout.See("no-answer"));
+        WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", of, operations);
 
     /// <summary>Waits for operations of clients that were cut off and are connected again.</summary>
     internal Task RejoinAsync(string of, Task operations) =>
-        WithinAsync(Limits.Rejoined, "the operations of a reconnected client", of, operations, Handout.See("no-answer"));
+        WithinAsync(Rules.Rejoined, "the operations of a reconnected client", of, operations);
 
     /// <summary>Ends all faults, waits for all clients, and then crashes two leaders, one after the other. Their successors must have
     /// everything that the clients were told.</summary>
@@ -64,7 +57,7 @@ public sealed class KvCluster : ServiceCluster
         if (load is not null)
             await ReturnAsync("all clients", load.StopAsync());
 
-        Patience = Limits.AfterFaults;
+        PatienceRule = Rules.AfterFaults;
         for (var turn = 0; turn < 2; turn++)
         {
             var leader = await LeaderAsync();

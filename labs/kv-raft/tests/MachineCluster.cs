@@ -61,17 +61,21 @@ public sealed class MachineCluster : ServiceCluster
     }
 
     /// <summary>Waits until one of these servers has answered a new command. They are asked one after the other.</summary>
-    public async Task<Command> AnswerAsync(IReadOnlyList<Server> among)
+    public Task<Command> AnswerAsync(IReadOnlyList<Server> among) => AnswerAsync(Rules.Agreement, among);
+
+    /// <summary>Waits until one of these servers has answered a new command, within the time of a rule.</summary>
+    public async Task<Command> AnswerAsync(TimeRule rule, IReadOnlyList<Server> among)
     {
         World.WaitingFor = $"an answer ({Name(among)})";
         var start = World.Now;
-        for (var tries = 0; World.Now - start < Limits.Agreement; tries++)
+        for (var tries = 0; World.Now - start < rule.Limit + Grace; tries++)
         {
             var command = Submit(among[tries % among.Count]);
             await Task.WhenAny(command.Over, PassAsync(Limits.Attempt));
             if (command.Answer is not null)
             {
-                World.NoteMargin("an answer", World.Now - start, Limits.Agreement);
+                if (Grace == TimeSpan.Zero)
+                    World.NoteMargin("an answer", World.Now - start, rule.Limit);
                 World.WaitingFor = null;
                 return command;
             }
@@ -80,22 +84,15 @@ public sealed class MachineCluster : ServiceCluster
                 await PassAsync(PollInterval);
         }
 
-        throw TimedOut(Limits.Agreement, $"an answer to a command ({Name(among)})", among, Handout.See("no-answer"));
+        throw TimedOut(rule, $"an answer to a command ({Name(among)})", among);
     }
 
     /// <summary>Waits for the answer to a command that was submitted to the leader without faults.</summary>
     public async Task AnsweredAsync(Command command, string what)
     {
-        await UntilAsync(Limits.Answer, what, "the leader", () => command.IsOver, Handout.See("no-answer"));
+        await UntilAsync(Rules.Answer, what, "the leader", () => command.IsOver);
         if (command.Answer is null)
-        {
-            throw new FailureException(
-                FailureKind.Liveness,
-                $"{command.Server} was the leader and there were no faults, but it returned null to {Command.Show(command.Text)}: {Describe()}; {Handout.See("no-answer")}")
-            {
-                DependsOnEarlierFaults = true,
-            };
-        }
+            throw RefusedWithoutFaults(command);
     }
 
     /// <summary>Waits until the machines of these servers have executed all commands that any machine has executed.</summary>
@@ -104,8 +101,7 @@ public sealed class MachineCluster : ServiceCluster
     public async Task ExecutedAsync(IReadOnlyList<Server> among)
     {
         var last = World.Now;
-        await UntilAsync(
-            Limits.Agreement, "every server to execute the command", among, HaveExecutedAllOrAsk, Handout.See("no-answer"));
+        await UntilAsync(Rules.Agreement, "every server to execute the command", among, HaveExecutedAllOrAsk);
 
         bool HaveExecutedAllOrAsk()
         {
@@ -123,8 +119,12 @@ public sealed class MachineCluster : ServiceCluster
     }
 
     /// <summary>Waits until each of these commands has a result or its server has crashed.</summary>
-    public Task OverAsync(IReadOnlyList<Command> commands, TimeSpan within, string of) => UntilAsync(
-        within, "the end of every submitted command", of, () => commands.All(command => command.IsOver), Handout.See("never-released"));
+    public Task OverAsync(IReadOnlyList<Command> commands, TimeSpan within, string of) =>
+        OverAsync(commands, Rules.Release.Plus(within - Rules.Release.Limit), of);
+
+    /// <inheritdoc cref="OverAsync(IReadOnlyList{Command}, TimeSpan, string)"/>
+    public Task OverAsync(IReadOnlyList<Command> commands, TimeRule rule, string of) => UntilAsync(
+        rule.WithHints(Rules.Release.Hints), "the end of every submitted command", of, () => commands.All(command => command.IsOver));
 
     /// <summary>Ends all faults, and waits until a new command is answered and executed by every server, and so all commands before
     /// it.</summary>
@@ -147,7 +147,41 @@ public sealed class MachineCluster : ServiceCluster
     /// <summary>Whether any machine has executed a command.</summary>
     public bool IsExecuted(Command command) => _executions.IsExecuted(command.Text);
 
-    private int Count(Server server) => server.IsUp ? _machines[server.Id]?.Count ?? 0 : 0;
+    /// <summary>Counts the events of all servers in two seconds without commands.</summary>
+    internal async Task<long> CountIdleTurnsAsync()
+    {
+        var before = Servers.Sum(server => server.Node.Turns);
+        await PassAsync(2.Seconds());
+        return Math.Max(1, Servers.Sum(server => server.Node.Turns) - before);
+    }
+
+    /// <summary>Checks the events of idle servers after a hundred commands, given their number before.</summary>
+    internal async Task CheckIdleWorkAsync(long before)
+    {
+        // A call without a reply ends after ten seconds.
+        await PassAsync(10.Seconds());
+        Rules.IdleWork.Check(
+            World,
+            100 * await CountIdleTurnsAsync() / before,
+            "% of the idle event rate measured before the 100 commands",
+            "look for loops that a command leaves behind");
+    }
+
+    /// <summary>Checks that servers whose logs have no limit have created no more snapshots than earlier.</summary>
+    internal void CheckNoSnapshots(int earlier) => Rules.EarlySnapshots.Check(
+        World,
+        Servers.Sum(server => server.Snapshots) - earlier,
+        "snapshots of servers whose logs have no limit",
+        "create one only when the saved state reaches logLimit, which is long.MaxValue here; a calculation with it can overflow");
+
+    /// <summary>Returns the number of commands that a server's machine contains; 0 while the server is down.</summary>
+    internal int Count(Server server) => server.IsUp ? _machines[server.Id]?.Count ?? 0 : 0;
+
+    private FailureException RefusedWithoutFaults(Command command)
+    {
+        var seen = $"{command.Server} was the leader and there were no faults, but it returned null to {Command.Show(command.Text)}";
+        return new(Rules.Answer.Kind, Rules.Answer.Describe($"{seen}: {Describe()}")) { DependsOnEarlierFaults = true };
+    }
 
     private async Task RunAsync(Command command)
     {

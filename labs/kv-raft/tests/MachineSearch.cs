@@ -7,14 +7,16 @@ internal sealed class MachineSearch : GroupSearch
     private const int CommandsMax = 60;
     private const int LongCommand = 300;
 
+    // The bytes FF and FE are not text in UTF-8.
+    private const string BinaryCommand = "\u00ff\u00fe\0";
+
     private static readonly TimeSpan LookAtCallers = 250.Milliseconds();
-    private static readonly string[] OddCommands = ["", "", "\u00ff\u00fe\0", " a|b,\n\u001e\u001f", new('c', 300)];
 
     private readonly MachineCluster _cluster;
     private readonly Action<Server, int> _submitNew;
     private readonly Action<string, Server> _submit;
     private readonly List<Caller> _waiting = [];
-    private (int Equal, int Odd, int Long) _percent;
+    private (int Equal, int Unusual, int Long) _percent;
     private int _burst;
     private int _commands;
 
@@ -36,23 +38,29 @@ internal sealed class MachineSearch : GroupSearch
         World.Tester.Start(LookAtCallersAsync);
         DefineStarts();
         NameSituations();
+        Endings.Quiet(Odds.Quiet, CatchUpAsync);
+        Endings.HealthyAgain(Odds.HealthyAgain, new MachineLimits(cluster).CheckAsync);
+        Scale.Allow(Dimensions.All, Odds.LargeTrial);
     }
+
+    protected override int PendingOperations => _waiting.Count;
 
     protected override bool IsAllAnswered => _waiting.Count == 0;
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        (_percent, _burst) = ((Dice.OneOf(0, 0, 50, 100), Dice.OneOf(0, 0, 30), Dice.OneOf(0, 0, 90)), Dice.OneOf(1, 1, 3, 6));
+        _percent = (Dice.Pick(Odds.EqualCommands), Dice.Pick(Odds.UnusualCommands), Dice.Pick(Odds.LongCommands));
+        _burst = Dice.Pick(Odds.CommandsAtOnceMax);
     }
 
     protected override void DrawWork()
     {
         if (_commands++ >= CommandsMax)
             return;
-        var server = Leaders is { Count: > 0 } leaders && Dice.Chance(90) ? Dice.Pick(leaders) : Dice.Pick(Servers);
-        if (Dice.Chance(_percent.Odd))
-            _submit(Dice.Pick(OddCommands), server);
+        var server = Leaders is { Count: > 0 } leaders && Dice.Chance(Odds.ToLeader) ? Dice.Pick(leaders) : Dice.Pick(Servers);
+        if (Dice.Chance(_percent.Unusual))
+            _submit(DrawUnusualCommand(), server);
         else if (Dice.Chance(_percent.Long))
             _submit($"{_commands} ".PadRight(LongCommand, '.'), server);
         else if (Dice.Chance(_percent.Equal))
@@ -64,12 +72,32 @@ internal sealed class MachineSearch : GroupSearch
     protected override async Task FinishAsync()
     {
         EndFaults();
-        await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Limits.Agreement, "after the end of all faults");
+        await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Rules.Agreement, "after the end of all faults");
         await _cluster.ConvergeAsync();
         // What the callers were told must be on the disks.
         _cluster.CrashAll();
         await _cluster.ConvergeAsync();
     }
+
+    protected override Task WorksWithAsync(IReadOnlyList<Server> majority)
+    {
+        EndSlowLinks();
+        return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
+    }
+
+    // A new leader commits the commands of earlier terms only with one of its own, so its machine may have fewer than the others.
+    private Task CatchUpAsync()
+    {
+        EndFaults();
+        return _cluster.UntilAsync(
+            Rules.CatchUp,
+            "every machine to catch up with the leader's, without a new command",
+            Servers,
+            () => Leaders is [var leader] && Servers.All(server => _cluster.Count(server) >= _cluster.Count(leader)));
+    }
+
+    private string DrawUnusualCommand() =>
+        Dice.Chance(Odds.EmptyCommand) ? "" : Dice.Chance(Odds.BinaryCommand) ? BinaryCommand : Dice.Pick(UnusualTexts.All);
 
     private void Watch(IReadOnlyList<Command> commands)
     {
@@ -87,9 +115,9 @@ internal sealed class MachineSearch : GroupSearch
         var (server, led) = (caller.Command.Server, caller.Term);
         await caller.Command.Over;
         _waiting.Remove(caller);
-        Expect.Safety(
+        Rules.KeepsCallers.Check(
             caller.Command.Answer is not null || server.Node.Incarnation != caller.Life || !server.Leads || server.Term != led,
-            $"{server} still leads in term {led}, but returned null to {Command.Show(caller.Command.Text)}; {Handout.See("wrong-answer")}");
+            $"{server} still leads in term {led}, but returned null to {Command.Show(caller.Command.Text)}");
     }
 
     // A server that knows that it no longer leads must release its callers, under any faults but a pause.
@@ -105,12 +133,11 @@ internal sealed class MachineSearch : GroupSearch
                 {
                     caller.Deposed = null;
                 }
-                else if (World.Now - (caller.Deposed ??= World.Now) > Limits.Release)
+                else if (World.Now - (caller.Deposed ??= World.Now) > Rules.Release.Limit)
                 {
                     string since = caller.Term is null ? "has not led since it got" : $"no longer leads in term {caller.Term}, in which it got";
-                    throw new FailureException(
-                        FailureKind.Liveness,
-                        $"{server} {since} {Command.Show(caller.Command.Text)}, but after more than {TraceText.Seconds(Limits.Release)}, the caller still waits; {Handout.See("never-released")}");
+                    throw Rules.Release.Broken(
+                        $"{server} {since} {Command.Show(caller.Command.Text)}, but after more than {TraceText.Seconds(Rules.Release.Limit)}, the caller still waits");
                 }
             }
         }
@@ -125,7 +152,7 @@ internal sealed class MachineSearch : GroupSearch
         Connect(_cluster.Except(leader));
         _submit("x", Leaders.LastOrDefault() ?? leader);
         Connect(Servers);
-        WaitForAnswersUpTo(Limits.Release);
+        WaitForAnswersUpTo(Rules.Release.Limit);
     });
 
     private void NameSituations()

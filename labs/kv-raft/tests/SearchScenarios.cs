@@ -27,7 +27,7 @@ public sealed class SearchScenarios
         cluster.LogLimit = DrawLogLimit(cluster, 1, 40, 100, 200, 600, 600);
         await Search_in_the_state_machine(cluster);
         await cluster.PassAsync(Limits.InFlight);
-        cluster.CheckLogs(Limits.Log);
+        cluster.CheckLogs(Rules.LogSize);
         await TakesASnapshotAsync(cluster, () => cluster.AnswerAsync(cluster.Servers));
     }
 
@@ -49,7 +49,7 @@ public sealed class SearchScenarios
     {
         while (cluster.Servers.All(server => server.Snapshots == 0))
         {
-            cluster.CheckLogs(Limits.LongLog);
+            cluster.CheckLogs(Rules.LogSizeAt2000);
             await lengthenLog();
             await cluster.PassAsync(10.Milliseconds());
         }

@@ -107,20 +107,23 @@ public abstract class ServiceCluster : Cluster<Server>
     public async Task<Server> LeaderAsync(IReadOnlyList<Server>? among = null)
     {
         among ??= Servers;
-        await UntilAsync(Limits.Election, "one leader", among, () => AgreedLeader(among) is not null, Handout.See("no-leader"));
+        await UntilAsync(Rules.Election, "one leader", among, () => AgreedLeader(among) is not null);
         return AgreedLeader(among)!;
     }
 
+    /// <summary>Checks that no server's saved state has more than a number of bytes.</summary>
+    public void CheckLogs(long limit) => CheckLogs(Rules.LogSize.Plus(limit - Rules.LogSize.Limit));
+
     /// <summary>Checks that no server's log is too long.</summary>
-    public void CheckLogs(long limit)
+    public void CheckLogs(AmountRule rule)
     {
         var applied = Servers.Max(server => server.LastApplied);
         foreach (var server in Servers)
         {
-            var unapplied = applied - server.LastApplied > UsualLag
-                ? $"{server} has applied only up to index {server.LastApplied} of {applied}"
-                : null;
-            Expect.DiskBudget(server, server.Node.PersistedSize, limit, "bytes of Raft's saved state", unapplied);
+            var advice = applied - server.LastApplied > UsualLag
+                ? $"{server} has applied only up to index {server.LastApplied} of {applied}, so it can't discard the rest; find out why it makes no progress before you look at its snapshots"
+                : $"look at the last save of {server}";
+            rule.Check(World, server.Node.PersistedSize, "bytes of Raft's saved state", advice);
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class ServiceFaultScenarios
             asker.ReachOnly(leader);
             writer.ReachOnly(others);
             await cluster.PassAsync(Limits.InFlight);
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             // The old leader will put equal gets at the same indexes.
             for (var i = 0; i < 10; i++)
                 await writer.GetAsync("k");
@@ -43,7 +43,7 @@ public sealed class ServiceFaultScenarios
                 await cluster.PassUntilAsync(LateReplies, () => cluster.World.Now - cutAt > LateReplies - 100.Milliseconds());
             var get = asker.GetAsync("k");
             await cluster.PassAsync(Limits.NoAnswer);
-            Expect.Safety(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}; {Handout.See("minority")}");
+            Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
             cluster.EndFaults();
             await cluster.RejoinAsync("one client", get);
             await cluster.ReturnAsync("two clients", earlier);
@@ -78,7 +78,7 @@ public sealed class ServiceFaultScenarios
     public async Task A_put_whose_answer_was_lost_is_not_refused(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AfterFaults;
         for (var round = 0; round < 8; round++)
         {
             var leader = await cluster.LeaderAsync();
@@ -131,27 +131,25 @@ public sealed class ServiceFaultScenarios
         await clients[4].PutsAsync("other", "equal", 0, PutResult.Ok);
         await cluster.PassAsync(2.Seconds());
         Task[] underWay = [put, get, tooEarly, tooLate];
-        Expect.Safety(
+        Rules.NeedsMajority.Check(
             !underWay.Any(operation => operation.IsCompleted),
-            $"an operation returned, but its client could reach no server: {cluster.History.LastAnswer([.. clients.Take(4)])}; {Handout.See("minority")}");
+            $"an operation returned, but its client could reach no server: {cluster.History.LastAnswer([.. clients.Take(4)])}");
         cluster.EndFaults();
         await cluster.RejoinAsync("four clients", Task.WhenAll(underWay));
         var result = await put;
-        Expect.Safety(
+        Rules.Maybe.Check(
             result == PutResult.Ok,
-            $"a put that reached no server for three seconds, and then one, was told {result}, but no other client puts this key; {Handout.See("maybe")}");
-        Expect.Safety(
-            await tooEarly == PutResult.NoKey,
-            $"a put with version 2 was told {await tooEarly}, but the key did not exist; {Handout.See("maybe")}");
-        Expect.Safety(
+            $"a put that reached no server for three seconds, and then one, was told {result}, but no other client puts this key");
+        Rules.Maybe.Check(await tooEarly == PutResult.NoKey, $"a put with version 2 was told {await tooEarly}, but the key did not exist");
+        Rules.Maybe.Check(
             await tooLate is PutResult.Maybe or PutResult.VersionMismatch,
-            $"a put that came after an equal one of another client was told {await tooLate}; {Handout.See("maybe")}");
+            $"a put that came after an equal one of another client was told {await tooLate}");
 
         cluster.CrashAll();
         cluster.Patience = null;
         var late = clients[0].GetAsync("greeting");
         await cluster.PassAsync(cluster.RandomFor(0).Between(120.Seconds(), 180.Seconds()));
-        Expect.Safety(!late.IsCompleted, $"a get returned, but all servers were down: {cluster.History.LastAnswer(clients[0])}; {Handout.See("minority")}");
+        Rules.NeedsMajority.Check(!late.IsCompleted, $"a get returned, but all servers were down: {cluster.History.LastAnswer(clients[0])}");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", late);
         await cluster.ConcludeAsync();
@@ -167,11 +165,11 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(3);
         for (var round = 0; round < 6; round++)
         {
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             foreach (var client in clients)
                 await client.GetAsync("k");
             cluster.ConnectOnly(cluster.Except(await cluster.LeaderAsync()));
-            cluster.Patience = Limits.Rerouted;
+            cluster.PatienceRule = Rules.Rerouted;
             await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
             await Task.WhenAll(clients.Select(client => client.PutAsync($"{client}", "x", round)));
             cluster.EndFaults();
@@ -196,8 +194,8 @@ public sealed class ServiceFaultScenarios
         var before = client.Node.Calls;
         var get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
-        Expect.Budget(cluster.World, client.Node.Calls - before, Limits.CallsWithoutLeader, "requests of a clerk in 3 s without a leader");
-        Expect.Safety(!get.IsCompleted, $"a get returned, but there was no leader: {cluster.History.LastAnswer(client)}; {Handout.See("minority")}");
+        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk in 3 s without a leader");
+        Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but there was no leader: {cluster.History.LastAnswer(client)}");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
 
@@ -207,7 +205,7 @@ public sealed class ServiceFaultScenarios
         before = client.Node.Calls;
         get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
-        Expect.Budget(cluster.World, client.Node.Calls - before, Limits.CallsWithoutLeader, "requests of a clerk in 3 s without a server");
+        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk in 3 s without a server");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
         await cluster.ConcludeAsync();
@@ -229,14 +227,14 @@ public sealed class ServiceFaultScenarios
                 await client.GetAsync("k");
             }
 
-            Expect.Budget(cluster.World, client.Node.Calls - before, Limits.CallsFor50, "requests of a clerk for 50 operations");
+            Rules.RequestsToLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk for 50 operations");
             // The next round has another leader.
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             (await cluster.LeaderAsync()).Crash();
             await client.GetAsync("k");
             cluster.RestartAll();
             await cluster.LeaderAsync();
-            cluster.Patience = Limits.Operation;
+            cluster.PatienceRule = Rules.Operation;
         }
 
         await cluster.ConcludeAsync();
@@ -387,12 +385,10 @@ public sealed class ServiceFaultScenarios
 
     private static async Task IsNotRefusedAsync(KvCluster cluster, Task<PutResult> put, string what)
     {
-        cluster.Patience = Limits.AfterFaults;
-        await cluster.WithinAsync(Limits.AfterFaults, "the end of an operation", "one client", put, Handout.See("no-answer"));
+        cluster.PatienceRule = Rules.AfterFaults;
+        await cluster.WithinAsync(Rules.AfterFaults, "the end of an operation", "one client", put);
         var result = await put;
-        Expect.Safety(
-            result is PutResult.Ok or PutResult.Maybe,
-            $"{what} was told {result}, but no other client puts this key; {Handout.See("maybe")}");
+        Rules.Maybe.Check(result is PutResult.Ok or PutResult.Maybe, $"{what} was told {result}, but no other client puts this key");
     }
 
     // When the clerk continues, there is another leader, which is one of the first servers that it asks.

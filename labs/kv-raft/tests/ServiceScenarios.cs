@@ -72,12 +72,11 @@ public sealed class ServiceScenarios
         var start = cluster.World.Now;
         for (var version = 0; version < 200; version++)
             await client.PutsAsync("k", $"{version}", version, PutResult.Ok);
-        Expect.Budget(
+        Rules.PutTime.Check(
             cluster.World,
             (long)(cluster.World.Now - start).TotalMilliseconds,
-            Limits.Puts200,
             "ms for 200 puts, one after the other",
-            $"check what a put waits for; {Handout.See("budget")}");
+            "check what a put waits for");
         await cluster.ConcludeAsync();
     }
 
@@ -133,15 +132,15 @@ public sealed class ServiceScenarios
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("other", "by a minority", 0);
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AfterFaults;
         var found = await clients[2].GetAsync("k");
         // Until the majority has executed something, the old leader's copy is still right, and a lease may prove that.
         var isEarly = get.IsCompleted;
         for (var i = 0; i < 10; i++)
             await clients[2].PutAsync("k", $"after {i}", found.Version + i);
         await cluster.PassAsync(Limits.NoAnswer);
-        Expect.Safety(isEarly || !get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}; {Handout.See("minority")}");
-        Expect.Safety(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}; {Handout.See("minority")}");
+        Rules.NeedsMajority.Check(isEarly || !get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}");
+        Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
 
         cluster.EndFaults();
         await cluster.RejoinAsync("two clients", Task.WhenAll(get, put));
@@ -208,8 +207,8 @@ public sealed class ServiceScenarios
     private static async Task PutEqualAtOnceAsync(KvClient one, KvClient other, string key, long version)
     {
         var results = await Task.WhenAll(one.PutAsync(key, "equal", version), other.PutAsync(key, "equal", version));
-        Expect.Safety(
+        Rules.OneValue.Check(
             results.Count(result => result == PutResult.Ok) == 1,
-            $"{one} and {other} put \"equal\" in \"{key}\" with version {version} at the same time, and were told {results[0]} and {results[1]}; {Handout.See("one-version-one-value")}");
+            $"{one} and {other} put \"equal\" in \"{key}\" with version {version} at the same time, and were told {results[0]} and {results[1]}");
     }
 }

@@ -3,14 +3,21 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The search of the key/value service: clients get and put keys, each one operation at a time.</summary>
 internal sealed class ServiceSearch : GroupSearch
 {
-    // This keeps the history small enough for the check at the end.
-    private const int OperationsMax = 50;
+    // This keeps the history small enough for the check at the end. Repeated operations don't count, because they don't overlap.
+    private const int OperationsMax = 45;
+
+    // A key that a large trial has made longer would not fit into a line of the plan.
+    private const int KeyLengthMax = 1000;
+
+    // Four of these make an operation, which must be faster than any sensible timeout of a clerk.
+    private static readonly TimeSpan BadLinkDelay = 80.Milliseconds();
 
     private readonly KvCluster _cluster;
     private readonly VersionedSteps<GetReply, PutResult> _clerks;
     private IReadOnlyList<KvClient> _active = [];
     private int _underWay;
-    private (int Apart, int Message) _percent;
+    private int _drawn;
+    private (int Cut, int Message) _percent;
 
     public ServiceSearch(KvCluster cluster)
         : base(cluster)
@@ -19,18 +26,22 @@ internal sealed class ServiceSearch : GroupSearch
         _clerks = new(Steps, Faults, Dice, cluster.History, cluster.Clients, (client, run) => Operate(client, () => CountAsync(run)));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
+        // There is no quiet ending, because the usual one begins no operation until the pending ones have returned.
+        Endings.OverBadLinks(Odds.BadLinks, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => AnswersAsync(Rules.BadLinks));
+        Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
+        Scale.Allow(Dimensions.All, Odds.LargeTrial);
     }
 
     protected override bool IsAllAnswered => _underWay == 0;
 
-    private string LastKey => _cluster.History.Operations[^1].Key;
+    private string LastKey => _cluster.History.Operations.Last(operation => operation.Key.Length <= KeyLengthMax).Key;
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
         _clerks.DrawStyle();
-        _active = Dice.Chance(70) ? _cluster.Clients : Dice.SomeOf(_cluster.Clients);
-        _percent = (Dice.OneOf(0, 0, 0, 25), Dice.OneOf(0, 0, 10, 30));
+        _active = Dice.Chance(Odds.AllClientsWork) ? _cluster.Clients : Dice.SomeOf(_cluster.Clients);
+        _percent = (Dice.Pick(Odds.ClientCuts), Dice.Pick(Odds.ClientMessageFaults));
     }
 
     // Most messages are Raft's, so those of the clerks get more faults.
@@ -43,11 +54,11 @@ internal sealed class ServiceSearch : GroupSearch
         }
 
         var late = Messages.Held.Where(held => held.Caller == message.Caller).ToList();
-        if (Dice.Chance(message.IsReply ? 60 : 20))
+        if (Dice.Chance(message.IsReply ? Odds.LoseReply : Odds.LoseRequest))
             Messages.Lose();
         else
-            Messages.Hold(Dice.OneOf(SearchFaults.Forever, Dice.Between(1, 1500).Milliseconds()));
-        if (late.Count > 0 && Dice.Chance(50))
+            Messages.Hold(Dice.OneOf(SearchFaults.Forever, Dice.Between(1, Odds.HoldMillisecondsMax).Milliseconds()));
+        if (late.Count > 0 && Dice.Chance(Odds.DeliverLateMessage))
             Messages.Deliver(Dice.Pick(late));
     }
 
@@ -56,10 +67,10 @@ internal sealed class ServiceSearch : GroupSearch
         if (ReadyClient(_active) is not { } client)
             return;
         // A client that can't reach a server, or can't hear it, asks the next one.
-        if (Dice.Chance(_percent.Apart))
+        if (Dice.Chance(_percent.Cut))
         {
             var server = (Leaders is { Count: > 0 } leaders ? Dice.Pick(leaders) : Dice.Pick(Servers)).Node;
-            var (from, to) = Dice.Chance(50) ? (server, client.Node) : (client.Node, server);
+            var (from, to) = Dice.Chance(Odds.CutReplies) ? (server, client.Node) : (client.Node, server);
             Faults.CutLink(from, to, RandomFaults.Duration());
         }
 
@@ -76,7 +87,7 @@ internal sealed class ServiceSearch : GroupSearch
     {
         if (ReadyClient(_cluster.Clients) is not { } client)
             return;
-        if (Dice.Chance(50))
+        if (Dice.Chance(Odds.QuestionIsGet))
             _clerks.Get(client, LastKey);
         else
             _clerks.Draw(client, LastKey);
@@ -89,11 +100,7 @@ internal sealed class ServiceSearch : GroupSearch
         {
             _cluster.ConnectOnly(Connected);
             await _cluster.WithinAsync(
-                Limits.Faults,
-                "the pending operations while only a minority is cut off",
-                "all clients",
-                Operations,
-                Handout.See("no-answer"));
+                Rules.WithoutMinority, "the pending operations while only a minority is cut off", "all clients", Operations);
             _cluster.EndFaults();
         }
 
@@ -101,15 +108,41 @@ internal sealed class ServiceSearch : GroupSearch
         // What the clients were told must be on the disks.
         _cluster.CrashAll();
         _cluster.RestartAll();
-        _cluster.Patience = Limits.AfterFaults;
+        _cluster.PatienceRule = Rules.AfterFaults;
         await _clerks.ReadAllAsync(_cluster.Clients[0]);
         _cluster.History.Check(SequentialModel.VersionedKv);
     }
 
+    protected override Task WorksWithAsync(IReadOnlyList<Server> majority) => AnswersAsync(Rules.WithoutMinority);
+
+    // The reply to a put is lost, and its client sleeps while many other clients work, or a long time passes.
+    protected override void DrawOpening()
+    {
+        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LateResend)
+            || Leaders is not [var leader])
+        {
+            return;
+        }
+
+        var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
+        Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
+        _clerks.Put(sleeper, "resent", "once");
+        Faults.Pause(sleeper.Node, SearchFaults.Forever);
+        _clerks.Put(other, "other", "x");
+        Scale.DrawNow();
+        Faults.Recover(leader.Node);
+        Faults.Recover(sleeper.Node);
+    }
+
+    private async Task AnswersAsync(TimeRule rule)
+    {
+        EndSlowLinks();
+        await _cluster.WithinAsync(rule, "the pending operations while a fault stays", "all clients", Operations);
+        await _cluster.WithinAsync(rule, "a get while a fault stays", "one client", _cluster.Clients[0].GetAsync(LastKey));
+    }
+
     private KvClient? ReadyClient(IReadOnlyList<KvClient> among) =>
-        _cluster.History.Operations.Count < OperationsMax && among.Where(IsReady).ToList() is { Count: > 0 } ready
-            ? Dice.Pick(ready)
-            : null;
+        among.Where(IsReady).ToList() is { Count: > 0 } ready && _drawn++ < OperationsMax ? Dice.Pick(ready) : null;
 
     private bool IsClient(SimulatedNode node) => _cluster.Clients.Any(client => client.Node == node);
 
@@ -131,9 +164,9 @@ internal sealed class ServiceSearch : GroupSearch
         _clerks.Put(one, "k", "old");
         Connect(_cluster.Except(Leaders));
         _clerks.Put(one, "k", "new");
-        WaitForAnswersUpTo(Limits.Rerouted);
+        WaitForAnswersUpTo(Rules.Rerouted.Limit);
         _clerks.Get(other, "k");
-        WaitForAnswersUpTo(Limits.Rerouted);
+        WaitForAnswersUpTo(Rules.Rerouted.Limit);
     });
 
     private void NameSituations()

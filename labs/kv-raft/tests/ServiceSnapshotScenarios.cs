@@ -23,7 +23,7 @@ public sealed class ServiceSnapshotScenarios
         await client.PutsAsync("A", "another key", 0, PutResult.Ok);
         // A key can be as odd as a value, and a value can be empty.
         await client.PutsAsync(OddValue, "", 0, PutResult.Ok);
-        cluster.Patience = Limits.AfterFaults;
+        cluster.PatienceRule = Rules.AfterFaults;
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
@@ -31,13 +31,13 @@ public sealed class ServiceSnapshotScenarios
             cluster.ConnectOnly([leader, other]);
             for (var i = 0; i < 50; i++)
                 await client.PutsAsync($"{round}.{i % 25}", $"{i}", i / 25, PutResult.Ok);
-            cluster.CheckLogs(Limits.ServiceLog);
+            cluster.CheckLogs(Rules.LogSizeAt1000);
             var applied = leader.LastApplied;
             cluster.EndFaults();
             // The client continues to ask, because the leader may change. A new leader commits earlier puts only together with a command of
             // its own term.
             await cluster.UntilAsync(
-                Limits.Agreement,
+                Rules.Agreement,
                 "a server to catch up",
                 async () =>
                 {
@@ -45,7 +45,6 @@ public sealed class ServiceSnapshotScenarios
                     return lagging.LastApplied;
                 },
                 index => index >= applied,
-                Handout.See("no-answer"),
                 index => $"{lagging} applied up to index {index} of {applied}");
 
             cluster.ConnectOnly([lagging, leader]);
@@ -88,9 +87,13 @@ public sealed class ServiceSnapshotScenarios
             await client.GetsAsync("x", "1", 200);
 
         await cluster.PassAsync(Limits.InFlight);
-        cluster.CheckLogs(Limits.ServiceLog);
+        cluster.CheckLogs(Rules.LogSizeAt1000);
         foreach (var server in cluster.Servers)
-            Expect.DiskBudget(server, server.Node.SnapshotSize, Limits.SnapshotSize, "bytes in a snapshot of two keys");
+        {
+            Rules.SnapshotSize.Check(
+                cluster.World, server.Node.SnapshotSize, "bytes in a snapshot of two keys", $"look at the last save of {server}");
+        }
+
         await cluster.ConcludeAsync();
     }
 
@@ -105,14 +108,13 @@ public sealed class ServiceSnapshotScenarios
         var start = cluster.World.Now;
         for (var version = 0; version < 200; version++)
             await client.PutsAsync("k", $"{version}", version, PutResult.Ok);
-        Expect.Budget(
+        Rules.PutTime.Check(
             cluster.World,
             (long)(cluster.World.Now - start).TotalMilliseconds,
-            Limits.Puts200,
             "ms for 200 puts, one after the other",
-            $"check what a put waits for; {Handout.See("budget")}");
+            "check what a put waits for");
         await cluster.ConcludeAsync();
-        cluster.CheckLogs(Limits.ServiceLog);
+        cluster.CheckLogs(Rules.LogSizeAt1000);
 
         // The next leader has this put in its log, but mostly not in its machine.
         await client.PutAsync("k", "200", 200);
@@ -124,12 +126,11 @@ public sealed class ServiceSnapshotScenarios
         for (var version = 201; version < 300; version++)
             await client.PutAsync("k", $"{version}", version);
         await client.GetsAsync("k", "299", 300);
-        Expect.Budget(
+        Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            0,
             "snapshots of servers whose logs are far below the limit",
-            $"pass logLimit on to the replicated state machine; {Handout.See("budget")}");
+            "pass logLimit on to the replicated state machine");
     }
 
     /// <summary>If the answer to a put is lost, and all servers restart from snapshots before the clerk asks again, the put is neither
@@ -153,18 +154,18 @@ public sealed class ServiceSnapshotScenarios
             clients[0].ReachOnly();
             if (round == 0)
                 await SleepAsync(cluster, [clients[0].Node, .. cluster.Servers.Select(server => server.Node)], 300.Seconds());
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             if (round == 1)
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 40; i++)
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}", (40 * round) + i);
             cluster.CrashAll();
             cluster.EndFaults();
-            await cluster.WithinAsync(Limits.AfterFaults, "the operations of a reconnected client", "one client", put, Handout.See("no-answer"));
+            await cluster.WithinAsync(Rules.AfterFaults, "the operations of a reconnected client", "one client", put);
             var result = await put;
-            Expect.Safety(
+            Rules.Maybe.Check(
                 result is PutResult.Ok or PutResult.Maybe,
-                $"a put with the right version was told {result}, but no other client puts this key; {Handout.See("maybe")}");
+                $"a put with the right version was told {result}, but no other client puts this key");
             // A client that has crashed comes back as a new one.
             clients[1].Crash();
             clients[1].Restart();
@@ -172,7 +173,7 @@ public sealed class ServiceSnapshotScenarios
         }
 
         await cluster.ConcludeAsync();
-        cluster.CheckLogs(Limits.ServiceLog);
+        cluster.CheckLogs(Rules.LogSizeAt1000);
     }
 
     /// <summary>A client gets answers although all servers crash and restart from snapshots every second.</summary>
@@ -263,7 +264,7 @@ public sealed class ServiceSnapshotScenarios
     {
         cluster.LogLimit = LogLimit;
         await run.RunAsync();
-        cluster.CheckLogs(Limits.ServiceLog);
+        cluster.CheckLogs(Rules.LogSizeAt1000);
     }
 
     // After each restart, the client has a new clerk, which must differ from all others.

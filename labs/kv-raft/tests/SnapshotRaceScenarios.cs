@@ -17,7 +17,7 @@ public sealed class SnapshotRaceScenarios
             var leader = await cluster.LeaderAsync();
             var away = cluster.Except(leader)[random.Next(2)];
             cluster.ConnectOnly(cluster.Except(away));
-            await cluster.OverAsync(cluster.Submit(leader, random.Next(10, 20)), Limits.Agreement, "the leader");
+            await cluster.OverAsync(cluster.Submit(leader, random.Next(10, 20)), Rules.Agreement, "the leader");
             var size = away.Node.PersistedSize;
             cluster.EndFaults();
             cluster.SlowDown(away, 10.Milliseconds(), 15.Milliseconds());
@@ -25,7 +25,7 @@ public sealed class SnapshotRaceScenarios
             var commands = cluster.Submit(leader, 40);
             await cluster.PassAsync(100.Milliseconds());
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Limits.Agreement, "the leader");
+            await cluster.OverAsync(commands, Rules.Agreement, "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }
     }

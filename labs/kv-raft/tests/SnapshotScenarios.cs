@@ -25,7 +25,7 @@ public sealed class SnapshotScenarios
             {
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
                 await cluster.PassAsync(10.Milliseconds());
-                cluster.CheckLogs(Limits.Log);
+                cluster.CheckLogs(Rules.LogSize);
             }
 
             await cluster.ExecutedAsync(cluster.Servers);
@@ -41,7 +41,7 @@ public sealed class SnapshotScenarios
             await cluster.AnsweredAsync(cluster.Submit(last, $"{i} {new string('x', 200)}"), "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
             await cluster.PassAsync(Limits.InFlight);
-            cluster.CheckLogs(Limits.Log);
+            cluster.CheckLogs(Rules.LogSize);
         }
     }
 
@@ -59,13 +59,12 @@ public sealed class SnapshotScenarios
         for (var i = 0; i < 200; i++)
             await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
         await cluster.ExecutedAsync(cluster.Servers);
-        cluster.CheckLogs(Limits.LongLog);
-        Expect.Budget(
+        cluster.CheckLogs(Rules.LogSizeAt2000);
+        Rules.FewSnapshots.Check(
             cluster.World,
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
-            Limits.SnapshotsFor200,
             "snapshots of three servers for 200 commands",
-            $"compare only the size of the saved state with logLimit, and only then call the machine's Snapshot; {Handout.See("budget")}");
+            "compare only the size of the saved state with logLimit, and only then call the machine's Snapshot");
 
         // An answer takes three times as long as the pause between two commands.
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
@@ -74,10 +73,10 @@ public sealed class SnapshotScenarios
         {
             commands.Add(cluster.Submit(leader));
             await cluster.PassAsync(10.Milliseconds());
-            cluster.CheckLogs(Limits.LongLog);
+            cluster.CheckLogs(Rules.LogSizeAt2000);
         }
 
-        await cluster.OverAsync(commands, Limits.Answer, "the leader");
+        await cluster.OverAsync(commands, Rules.Answer, "the leader");
 
         // Servers get the new limit when they restart.
         cluster.CrashAll();
@@ -89,12 +88,11 @@ public sealed class SnapshotScenarios
         foreach (var command in cluster.Submit(leader, 100))
             await cluster.AnsweredAsync(command, "the answers to a hundred commands");
         await cluster.ExecutedAsync(cluster.Servers);
-        Expect.Budget(
+        Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            0,
             "snapshots of servers whose logs are far below the limit",
-            $"compare the size of the saved state with logLimit; {Handout.See("budget")}");
+            "compare the size of the saved state with logLimit");
     }
 
     /// <summary>A former leader that lacks entries which are no longer in the others' logs gets their snapshot, and returns null to all its
@@ -118,9 +116,9 @@ public sealed class SnapshotScenarios
                 await cluster.AnsweredAsync(command, "the answers to fifty commands");
             await cluster.ExecutedAsync(others);
             cluster.EndFaults();
-            await cluster.OverAsync(lost, Limits.Release, "the leader that was cut off");
+            await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);
-            cluster.CheckLogs(Limits.Log);
+            cluster.CheckLogs(Rules.LogSize);
         }
     }
 
@@ -142,7 +140,7 @@ public sealed class SnapshotScenarios
             var commands = cluster.Submit(leader, random.Next(10, 50));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 30.Milliseconds()));
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Limits.Agreement, "the leader");
+            await cluster.OverAsync(commands, Rules.Agreement, "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }
     }

@@ -23,7 +23,7 @@ public sealed class SubmitFaultScenarios
             var next = await cluster.LeaderAsync(others);
             var kept = cluster.Submit(next, random.Next(1, 10));
             cluster.EndFaults();
-            await cluster.OverAsync([.. lost, .. kept], Limits.Agreement, "both leaders");
+            await cluster.OverAsync([.. lost, .. kept], Rules.Agreement, "both leaders");
             await cluster.AgreeAsync(cluster.Servers);
         }
 
@@ -48,7 +48,7 @@ public sealed class SubmitFaultScenarios
             var commands = cluster.Submit(leader, random.Next(1, 5));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Limits.Agreement, "the leader");
+            await cluster.OverAsync(commands, Rules.Agreement, "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }
     }
@@ -137,7 +137,7 @@ public sealed class SubmitFaultScenarios
         cluster.ConnectOnly(cluster.Except(second));
         await cluster.AnswerAsync(cluster.Except(second));
         cluster.EndFaults();
-        await cluster.OverAsync([.. older, .. newer], Limits.Agreement, "both leaders");
+        await cluster.OverAsync([.. older, .. newer], Rules.Agreement, "both leaders");
         await cluster.AgreeAsync(cluster.Servers);
     }
 
@@ -156,8 +156,7 @@ public sealed class SubmitFaultScenarios
         cluster.EndFaults();
         await cluster.PassAsync(Limits.LateMessages);
         var before = clients.Answered;
-        await cluster.UntilAsync(
-            Limits.Agreement, "answers after the faults", "five clients", () => clients.Answered >= before + 10, Handout.See("no-answer"));
+        await cluster.UntilAsync(Rules.Agreement, "answers after the faults", "five clients", () => clients.Answered >= before + 10);
         await clients.EndAsync();
         await cluster.ConvergeAsync();
     }

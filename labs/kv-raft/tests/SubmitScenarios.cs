@@ -26,9 +26,8 @@ public sealed class SubmitScenarios
         foreach (var follower in cluster.Except(leader))
         {
             var command = cluster.Submit(follower);
-            await cluster.OverAsync([command], Limits.Answer, "a server that does not lead");
-            Expect.Safety(
-                command.Answer is null, $"{follower} is not the leader, but answered \"{command.Answer}\"; {Handout.See("wrong-answer")}");
+            await cluster.OverAsync([command], Rules.Release, "a server that does not lead");
+            Rules.OwnAnswer.Check(command.Answer is null, $"{follower} is not the leader, but answered \"{command.Answer}\"");
         }
     }
 
@@ -41,42 +40,26 @@ public sealed class SubmitScenarios
     public async Task Concurrent_commands_are_executed_once_each(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
-        var idle = await CountIdleTurnsAsync(cluster);
+        var idle = await cluster.CountIdleTurnsAsync();
         var leader = await cluster.LeaderAsync();
         for (var round = 0; round < 2; round++)
         {
             var before = cluster.Executed;
             var commands = cluster.Submit(leader, 50);
             await cluster.UntilAsync(
-                Limits.Answer,
-                "the answers to fifty commands",
-                "the leader",
-                () => commands.All(command => command.IsOver),
-                Handout.See("no-answer"));
+                Rules.Answer, "the answers to fifty commands", "the leader", () => commands.All(command => command.IsOver));
             foreach (var command in commands)
                 await cluster.AnsweredAsync(command, "an answer without faults");
-            Expect.Safety(
+            Rules.SameCommands.Check(
                 cluster.Executed == before + commands.Count,
-                $"{commands.Count} commands were answered, but the machines executed {cluster.Executed - before}; {Handout.See("machines-disagree")}");
+                $"{commands.Count} commands were answered, but the machines executed {cluster.Executed - before}");
             await cluster.ExecutedAsync(cluster.Servers);
             cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         }
 
         cluster.EndFaults();
-        // A call without a reply ends after ten seconds.
-        await cluster.PassAsync(10.Seconds());
-        Expect.Budget(
-            cluster.World,
-            100 * await CountIdleTurnsAsync(cluster) / idle,
-            Limits.IdlePercent,
-            "% of the idle event rate measured before the 100 commands",
-            $"look for loops that a command leaves behind; {Handout.See("budget")}");
-        Expect.Budget(
-            cluster.World,
-            cluster.Servers.Sum(server => server.Snapshots),
-            0,
-            "snapshots of servers whose logs have no limit",
-            $"create one only when the saved state reaches logLimit, which is long.MaxValue here; a calculation with it can overflow; {Handout.See("budget")}");
+        await cluster.CheckIdleWorkAsync(idle);
+        cluster.CheckNoSnapshots(earlier: 0);
     }
 
     /// <summary>When the leader is cut off, the other servers continue with the same state, and the old leader executes all missed commands
@@ -126,17 +109,16 @@ public sealed class SubmitScenarios
         await cluster.LeaderAsync(others);
         CheckUnanswered(commands);
         // A Raft may also step down because it hears of no majority. Then its callers may be told.
-        Expect.Safety(
+        Rules.KeepsCallers.Check(
             !leader.Leads || commands.All(command => !command.IsOver),
-            $"{leader} is still the leader, but told a waiting caller that it is not; {Handout.See("wrong-answer")}");
+            $"{leader} is still the leader, but told a waiting caller that it is not");
 
         cluster.EndFaults();
-        await cluster.OverAsync(commands, Limits.Release, "the leader that was cut off");
+        await cluster.OverAsync(commands, Rules.Release, "the leader that was cut off");
         CheckUnanswered(commands);
         await cluster.AgreeAsync(cluster.Servers);
         var executed = commands.FirstOrDefault(cluster.IsExecuted);
-        Expect.Safety(
-            executed is null, $"{executed?.Text} was executed, but its leader had no majority; {Handout.See("machines-disagree")}");
+        Rules.SameCommands.Check(executed is null, $"{executed?.Text} was executed, but its leader had no majority");
     }
 
     /// <summary>A deposed leader returns null to all its callers within a second, even if no entry is ever applied at their
@@ -157,7 +139,7 @@ public sealed class SubmitScenarios
             var commands = cluster.Submit(leader, 20);
             await cluster.LeaderAsync(cluster.Except(leader));
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Limits.Release, "the leader that was cut off");
+            await cluster.OverAsync(commands, Rules.Release, "the leader that was cut off");
             CheckUnanswered(commands);
         }
 
@@ -197,7 +179,7 @@ public sealed class SubmitScenarios
             var commands = cluster.Submit(leader, 100);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 4.Milliseconds()));
             cluster.CrashAll();
-            await cluster.OverAsync(commands, Limits.InFlight, "a group that is down");
+            await cluster.OverAsync(commands, Rules.Release, "a group that is down");
             cluster.RestartAll();
             await cluster.AgreeAsync(cluster.Servers);
         }
@@ -216,7 +198,7 @@ public sealed class SubmitScenarios
         await cluster.PassAsync(2.Milliseconds());
         // When the server resumes, all its regular checks are due. They find nothing new, because it is still cut off.
         first.Node.Pause();
-        await cluster.PassAsync(Limits.Release);
+        await cluster.PassAsync(Rules.Release.Limit);
         var second = await cluster.LeaderAsync(others);
         await cluster.AnsweredAsync(cluster.Submit(second), "an answer without faults");
         first.Node.Resume();
@@ -224,11 +206,7 @@ public sealed class SubmitScenarios
         cluster.EndFaults();
         // If the first leader had stepped down by itself, its next election can depose the second one.
         await cluster.UntilAsync(
-            Limits.Agreement,
-            "a server to catch up",
-            $"{first}",
-            () => first.LastApplied == second.LastApplied || !second.Leads,
-            Handout.See("no-answer"));
+            Rules.Agreement, "a server to catch up", $"{first}", () => first.LastApplied == second.LastApplied || !second.Leads);
         // Only the first leader gets these entries, so the third server can't win. In most cases, no message says that they are committed.
         cluster.Separate(second, cluster.Except(first, second)[0]);
         cluster.Submit(second, round % 3 == 0 ? lost.Count - 1 : 1);
@@ -237,24 +215,15 @@ public sealed class SubmitScenarios
         var next = await cluster.LeaderAsync(cluster.Except(second));
         if (round % 3 < 2)
             cluster.Submit(next, lost.Count);
-        await cluster.OverAsync(lost, Limits.Release, "the leader that was cut off");
+        await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
         CheckUnanswered(lost);
         cluster.EndFaults();
-    }
-
-    // Counts the events of all servers in two seconds without commands.
-    private static async Task<long> CountIdleTurnsAsync(MachineCluster cluster)
-    {
-        var before = cluster.Servers.Sum(server => server.Node.Turns);
-        await cluster.PassAsync(2.Seconds());
-        return Math.Max(1, cluster.Servers.Sum(server => server.Node.Turns) - before);
     }
 
     private static void CheckUnanswered(IReadOnlyList<Command> commands)
     {
         var answered = commands.FirstOrDefault(command => command.Answer is not null);
-        Expect.Safety(
-            answered is null,
-            $"{answered?.Server} could not reach a majority, but answered \"{answered?.Answer}\" to {answered?.Text}; {Handout.See("wrong-answer")}");
+        Rules.OwnAnswer.Check(
+            answered is null, $"{answered?.Server} could not reach a majority, but answered \"{answered?.Answer}\" to {answered?.Text}");
     }
 }

@@ -31,7 +31,7 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
     public Task EndAsync()
     {
         _isOver = true;
-        return cluster.OverAsync(_pending, Limits.Agreement, "all clients");
+        return cluster.OverAsync(_pending, Rules.Agreement, "all clients");
     }
 
     private async Task RunAsync(Random random)

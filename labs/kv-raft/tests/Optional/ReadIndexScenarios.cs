@@ -18,10 +18,9 @@ public sealed class ReadIndexScenarios
             var committed = cluster.LastCommitted;
             for (var i = 0; i < 50; i++)
                 await client.GetsAsync("k", "v", 1);
-            Expect.Budget(
-                cluster.World, cluster.LastCommitted - committed, Limits.EntriesFor50Gets, "entries for 50 gets", Handout.See("budget"));
+            Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committed, "entries for 50 gets");
 
-            cluster.Patience = Limits.AfterFaults;
+            cluster.PatienceRule = Rules.AfterFaults;
             cluster.CrashAll();
             cluster.RestartAll();
             await cluster.LeaderAsync();
@@ -38,7 +37,7 @@ public sealed class ReadIndexScenarios
     {
         cluster.OffersReads = true;
         var client = (await cluster.StartAsync(1))[0];
-        cluster.Patience = Limits.Faults;
+        cluster.PatienceRule = Rules.WithoutMinority;
         for (var version = 0; version < 2; version++)
         {
             var leader = await cluster.LeaderAsync();
