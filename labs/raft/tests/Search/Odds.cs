@@ -8,7 +8,11 @@ internal static class Odds
     {
         public const int Large = 5;
 
-        // A few trials aim a long time or long commands at the witness. They find votes that expire, and requests with a limited size.
+        // A server saves its whole log for each command, so the work grows with the square of this number.
+        public const int RepetitionsMax = 1200;
+
+        // A few trials aim a long time or long commands at the witness. They look for state that expires, and requests with a
+        // limited size.
         public const int WithSleep = 4, SleepInSuchATrial = 40, WithLongCommands = 2, LongCommandsInSuchATrial = 60;
 
         // Commands that a solution may split, trim or decode wrongly when it saves them.
@@ -120,7 +124,7 @@ internal static class Odds
     {
         public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60, LastTypeIsLost = 15;
         public const int Command = 85, Heartbeat = 35, Disturb = 15, Restart = 25, LastLeaderIsChallenged = 30, Compact = 15;
-        public const int Backlog = 1, BacklogInTheLastRound = 10, WitnessMissesCommand = 85;
+        public const int Backlog = 1, BacklogInTheLastRound = 10, WitnessMissesCommand = 85, RepeatedCommand = 40;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
 
         public static readonly int[] Moves = [0, 1, 1, 2];
@@ -142,10 +146,14 @@ internal static class Odds
     /// <summary>Finds entries that are committed by counts of another term, as in figure 8 of the paper.</summary>
     public static class Rivals
     {
-        public const int NewCommands = 50;
+        public const int NewCommands = 55, OnlyTheRivalHears = 65;
 
         public static readonly int[] Turns = [2, 3, 4];
-        public static readonly int[] Commands = [1, 1, 2, 3];
+        public static readonly int[] Commands = [1, 2, 3];
+
+        // The older entries are mostly more, so the longer log is not the newer one.
+        public static readonly int[] OlderCommands = [1, 2, 2, 3];
+        public static readonly int[] NewerCommands = [1, 1, 1, 2];
     }
 
     /// <summary>Moves that several rounds share. They find entries that only a restart of all servers loses.</summary>

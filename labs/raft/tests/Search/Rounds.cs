@@ -120,6 +120,16 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         // The backlog may be too long for one request.
         if (Dice.Chance(isLast ? Odds.Lagging.BacklogInTheLastRound : Odds.Lagging.Backlog))
             ProposeToNobody(leader, Dice.Pick(Odds.Lagging.BacklogCommands));
+        // A leader that gives up on a silent follower shows that only if it is still in office at the end.
+        if (isLast && Drawing.Scale.Drawn == Dimensions.Repetitions)
+        {
+            if (Dice.Chance(Odds.Lagging.RepeatedCommand))
+                Propose(leader, others);
+            else
+                Steps.TimeOut(leader, others);
+            Drawing.Scale.DrawNow();
+        }
+
         for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
         {
             _turns.ProposeSome(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.Quorum(leader));
@@ -182,16 +192,17 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             return;
         var rival = Dice.Pick(Cluster.Except(leader));
         var voters = Cluster.Except(leader, rival);
-        ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
+        ProposeToNobody(leader, Dice.Pick(Odds.Rivals.OlderCommands));
         if (!_turns.Win(rival, voters))
             return;
-        ProposeToNobody(rival, Dice.Pick(Odds.Rivals.Commands));
+        ProposeToNobody(rival, Dice.Pick(Odds.Rivals.NewerCommands));
         for (int left = Dice.Pick(Odds.Rivals.Turns); left > 0 && _turns.Win(leader, voters); left--)
         {
-            var reached = Dice.OneOf<IReadOnlyList<RaftServer>>(voters, [rival], [Dice.Pick(voters)]);
-            if (Dice.Chance(Odds.Rivals.NewCommands))
+            // Neither old entries on a majority nor new ones on a minority are committed.
+            bool hasNew = Dice.Chance(Odds.Rivals.NewCommands);
+            if (hasNew)
                 ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
-            Steps.TimeOut(leader, reached);
+            Steps.TimeOut(leader, !hasNew ? voters : Dice.Chance(Odds.Rivals.OnlyTheRivalHears) ? [rival] : [Dice.Pick(voters)]);
             (leader, rival) = (rival, leader);
         }
 

@@ -14,6 +14,7 @@ internal abstract class StoppedClockSearch : PlanSearch
         (_cluster, _all) = (cluster, cluster.Servers);
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
+        Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;
         _steps = new RaftSteps(cluster, part, Steps, Messages, Time);
         Faults.Allow(Harm.Messages | Harm.Cut | Harm.Pause | (_steps.HasCrashes ? Harm.Crash : Harm.None), _all);
         // Only an ending needs cuts and pauses. Before it, a server hears nothing anyway unless a step reaches it.
