@@ -12,7 +12,10 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The first ending needs groups of three. These find waits for one server, short timeouts, and pauses that are too long or missing.
     public const int MinorityStaysAway = 35;
     public const int LinkStaysBad = 4;
-    public const int HealthyAgain = 6;
+    public const int HealthyAgain = 5;
+
+    // Only a group of three can lose its leader in this ending, and few trials have such groups.
+    public const int HealthyAgainInLargeGroups = 20;
 
     // Large trials find limits on the size of a shard, and decisions that are forgotten. The check of their order limits their length.
     public const int LargeTrial = 5;

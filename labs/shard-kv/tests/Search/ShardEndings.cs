@@ -7,7 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <param name="make">Lets the first controller make a change.</param>
 internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, ChangeHistory changes, Func<Change, Task> make)
 {
-    private static readonly TimeSpan BetweenGets = 10.Milliseconds();
+    // A move can take only a few milliseconds, and a get should find its shard frozen.
+    private static readonly TimeSpan BetweenGets = TimeSpan.FromMicroseconds(300);
 
     /// <summary>Checks that a client gets an answer although some faults stay. All changes must be complete.</summary>
     public Task GetAsync(TimeRule rule, string what, Client client) =>
@@ -27,10 +28,10 @@ internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, Cha
         await FindAsync(client, key);
 
         var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
-        while (!move.IsCompleted)
+        for (var pause = BetweenGets; !move.IsCompleted; pause += BetweenGets)
         {
+            await cluster.PassAsync(pause);
             await GetAsync(Rules.Operation, "a get of a shard that moves", client, key);
-            await cluster.PassAsync(BetweenGets);
         }
 
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));

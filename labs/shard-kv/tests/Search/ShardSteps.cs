@@ -257,7 +257,7 @@ internal abstract class ShardSteps : PlanSearch
             [.. Clients.Select(client => client.Node)],
             SlowMessageMax,
             node => WorkAsync(Rules.BadLinks, "while the links of a client are bad", Clients.First(client => client.Node == node)));
-        Endings.HealthyAgain(Odds.HealthyAgain, endings.CheckHealthyAsync);
+        Endings.HealthyAgain(Servers.Count > Groups.Count ? Odds.HealthyAgainInLargeGroups : Odds.HealthyAgain, endings.CheckHealthyAsync);
         Scale.RepetitionsMax = Odds.RepetitionsMax;
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
 
