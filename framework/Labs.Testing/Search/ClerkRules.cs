@@ -52,7 +52,7 @@ internal sealed class ClerkRules(VersionedHistory history)
     private void CheckAfterMaybes(ClientOperation later)
     {
         if (_maybes.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version) is { } maybe)
-            throw Unsafe(maybe, $"but no request can have found another version: later, {later} and is told {later.ResultText}", "maybe");
+            throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
     }
 
     private FailureException Unsafe(ClientOperation operation, string why, string anchor) =>

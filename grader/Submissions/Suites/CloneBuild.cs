@@ -36,6 +36,16 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string output)
             && ReferenceAssemblies(Clone).All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
     }
 
+    /// <summary>Runs a build, and returns whether it has reached its end. MSBuild can report success after a signal has stopped
+    /// it.</summary>
+    public bool Run(Action build)
+    {
+        var stamp = new FileInfo(Path.Combine(output, Stamp));
+        if (stamp.Exists) stamp.Delete();
+        build();
+        return File.Exists(stamp.FullName);
+    }
+
     // The compiler rewrites a reference assembly only if the members of its project change.
     private static IEnumerable<string> ReferenceAssemblies(string clone) =>
         from project in Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs.*")

@@ -48,7 +48,8 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         {
             // Suites share the builds of their contracts.
             using var turn = FileLock.Take(Path.Combine(build.Clone!, ".labs", "suites", "build.lock"), BuildTimeMax);
-            if (!build.IsCurrent()) Build(Configuration, $"-p:IsFrameworkBuilt={build.Clone == Installation.Folder}");
+            if (!build.IsCurrent() && !build.Run(() => Build(Configuration, $"-p:IsFrameworkBuilt={build.Clone == Installation.Folder}")))
+                throw new InputException($"the build of the suite of {lab} was interrupted; run the command again");
         }
 
         return FilesIn(Output(Configuration)) ?? throw NotWritten(Configuration);

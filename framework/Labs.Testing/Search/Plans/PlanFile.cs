@@ -107,7 +107,7 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
         {
             var step = new PlanStep(Label(parts) ?? ++free, parts["text"].Value);
             if (!used.Add(step.Number)) throw Wrong(line, $"two steps have the number {step.Number}; change one, or leave the number out");
-            if (step.IsAtPoint && steps.Count == 0) throw Wrong(line, "this point is within no step; move the line below the step in which it happens");
+            if (step.IsAtPoint && steps.Count == 0) throw Wrong(line, "this line happens during a step, but no step comes before it; move it below that step");
             steps.Add((step, line));
         }
 

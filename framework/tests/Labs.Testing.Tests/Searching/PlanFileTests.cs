@@ -38,7 +38,7 @@ public sealed class PlanFileTests
     [TestCase(Header + "seed: 0x1", "line 6: seed appears twice; keep one")]
     [TestCase(Header + "variation: -1", "line 6: variation is '-1'; write a whole number from 0 to 2147483647")]
     [TestCase(Header + "1. add\n1. add", "line 7: two steps have the number 1; change one, or leave the number out")]
-    [TestCase(Header + "after the 1st save of server/0: add", "line 6: this point is within no step; move the line below the step in which it happens")]
+    [TestCase(Header + "after the 1st save of server/0: add", "line 6: this line happens during a step, but no step comes before it; move it below that step")]
     [TestCase(Header + "also: step", "line 6: 'step' is not a delay or an order of events; remove the line")]
     public void A_wrong_line_is_named(string text, string message)
     {

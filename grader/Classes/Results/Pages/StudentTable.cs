@@ -87,14 +87,14 @@ internal sealed class StudentTable(
 
     private static Cell CellOf(ClassSubmission submission, ScenarioColumn scenario, (int Index, TestResult? Test) found) =>
         found.Test switch
-    {
-        null => new(scenario, "missing", ""),
-        { Verdict: TestVerdict.Passed } => new(scenario, "passed", ""),
-        var test => new(
-            scenario,
-            test.Verdict == TestVerdict.Inconclusive ? "inconclusive" : test.Failures.All(failure => failure.IsUnwritten) ? "not written yet" : "failed",
-            FailuresPage.Link(submission.Name, found.Index)),
-    };
+        {
+            null => new(scenario, "missing", ""),
+            { Verdict: TestVerdict.Passed } => new(scenario, "passed", ""),
+            var test => new(
+                scenario,
+                test.Verdict == TestVerdict.Inconclusive ? "inconclusive" : test.Failures.All(failure => failure.IsUnwritten) ? "not written yet" : "failed",
+                FailuresPage.Link(submission.Name, found.Index)),
+        };
 
     private sealed record Cell(ScenarioColumn Scenario, string Outcome, string Link);
 

@@ -56,7 +56,8 @@ public sealed class QuestionPartsTests
     public void A_read_may_see_a_write_that_has_not_returned_but_none_that_was_overwritten()
     {
         var history = KeyHistory.In(RunOf(
-            (0, "Put", "a"), (1, "Put", "a"), (0, "Put", "b"), (3, "Put", "b"), (0, "Append", "c"), (0, "Get", null), (6, "Get", "b"))).Single();
+            (0, "Put", "a"), (1, "Put", "a"), (0, "Put", "b"), (3, "Put", "b"), (0, "Append", "c"), (0, "Get", null), (6, "Get", "b")))
+                .Single();
 
         Assert.That(history.States().Where(history.Allows).Select(state => state.Value), Is.EquivalentTo(["b", "bc"]));
         Assert.That(history.States(), Does.Contain(new KeyState("a", 0)));

@@ -7,8 +7,8 @@ public sealed class CheckTests
 
     private static readonly string[] Violations =
     [
-        "echo/src/Theirs.cs:7:75: The symbol 'Thread' is banned in this project (RS0030): to wait, use await node.Delay(time); to do something on the side, node.Start(activity). A node is one logical thread.",
-        "echo/src/Theirs.cs:7:111: The symbol 'Random.Random()' is banned in this project (RS0030): use node.Random. With any other source, a run can't be replayed.",
+        "echo/src/Theirs.cs:7:75: The symbol 'Thread' is banned in this project (RS0030): to wait, use await node.Delay(time), or in a scenario cluster.PassAsync(time); to do something on the side, node.Start(activity). A node is one logical thread.",
+        "echo/src/Theirs.cs:7:111: The symbol 'Random.Random()' is banned in this project (RS0030): use node.Random, or in a scenario cluster.RandomFor(round). With any other source, a run can't be replayed.",
     ];
 
     [Test]
