@@ -19,7 +19,6 @@ public sealed class ClassPageTests
     [OneTimeSetUp]
     public async Task Open()
     {
-        await Browser.Launch();
         string file = Path.Combine(_folder, "index.html");
         await File.WriteAllTextAsync(file, SampleClass.Page(Students, scenarios: 70));
         _page = await Browser.NewPageAsync();
@@ -29,7 +28,7 @@ public sealed class ClassPageTests
     [OneTimeTearDown]
     public async Task Close()
     {
-        await Browser.Close();
+        await _page.CloseAsync();
         Directory.Delete(_folder, recursive: true);
     }
 
