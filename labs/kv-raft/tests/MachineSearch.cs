@@ -85,7 +85,7 @@ internal sealed class MachineSearch : GroupSearch
         return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
     }
 
-    // A new leader commits the commands of earlier terms only with one of its own, so its machine may have fewer than the others.
+    // A new leader commits the commands of earlier terms only with one of its own term, so its machine may lag behind.
     private Task CatchUpAsync()
     {
         EndFaults();
