@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>All time limits of the framework and the grader.</summary>
-/// <remarks>Limits of a lab are in its suite's <c>Limits.cs</c>.</remarks>
+/// <remarks>Limits of a lab are in its suite's <c>Rules.cs</c>.</remarks>
 public static class TimeLimits
 {
     // ---- A trial -------------------------------------------------------------------------------------------------------------

@@ -13,10 +13,10 @@ internal static partial class HandoutSection
     {
         if (section?.Split('#') is not [var path, var anchor])
             return [];
-        string[] lines = [.. Read(path, folder).SkipWhile(line => AnchorOf(line) != anchor)];
+        string[] lines = [.. Read(path, folder).SkipWhile(line => Handout.AnchorOf(line) != anchor)];
         if (lines is not [var heading, .. var rest])
             return [];
-        var body = rest.TakeWhile(line => AnchorOf(line) is null).Where(line => !Fold().IsMatch(line));
+        var body = rest.TakeWhile(line => Handout.AnchorOf(line) is null).Where(line => !Fold().IsMatch(line));
         var blocks = BlockEnd().Split(string.Join('\n', body)).Select(block => Spaces().Replace(block, " ").Trim());
         var plain = blocks.Where(block => block.Length > 0).Select(block => Link().Replace(block, "${words}"));
         return [heading.TrimStart('#', ' '), .. plain];
@@ -40,9 +40,6 @@ internal static partial class HandoutSection
         }
     }
 
-    private static string? AnchorOf(string line) =>
-        line.StartsWith('#') ? Punctuation().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-') : null;
-
     [GeneratedRegex("^</?(?:details|summary)>", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Fold();
 
@@ -54,7 +51,4 @@ internal static partial class HandoutSection
 
     [GeneratedRegex(@"\[(?<words>[^\]]+)\]\([^)\s]+\)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Link();
-
-    [GeneratedRegex(@"[^\w -]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Punctuation();
 }

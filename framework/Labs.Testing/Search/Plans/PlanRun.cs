@@ -250,7 +250,7 @@ internal sealed class PlanRun(World world)
     }
 
     // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
-    // words of its own points, so an unknown effect is wrong only if it looks like a known one.
+    // points that it adds, so an unknown effect is wrong only if it looks like a known one.
     private void CheckNames(Given step)
     {
         var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);

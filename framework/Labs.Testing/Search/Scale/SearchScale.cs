@@ -6,7 +6,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
 /// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends and
-/// passes at a cap on its counted work, and also if it exceeds a budget or if its history is too large to check.</para>
+/// passes at a cap on its counted work, and also if it exceeds a budget or a limit of the simulation, or if it would be
+/// inconclusive.</para>
 /// </remarks>
 public sealed class SearchScale
 {

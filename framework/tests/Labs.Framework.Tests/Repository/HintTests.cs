@@ -75,7 +75,7 @@ internal sealed partial class HintTests
         var (section, isFolded) = (lines[0] == $"# {Failures}" ? Failures : "", false);
         foreach (var (at, line) in lines.Index())
         {
-            // The catalogue of failures is a page of its own, whose headings all belong to it.
+            // The catalogue of failures is a separate page, so all headings of that page belong to it.
             if (line.StartsWith("## ", StringComparison.Ordinal) && (lines[0] != $"# {Failures}" || line == "## Frequent mistakes"))
                 section = line[3..];
             string? fault = line switch
