@@ -12,7 +12,6 @@ public abstract class KvSearch : PlanSearch
     private const int RepeatsMax = 600;
     private const int KeysMax = 6;
     private const int ReadsMax = 100;
-    private const int ReadKeyLettersMax = 100;
     private const int RecentMessages = 500;
 
     private readonly ClientHistory _history;
@@ -221,9 +220,8 @@ public abstract class KvSearch : PlanSearch
     {
         if (client is null)
             return;
-        // Each get becomes a line of the plan. The end of the run reads the long and the many keys of a large trial.
-        var keys = _history.Keys.Where(key => key.Length <= ReadKeyLettersMax).Take(ReadsMax);
-        foreach (string key in keys.TakeWhile(_ => IsReady(client)))
+        // Each get becomes a line of the plan. The end of the run reads the many keys of a large trial.
+        foreach (string key in _history.Keys.Take(ReadsMax).TakeWhile(_ => IsReady(client)))
         {
             Get(client, key);
             if (!IsReady(client))

@@ -24,6 +24,7 @@ public sealed class SearchMessages
     private readonly Dictionary<SearchMessage, Action> _releases = [];
     private readonly Action<(PointName Name, int Step)> _deliver;
     private Func<SearchMessage, bool>? _isExchanged;
+    private IReadOnlyList<SimulatedNode>? _together;
 
     internal SearchMessages(World world, PlanRun run, SearchGate gate, StepKinds steps, SearchFaults faults, SearchTime time)
     {
@@ -125,6 +126,22 @@ public sealed class SearchMessages
             _world.Network.Lose(message.Transit);
     }
 
+    /// <summary>Moves the stopped clocks of some nodes in step, from timer to timer. Their messages to each other arrive, and all other new
+    /// messages are lost, so that they don't push out the held ones.</summary>
+    internal void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan time, Func<bool> mayGoOn)
+    {
+        _together = group;
+        for (long left = time.Ticks; left > 0 && mayGoOn();)
+        {
+            var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.Stopped).OfType<StoppedClock>().ToList();
+            long ticks = Math.Max(1, clocks.Select(clock => clock.Next ?? left).Append(left).Min());
+            Exchange(group, () => clocks.ForEach(clock => clock.Skip(ticks)));
+            left -= ticks;
+        }
+
+        _together = null;
+    }
+
     internal void Repair()
     {
         foreach (var message in _held.FindAll(message => !_releases.ContainsKey(message)))
@@ -142,7 +159,10 @@ public sealed class SearchMessages
         _all.Add(message);
         if (!_time.AreClocksStopped || _isExchanged?.Invoke(message) == true)
             return true;
-        Keep(message);
+        if (_together is { } group && !(group.Contains(message.From) && group.Contains(message.To)))
+            _world.Network.Lose(message.Transit);
+        else
+            Keep(message);
         return false;
     }
 

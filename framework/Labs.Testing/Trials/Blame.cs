@@ -11,9 +11,12 @@ internal static class Blame
         { Failure: { Rule: { } rule } failure } when scenario.AdviceRules.Contains(rule) =>
             run with { Failure = null, Explanation = null, Advice = failure.Violation with { Cause = null } },
         // The handout's budgets, and the limits of the simulation and of the checker, are made for trials of the usual size.
-        { Search.IsLarge: true, Failure.Kind: FailureKind.Budget or FailureKind.BusyLoop } =>
-            run with { Failure = null, Explanation = null },
-        { Search: { IsLarge: true, WrongStep: 0 } } => run with { Inconclusive = null },
+        { Search.IsLarge: true, Failure.Kind: FailureKind.Budget } => Excuse(run, EarlyEnd.Budget),
+        { Search.IsLarge: true, Failure.Kind: FailureKind.BusyLoop } => Excuse(run, EarlyEnd.SimulationLimit),
+        { Search: { IsLarge: true, WrongStep: 0 }, Failure: null, Inconclusive: not null } => Excuse(run, EarlyEnd.Undecided),
         _ => run,
     };
+
+    private static RunResult Excuse(RunResult run, EarlyEnd end) =>
+        run with { Failure = null, Explanation = null, Inconclusive = null, Search = run.Search! with { EarlyEnd = end } };
 }

@@ -12,6 +12,7 @@ internal sealed class SoakTally
     private readonly SortedSet<string> _firstFailures = new(StringComparer.Ordinal);
     private readonly Dictionary<(string What, long Limit, bool IsTime), Margin> _worst = [];
     private readonly SortedDictionary<string, long> _situations = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
     private long _runs;
     private long _passed;
 
@@ -29,6 +30,8 @@ internal sealed class SoakTally
             if (_firstFailures.Count > ShownMax) _firstFailures.Remove(_firstFailures.Last());
             foreach (var (situation, isReached) in result.Run.Search?.Situations ?? new Dictionary<string, bool>())
                 _situations[situation] = _situations.GetValueOrDefault(situation) + (isReached ? 1 : 0);
+            if (result.Run.Search is { IsLarge: true, EarlyEnd: var end })
+                _largeTrials[end] = _largeTrials.GetValueOrDefault(end) + 1;
             foreach (var margin in result.Run.Margins)
             {
                 var limit = (margin.What, margin.Limit, margin.IsTime);
@@ -44,12 +47,23 @@ internal sealed class SoakTally
         {
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
+            foreach (var (end, trials) in _largeTrials)
+                output.WriteLine($"  large trials that {Describe(end)}: {trials:N0}");
             foreach (var margin in _worst.Values.OrderBy(margin => margin.What, StringComparer.Ordinal).ThenBy(margin => margin.Limit))
                 Print(output, margin);
             foreach (var (situation, trials) in _situations.OrderByDescending(situation => situation.Value))
                 output.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _runs,5:N1} %)  {situation}");
         }
     }
+
+    private static string Describe(EarlyEnd end) => end switch
+    {
+        EarlyEnd.Cap => "ended early at the cap on their work",
+        EarlyEnd.Budget => "ended early at a budget",
+        EarlyEnd.SimulationLimit => "ended early at a limit of the simulation",
+        EarlyEnd.Undecided => "passed only because they could not be decided",
+        _ => "were checked to their end",
+    };
 
     private static void Print(TextWriter output, Margin margin)
     {

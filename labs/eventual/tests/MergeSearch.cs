@@ -8,7 +8,6 @@ internal sealed class MergeSearch : ReplicaSearch
 
     private readonly EventualCluster _cluster;
     private readonly Action<Server, string> _add;
-    private readonly Action<Server, int> _addMany;
     private readonly Action<Server, int> _count;
     private Server? _absent;
 
@@ -18,7 +17,8 @@ internal sealed class MergeSearch : ReplicaSearch
         _cluster = cluster;
         var servers = StepWord.OneOf(cluster.Servers);
         _add = Steps.Define("{} adds {}", servers, StepWord.Text, (server, element) => Operate(server, () => AddAsync(server, element)));
-        _addMany = Steps.Define("{} adds the numbers up to {}", servers, StepWord.Number(1, CrowdMax), (server, last) =>
+        // Saved plans can have this step. Large trials repeat additions in its place.
+        Steps.Define("{} adds the numbers up to {}", servers, StepWord.Number(1, CrowdMax), (server, last) =>
             Operate(server, async () =>
             {
                 for (int number = 1; number <= last; number++)
@@ -48,8 +48,6 @@ internal sealed class MergeSearch : ReplicaSearch
         else
             _count(server, DrawChange());
     }
-
-    protected override void DrawCrowd() => _addMany(Dice.Pick(_cluster.Servers), Dice.OneOf(60, CrowdMax, CrowdMax));
 
     protected override async Task FinishAsync()
     {

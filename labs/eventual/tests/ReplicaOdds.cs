@@ -18,11 +18,8 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That the split cuts an exchange in two: some changes have got through, and others haven't.</summary>
     public const int SplitInExchangePercent = 50;
 
-    /// <summary>That the split lasts for seconds, after which a server may give up on the other.</summary>
-    public const int LongSplitPercent = 30;
-
-    /// <summary>That the server misses more changes than fit into a small message.</summary>
-    public const int CrowdPercent = 15;
+    /// <summary>That all nodes sleep during the split, after which a server may give up on the other.</summary>
+    public const int SleepInSplitPercent = 30;
 
     /// <summary>That a fault is an old message which arrives again.</summary>
     public const int OldMessagePercent = 20;
@@ -32,6 +29,14 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
 
     /// <summary>That a fault cuts only some links of a server, so that changes must travel through others.</summary>
     public const int SomeLinksPercent = 25;
+
+    public const int OperationsMin = 4, ExchangeMillisecondsMax = 150, SleepSecondsMax = 7200;
+
+    // One value is drawn from each list.
+    public static readonly int[] OperationsMax = [8, 30, 30];
+    public static readonly int[] OperationsBeforeSplit = [2, 4, 6];
+    public static readonly int[] OperationsInSplit = [0, 0, 4, 8];
+    public static readonly int[] WaitMillisecondsMax = [60, 150, 150, 500];
 
     public static ReplicaOdds Draw(Dice dice) =>
         new(Equal: dice.OneOf(0, 0, 30, 60, 80), Wait: dice.OneOf(15, 35, 60), Fault: dice.OneOf(5, 15, 30));

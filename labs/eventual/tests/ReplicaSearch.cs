@@ -29,8 +29,9 @@ internal abstract class ReplicaSearch : PlanSearch
         RandomFaults.DrawStyle();
         DrawStyle();
         // In a short plan, no later operation covers the damage.
-        int length = Dice.Between(4, Dice.OneOf(8, 30, 30));
-        int split = Dice.Chance(ReplicaOdds.SplitPercent) ? Dice.Between(1, length) : 0;
+        int length = Dice.Between(ReplicaOdds.OperationsMin, Dice.Pick(ReplicaOdds.OperationsMax));
+        bool hasSplit = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations || Dice.Chance(ReplicaOdds.SplitPercent);
+        int split = hasSplit ? Dice.Between(1, length) : 0;
         for (int left = length; left > 0; left--)
         {
             if (--split == 0)
@@ -39,7 +40,7 @@ internal abstract class ReplicaSearch : PlanSearch
             if (Dice.Chance(_odds.Fault))
                 DrawFault(Dice.Pick(_servers));
             if (Dice.Chance(_odds.Wait))
-                Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(60, 150, 150, 500).Milliseconds()));
+                Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(ReplicaOdds.WaitMillisecondsMax).Milliseconds()));
         }
     }
 
@@ -50,9 +51,6 @@ internal abstract class ReplicaSearch : PlanSearch
 
     /// <summary>Draws a client's operation.</summary>
     protected abstract void DrawOperation();
-
-    /// <summary>Draws very many changes, which a server that is cut off will have to fetch. By default, it draws one.</summary>
-    protected virtual void DrawCrowd() => DrawOperation();
 
     protected string DrawKey() => Dice.Pick(_keys);
 
@@ -76,18 +74,17 @@ internal abstract class ReplicaSearch : PlanSearch
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            DrawOperations(Dice.OneOf(2, 4, 6));
-            Time.Wait(Dice.Between(1.Milliseconds(), 150.Milliseconds()));
+            DrawOperations(Dice.Pick(ReplicaOdds.OperationsBeforeSplit));
+            Time.Wait(Dice.Between(1, ReplicaOdds.ExchangeMillisecondsMax).Milliseconds());
         }
 
         Faults.Separate([apart], _servers, SearchFaults.Forever);
-        DrawOperations(Dice.OneOf(0, 0, 4));
-        if (Dice.Chance(ReplicaOdds.LongSplitPercent))
-            Time.Wait(Dice.OneOf(6, 12, 25).Seconds());
-        DrawOperations(Dice.OneOf(0, 4, 8, 12));
-        if (Dice.Chance(ReplicaOdds.CrowdPercent))
-            DrawCrowd();
+        DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
+        if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
+            Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
+        DrawOperation();
         Scale.DrawNow();
+        DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         Faults.Recover(apart);
     }
 

@@ -13,7 +13,6 @@ internal abstract class GroupSearch : PlanSearch
 
     private readonly ServiceCluster _cluster;
     private readonly Action<SimulatedNode, TimeSpan> _slowDown;
-    private readonly Action<TimeSpan> _sleep;
     private readonly Action<TimeSpan> _waitForAnswers;
     private readonly Action _restartAll;
     private readonly List<SimulatedNode> _slowReceivers = [];
@@ -33,7 +32,8 @@ internal abstract class GroupSearch : PlanSearch
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
         _slowDown = Steps.Define(
             "from now on, messages from the servers to {} take up to {}", StepWord.OneOf(World.Nodes), StepWord.Time, SlowDown);
-        _sleep = Steps.Define("all nodes sleep for {}", StepWord.Time, Sleep);
+        // Only saved plans have this step.
+        Steps.Define("all nodes sleep for {}", StepWord.Time, Sleep);
         _waitForAnswers = Steps.Define("wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
         _restartAll = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
@@ -101,7 +101,7 @@ internal abstract class GroupSearch : PlanSearch
             Dice.Chance(Odds.SlowLinksToLeader) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
             Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
-        void Sleep() => _sleep(Dice.Pick(Odds.SleepSeconds).Seconds());
+        void Sleep() => Scale.DrawSleep(World.Nodes, Odds.SleepSecondsMax.Seconds());
 
         void Restart()
         {
@@ -198,7 +198,7 @@ internal abstract class GroupSearch : PlanSearch
             _restartAll();
             Connect(Servers);
             DrawChange();
-            WaitForAnswersUpTo(700.Milliseconds());
+            WaitForAnswersUpTo(Odds.AnswerAfterRestartMilliseconds.Milliseconds());
         }
     }
 

@@ -37,6 +37,10 @@ internal static class Odds
     public const int RestartOftenWithSnapshots = 12;
     public const int RestartsMin = 4;
     public const int RestartsMax = 12;
+    public const int AnswerAfterRestartMilliseconds = 700;
+
+    // Sleeps find leases and sessions that expire. These bugs also need a restart or a new leader, so large trials are too rare for them.
+    public const int SleepSecondsMax = 200;
 
     // These endings find a machine that waits for the next command, a server or clerk that waits for a minority, timeouts that are too
     // short, and needless requests, entries or timers.
@@ -87,9 +91,6 @@ internal static class Odds
     public static readonly int[] WaitMillisecondsMax = [60, 250, 1200];
     public static readonly int[] AnswerMilliseconds = [200, 700, 1500];
     public static readonly int[] LinkMilliseconds = [1, 20, 80, 900, 2500];
-
-    // Sleeps find leases and sessions that expire. These bugs also need a restart or a new leader, so large trials are too rare for them.
-    public static readonly int[] SleepSeconds = [2, 12, 70];
 
     // ---- Lists for the state machine -----------------------------------------------------------------------------------------
 

@@ -6,9 +6,6 @@ internal sealed class ServiceSearch : GroupSearch
     // This keeps the history small enough for the check at the end. Repeated operations don't count, because they don't overlap.
     private const int OperationsMax = 45;
 
-    // A key that a large trial has made longer would not fit into a line of the plan.
-    private const int KeyLengthMax = 1000;
-
     // Four of these make an operation, which must be faster than any sensible timeout of a clerk.
     private static readonly TimeSpan BadLinkDelay = 80.Milliseconds();
 
@@ -26,7 +23,7 @@ internal sealed class ServiceSearch : GroupSearch
         _clerks = new(Steps, Faults, Dice, cluster.History, cluster.Clients, (client, run) => Operate(client, () => CountAsync(run)));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
-        // There is no quiet ending, because the usual one begins no operation until the pending ones have returned.
+        // The usual ending is the quiet one: it begins no operation until the pending ones have returned.
         Endings.OverBadLinks(Odds.BadLinks, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => AnswersAsync(Rules.BadLinks));
         Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
@@ -34,7 +31,7 @@ internal sealed class ServiceSearch : GroupSearch
 
     protected override bool IsAllAnswered => _underWay == 0;
 
-    private string LastKey => _cluster.History.Operations.Last(operation => operation.Key.Length <= KeyLengthMax).Key;
+    private string LastKey => _cluster.History.Operations.Last().Key;
 
     protected override void DrawStyle()
     {

@@ -21,7 +21,8 @@ internal static class Rules
     public static readonly TimeRule LongElection = Rule.Within(
         "long-election",
         "A",
-        "They have {} for that if messages are lost, if only some of them can win, or after the faults of a search.",
+        "A connected majority has {} to agree on a leader if messages are lost, if only some of its servers can win, or after the faults of "
+        + "a search.",
         10.Seconds(),
         "no-leader");
 
@@ -198,7 +199,7 @@ internal static class Rules
         "budget");
 
     public static readonly AmountRule ReadSaves = Rule.AtMost(
-        "read-saves", "E", "These reads cause {} saves on all servers. So a heartbeat must not cause one either.", 0, "budget");
+        "read-saves", "E", "A hundred reads cause {} saves on all servers. So a heartbeat must not cause one either.", 0, "budget");
 
     // (0)
     public static readonly AmountRule LeaseReads = Rule.AtMost(
@@ -239,7 +240,11 @@ internal static class Rules
     // ---- Part G --------------------------------------------------------------------------------------------------------------
 
     public static readonly Rule SafeChange = Rule.Safety(
-        "safe-change", "G", "A leader accepts a change only under the conditions above.", "unsafe-change");
+        "safe-change",
+        "G",
+        "A leader accepts a change only if it adds or removes one server, the previous change and an entry of the leader's term are "
+        + "committed, and no transfer is under way.",
+        "unsafe-change");
 
     public static readonly Rule Members = Rule.Safety(
         "members", "G", "A server's `Members` are those of the newest change in its log, or else those of its snapshot.", "wrong-members");

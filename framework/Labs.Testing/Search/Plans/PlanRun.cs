@@ -9,6 +9,9 @@ internal sealed class PlanRun(World world)
 {
     private const int RecentMax = 3;
 
+    // A lab may draw a text from its history that a large step has made too long for a line of a plan.
+    private const int DrawnLettersMax = 1000;
+
     private readonly Kernel _kernel = world.Kernel;
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _context = new((Incarnation)world.Tester);
@@ -20,6 +23,7 @@ internal sealed class PlanRun(World world)
     private int _recorded;
     private int _depth;
     private bool _isListing;
+    private bool _hasChangedTexts;
 
     /// <summary>The number of the step that runs, or ran last. Steps at points don't count.</summary>
     public int Step { get; private set; }
@@ -189,8 +193,12 @@ internal sealed class PlanRun(World world)
         Do(step.Call, step.Step.Number, step.Step.Text);
     }
 
-    private void DoDrawn(StepCall call) =>
+    private void DoDrawn(StepCall call)
+    {
+        if (_hasChangedTexts)
+            call = call.WithTexts((text, _) => text.Length > DrawnLettersMax ? text[..DrawnLettersMax] : text);
         Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
+    }
 
     private void Do(StepCall call, int number, string? text)
     {
@@ -199,7 +207,7 @@ internal sealed class PlanRun(World world)
         if (Point is null && !Unrepeated.Contains(call.Form))
         {
             if (ChangeNext is { } change && call.HasTexts)
-                (call, ChangeNext) = (change(call), null);
+                (call, ChangeNext, _hasChangedTexts) = (change(call), null, true);
             Recent.Enqueue(call);
             if (Recent.Count > RecentMax)
                 Recent.Dequeue();

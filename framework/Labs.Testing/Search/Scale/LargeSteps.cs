@@ -13,6 +13,9 @@ internal sealed class LargeSteps
     // A caller sends again after the default timeout of a call at the latest.
     private static readonly TimeSpan Silence = 12.Seconds();
 
+    // Faults can happen at the points of a run of the clocks that is no longer than this.
+    private static readonly TimeSpan WatchedRun = 2.Seconds();
+
     // The wait for a repeated operation. It can't depend on the drawn style, which a saved plan doesn't have.
     private static readonly TimeSpan Patience = 3.Seconds();
 
@@ -44,6 +47,15 @@ internal sealed class LargeSteps
             StepWord.Time,
             StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
             (time, sleepers) => Unwatched(() => DoLinger(time, sleepers)));
+        if (search.Time.AreClocksStopped)
+        {
+            Run = steps.Define(
+                "the clocks of {} run for {}, and they reach only each other",
+                StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
+                StepWord.Time,
+                DoRun);
+        }
+
         search.Run.Unrepeated.UnionWith(search.Run.Forms.Skip(first));
         var passes = search.Gate.Passes;
         search.Gate.Passes = message => !IsLost(message) && passes(message);
@@ -68,6 +80,9 @@ internal sealed class LargeSteps
 
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> Linger { get; }
 
+    /// <summary>The step that lets some stopped clocks run; null if the search's clocks run anyway.</summary>
+    public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? Run { get; }
+
     private static string Describe(Change change) => change switch
     {
         Change.Nothing => "the same texts",
@@ -75,6 +90,10 @@ internal sealed class LargeSteps
         Change.KeysAndValues => "new keys and values",
         _ => "new clients",
     };
+
+    // A digit now and then shows if pieces of the text were swapped or repeated.
+    private static string Filler(int letters) =>
+        new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(place => place % 50 == 0 ? (char)('0' + (place / 50 % 7)) : '.')]);
 
     // Faults at thousands of points would make the plan too long to read.
     private void Unwatched(Action step)
@@ -85,6 +104,7 @@ internal sealed class LargeSteps
 
     private void DoRepeat(int count, int times, Change change)
     {
+        _cap.Begin();
         var calls = _search.Run.Recent.TakeLast(count).ToList();
         _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
@@ -153,11 +173,14 @@ internal sealed class LargeSteps
         _losses = default;
     }
 
-    // A solution that sends a long value in small pieces needs more time.
+    // A solution that sends a long value in small pieces needs more time. The texts after the first are usually keys. They grow at the
+    // front, so that two of them differ only at their ends.
     private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext = call =>
     {
         _scale.Grow(letters / 100);
-        return call.WithTexts((text, place) => isEach || place == 0 ? text.PadRight(letters, '.') : text);
+        return call.WithTexts((text, place) => place == 0 ? text + Filler(letters - text.Length)
+            : isEach ? Filler(letters - text.Length) + text
+            : text);
     };
 
     private void DoLinger(TimeSpan time, IReadOnlyList<SimulatedNode> sleepers)
@@ -168,8 +191,26 @@ internal sealed class LargeSteps
             return;
         }
 
-        foreach (var node in sleepers)
-            _search.Faults.Pause(node, time);
-        _search.Time.WaitUntil(time, () => !_cap.HasRoom);
+        // A sleeper that comes back from an earlier crash or pause goes to sleep, too.
+        for (var end = _search.World.Now + time; _search.World.Now < end && _cap.HasRoom;)
+        {
+            var left = end - _search.World.Now;
+            foreach (var node in sleepers)
+                _search.Faults.Pause(node, left);
+            var resting = sleepers.Where(node => !IsAwake(node)).ToList();
+            _search.Time.WaitUntil(left, () => !_cap.HasRoom || resting.Exists(IsAwake));
+        }
+
+        static bool IsAwake(SimulatedNode node) => node is { IsUp: true, IsPaused: false };
+    }
+
+    private void DoRun(IReadOnlyList<SimulatedNode> group, TimeSpan time)
+    {
+        if (time > WatchedRun)
+            Unwatched(Together);
+        else if (_search.Run.Point is null)
+            _cap.Outside(Together);
+
+        void Together() => _search.Messages.RunTogether(group, time, () => _cap.HasRoom);
     }
 }

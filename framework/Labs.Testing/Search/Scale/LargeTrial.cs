@@ -10,6 +10,8 @@ internal sealed class LargeTrial
     private const int LossPercentAtMessage = 8;
     private const int AllSleepPercent = 55;
     private const int OneSleepsPercent = 30;
+    private const int StoppedClocksRunPercent = 40;
+    private const int EachTextPercent = 35;
 
     // A client that gives up after many attempts shows only if it stays awake while it waits.
     private const int NobodySleepsWhileWaitingPercent = 50;
@@ -27,6 +29,7 @@ internal sealed class LargeTrial
     private readonly Dimensions _dimension;
     private readonly int _percentAtStep;
     private readonly int _letters;
+    private readonly bool _isEachTextLong;
     private readonly int _repetitionsMax;
     private int _left;
     private bool _isLosing;
@@ -34,8 +37,16 @@ internal sealed class LargeTrial
     public LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
     {
         (_search, _steps, _dice, _dimension, _repetitionsMax) = (search, steps, dice, dimension, repetitionsMax);
-        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), CheapSize(100, LettersMax));
+        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), CheapSize(dice, 100, LettersMax));
+        _isEachTextLong = dice.Chance(EachTextPercent);
         _left = dimension == Dimensions.Lengths ? 3 : 1;
+    }
+
+    /// <summary>Draws a time of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
+    public static TimeSpan DrawTime(Dice dice, TimeSpan most)
+    {
+        int max = Math.Max(100, (int)(most.Ticks / TimeSpan.TicksPerMillisecond));
+        return CheapSize(dice, max / 100, max).Milliseconds();
     }
 
     /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
@@ -46,7 +57,7 @@ internal sealed class LargeTrial
         if (isChosen && _dimension == Dimensions.Lengths && call.HasTexts)
         {
             _left--;
-            _steps.Lengthen(_dice.Chance(25), _letters);
+            _steps.Lengthen(_isEachTextLong, _letters);
         }
 
         perform();
@@ -90,19 +101,26 @@ internal sealed class LargeTrial
         Enlarge();
     }
 
-    private bool IsChosen(int quarters) => _left > 0 && _dice.Chance(quarters * _percentAtStep / 4);
+    private static int CheapSize(Dice dice, int min, int max) =>
+        dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
-    private int CheapSize(int min, int max) => _dice.Chance(NearMaxPercent) ? _dice.Between(3 * max / 4, max) : _dice.Magnitude(min, max);
+    private bool IsChosen(int quarters) => _left > 0 && _dice.Chance(quarters * _percentAtStep / 4);
 
     private void Linger()
     {
         var (nodes, areStopped) = (_search.World.Nodes, _search.Time.AreClocksStopped);
+        if (areStopped && _dice.Chance(StoppedClocksRunPercent))
+        {
+            _steps.Run!(_dice.SomeOf(nodes), _dice.Magnitude(5, SecondsAwakeMax).Seconds());
+            return;
+        }
+
         IReadOnlyList<SimulatedNode> sleepers = !areStopped && _search.Pending() > 0 && _dice.Chance(NobodySleepsWhileWaitingPercent) ? []
             : _dice.Chance(AllSleepPercent) ? nodes
             : areStopped || _dice.Chance(OneSleepsPercent) ? [_dice.Pick(nodes)]
             : [];
         bool isCheap = areStopped
             || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && _search.Faults.Allows(Harm.Pause, node)));
-        _steps.Linger((isCheap ? CheapSize(5, SecondsAsleepMax) : _dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
+        _steps.Linger((isCheap ? CheapSize(_dice, 5, SecondsAsleepMax) : _dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
     }
 }

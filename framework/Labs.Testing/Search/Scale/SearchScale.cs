@@ -1,4 +1,5 @@
 using Labs.Framework;
+using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -7,7 +8,7 @@ namespace Labs.Testing;
 /// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
 /// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends and
 /// passes at a cap on its counted work, and also if it exceeds a budget or a limit of the simulation, or if it would be
-/// inconclusive.</para>
+/// inconclusive. <c>labs soak</c> counts these trials.</para>
 /// </remarks>
 public sealed class SearchScale
 {
@@ -58,6 +59,17 @@ public sealed class SearchScale
     /// <summary>Draws a repetition of the last steps, or a long time, if the trial is large in that way. Call it while you draw, at a
     /// moment at which that is likely to show a bug.</summary>
     public void DrawNow() => _trial?.EnlargeAgain();
+
+    /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
+    /// no other node runs.</summary>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
+    public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => _steps?.Linger(LargeTrial.DrawTime(_dice, most), nodes);
+
+    /// <summary>Draws a time for which the stopped clocks of some nodes run, and in which these nodes reach only each other. It finds
+    /// timers that were left behind, and state that expires while all seems well. Any trial may have it.</summary>
+    /// <inheritdoc cref="DrawSleep"/>
+    public void DrawRun(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => _steps?.Run?.Invoke(nodes, LargeTrial.DrawTime(_dice, most));
 
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)

@@ -11,6 +11,9 @@ internal sealed class WorkCap(World world)
     // The steps that enlarge a trial stop here, so that most of the work is left for its end.
     private const long CapOfSteps = 100_000;
 
+    // A long step with less work leaves the trial at its usual size, as when all nodes sleep.
+    private const long Small = 3000;
+
     // Encoding this many bytes costs about as much as an event.
     private const int BytesPerEvent = 200;
 
@@ -41,13 +44,14 @@ internal sealed class WorkCap(World world)
     /// <summary>Does a long step, whose virtual time doesn't count against the limit of the scenario.</summary>
     public void Outside(Action step)
     {
-        Begin();
         var kernel = world.Kernel;
-        long start = kernel.Now;
+        var (start, before) = (kernel.Now, Work);
         kernel.ExtraTime += LongerThanAnyStep;
         step();
         // A plan may use only half of its scenario's time.
         kernel.ExtraTime += (2 * (kernel.Now - start)) - LongerThanAnyStep;
+        if (Work - before > Small)
+            Begin();
     }
 
     private void Check(SimulatedNode node)
@@ -60,6 +64,7 @@ internal sealed class WorkCap(World world)
         if (Work <= Cap)
             return;
         world.Tell("the trial ends here without a failure, because it has done as much work as a large trial may");
+        world.Search = world.Search! with { EarlyEnd = EarlyEnd.Cap };
         world.Kernel.End();
     }
 }

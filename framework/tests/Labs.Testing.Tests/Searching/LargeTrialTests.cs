@@ -14,7 +14,7 @@ public sealed class LargeTrialTests
     [TestCase("a b, a#1 b#1, the count is 0", Say, "repeat the last step 1 times, with new keys and values")]
     [TestCase("told 1, a b, told 2, a b, the count is 2", "add", Say, "repeat the last 2 steps 1 times, with the same texts")]
     [TestCase("told 1, a... b, a b, the count is 1", "in the next step, the first text has 4 letters", "add", Say, Say)]
-    [TestCase("a.. b.., the count is 0", "in the next step, each text has 3 letters", Say)]
+    [TestCase("a.. ..b, the count is 0", "in the next step, each text has 3 letters", Say)]
     [TestCase("the grace is 4 s, the count is 0", "wait 1 ms", "repeat the last step 10 times, with the same texts", "tell the grace")]
     [TestCase("quiet, told 1, the count is 1", "crash server/0 forever", "at the end, no new operation begins")]
     [TestCase("server/0 must stay away, and the others must work, without, told nothing, the count is 0", "at the end, these nodes stay down: server/0")]
@@ -57,12 +57,31 @@ public sealed class LargeTrialTests
     [Test]
     public void A_large_trial_ends_without_blame_at_the_cap_of_its_work()
     {
-        string[] steps = ["wait 1000 s", "repeat the last step 3000 times, with the same texts", "wait 9000 s", "wait 9000 s", "add"];
+        // The repetitions give the plan enough virtual time for its long wait.
+        const string Repeat = "repeat the last step 3000 times, with the same texts";
+        string[] steps = ["wait 1 ms", Repeat, Repeat, Repeat, "wait 9000 s", "add"];
 
         var run = Run(Plan(steps), isWide: true);
 
-        Assert.That((run.Failure, run.Inconclusive, run.Search!.IsLarge), Is.EqualTo(((Failure?)null, (string?)null, true)));
-        Assert.That(run.Events, Is.InRange(100_000, 250_010));
+        Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.Cap)));
+        Assert.That(run.Trace.Select(happened => happened.Text), Does.Not.Contain("told 1"));
+    }
+
+    [Test]
+    public void A_sleep_of_all_nodes_does_not_make_a_trial_large_even_if_one_restarts()
+    {
+        var run = Run(Plan("crash client/0 for 1 s", "let 7200 s pass, in which these nodes sleep: server/0, client/0"), isWide: true);
+
+        Assert.That((run.Search!.IsLarge, run.Calls), Is.EqualTo((false, 1)));
+    }
+
+    [TestCase("server/0, client/0", 0)]
+    [TestCase("client/0", 100)]
+    public void Stopped_clocks_can_run_for_a_while(string nodes, int lost)
+    {
+        var run = Run(Plan($"the clocks of {nodes} run for 10 s, and they reach only each other"), areClocksStopped: true, isWide: true);
+
+        Assert.That((run.Calls, run.Trace.Count(happened => happened.Kind == "lost")), Is.EqualTo((100, lost)));
     }
 
     [Test]

@@ -21,7 +21,7 @@ internal sealed class MemberSearch : HandoverSearch
         // No node can stay away, because the members that count may be those of any uncommitted change.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.MembersQuietAsync(cluster));
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.MembersHealthyAsync(cluster));
-        Scale.Allow(Dimensions.All, Odds.Trial.Large);
+        Scale.Allow(Dimensions.All, Odds.Trial.Large('G'));
     }
 
     protected override void DrawStyle() => _percent = (

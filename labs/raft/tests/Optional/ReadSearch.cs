@@ -11,7 +11,7 @@ internal sealed class ReadSearch : HandoverSearch
             _ => _cluster.PendingReads > 0 && _cluster.Leaders is [var old, _, ..]
                 && Messages.Held.Any(message => message is { IsReply: true, IsAwaited: true } && message.To == old.Node));
         DefineEndings(HealthyChecks.Of('E'), Odds.Ending.Healthy('E'));
-        Scale.Allow(Dimensions.All, Odds.Trial.Large);
+        Scale.Allow(Dimensions.All, Odds.Trial.Large('E'));
     }
 
     protected override Task FinishAsync()

@@ -18,7 +18,7 @@ internal sealed class TransferSearch : HandoverSearch
         Sometimes("a request of a transfer is held, and its target is in a later term", _ => _orders.Exists(
             order => order[0].IsHeld && _all[order[0].To.Id].Term > _all[order[0].From.Id].Term));
         DefineEndings(HealthyChecks.Of('F'), Odds.Ending.Healthy('F'));
-        Scale.Allow(Dimensions.All, Odds.Trial.Large);
+        Scale.Allow(Dimensions.All, Odds.Trial.Large('F'));
     }
 
     protected override void Lead(RaftServer leader)

@@ -7,6 +7,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     private const int BacklogMax = 5;
 
     private (SimulatedNode? Node, bool AtSave, int Effects) _crash;
+    private bool _hasRun;
 
     /// <summary>Draws what happens at a point within a step.</summary>
     public void DrawAt(SearchPoint point)
@@ -49,8 +50,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Restart(server);
         }
 
-        if (Dice.Chance(Drawing.Rare.Sleep))
-            Time.Sleep(server.Node, Dice.Pick(Odds.Disturbing.SleepMinutes));
+        if (Dice.Chance(Drawing.Rare.LongTime))
+            LetTimePass(server);
         if (Dice.Chance(Style.Restart))
             Restart(server);
     }
@@ -160,9 +161,24 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         Messages.DeliverReplies(rival.Node);
     }
 
-    private Disturbance Draw(DisturbanceMix mix) => Steps.HasSnapshots && Dice.Chance(mix.SnapshotPercent)
+    /// <summary>Draws one disturbance of a mix.</summary>
+    public Disturbance Draw(DisturbanceMix mix) => Steps.HasSnapshots && Dice.Chance(mix.SnapshotPercent)
         ? Dice.OneOf(Disturbance.Snapshot, Disturbance.LeadersSnapshot)
         : Dice.Pick(mix.Others);
+
+    // A server that sleeps times out at once. It stays in its term for long only if it keeps hearing its leader, which is
+    // costly enough to happen only once in a trial.
+    private void LetTimePass(RaftServer server)
+    {
+        if (_hasRun || Drawing.Leader is not { } leader || !Dice.Chance(Odds.Disturbing.LeaderGoesOn))
+        {
+            Drawing.Scale.DrawSleep([server.Node], Odds.Disturbing.SleepSecondsMax.Seconds());
+            return;
+        }
+
+        _hasRun = true;
+        Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, Sides.Quorum(leader)), Odds.Disturbing.RunSecondsMax.Seconds());
+    }
 
     private List<SearchMessage> HeldOfOneType(RaftServer server, int among) =>
         HeldRequests(server, among).GroupBy(request => request.Type).ToList() is [_, ..] types

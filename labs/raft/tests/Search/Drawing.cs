@@ -26,7 +26,7 @@ internal sealed record Drawing(
     public RoundStyle Style { get; set; } = RoundStyle.Calm;
 
     /// <summary>The chances in percent that hold for the whole trial.</summary>
-    public (int Sleep, int LongCommands, int UnusualCommand) Rare { get; set; }
+    public (int LongTime, int LongCommands, int UnusualCommand) Rare { get; set; }
 
     /// <summary>Whether a step may propose more than one short command. A repeated step gets time for only one.</summary>
     public bool AllowsBulk => Scale.Drawn != Dimensions.Repetitions;

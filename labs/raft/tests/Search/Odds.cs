@@ -6,19 +6,20 @@ internal static class Odds
 {
     public static class Trial
     {
-        public const int Large = 5;
-
         // A server saves its whole log for each command, so the work grows with the square of this number.
         public const int RepetitionsMax = 1200;
 
         // A few trials aim a long time or long commands at the witness. They look for state that expires, and requests with a
         // limited size.
-        public const int WithSleep = 4, SleepInSuchATrial = 40, WithLongCommands = 2, LongCommandsInSuchATrial = 60;
+        public const int WithLongTimes = 6, LongTimeInSuchATrial = 40, WithLongCommands = 2, LongCommandsInSuchATrial = 60;
 
         // Commands that a solution may split, trim or decode wrongly when it saves them.
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
         public static readonly int[] Rounds = [1, 3, 4, 5];
+
+        // A large trial costs as much as twenty others. Part A has little that can grow, and part D has many trials.
+        public static int Large(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
     }
 
     public static class Ending
@@ -32,6 +33,7 @@ internal static class Odds
     /// <summary>The kind of a round. Each chance applies if none before it was taken.</summary>
     public static class Round
     {
+        public const int Unsteered = 12;
         public const int Ballots = 10, BallotsWithSnapshots = 15;
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
 
@@ -94,9 +96,9 @@ internal static class Odds
         public const int CandidateRestartsFirst = 70, CandidateReachesOne = 50, TimeoutReachesNobody = 50, CommandReaches = 70;
         public const int HeartbeatReaches = 80, BacklogInOrder = 60, BacklogIsAnswered = 75, EarlierElectionsMax = 2;
         public const int SnapshotAtVotes = 60, SnapshotAtEntries = 20, SnapshotAtWaits = 30;
+        public const int LeaderGoesOn = 60, RunSecondsMax = 130, SleepSecondsMax = 7200;
 
         public static readonly int[] Times = [1, 1, 2, 4];
-        public static readonly int[] SleepMinutes = [2, 120];
         public static readonly int[] EffectsBeforeCrash = [1, 1, 1, 2, 2, 3];
         public static readonly int[] RecentMessages = [10, 30, 80];
         public static readonly int[] ShuffledRequests = [1, 2, 5];
@@ -154,6 +156,14 @@ internal static class Odds
         // The older entries are mostly more, so the longer log is not the newer one.
         public static readonly int[] OlderCommands = [1, 2, 2, 3];
         public static readonly int[] NewerCommands = [1, 1, 1, 2];
+    }
+
+    /// <summary>Finds what the other rounds leave out by their design.</summary>
+    public static class Unsteered
+    {
+        public const int RunMillisecondsMax = 1000;
+
+        public static readonly int[] Steps = [6, 15, 40];
     }
 
     /// <summary>Moves that several rounds share. They find entries that only a restart of all servers loses.</summary>

@@ -32,7 +32,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         DefineStarts();
         NameSituations();
         DefineEndings(HealthyChecks.Of(part), Odds.Ending.Healthy(part));
-        Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large);
+        Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large(part));
     }
 
     protected override void Draw() => new Rounds(_drawing, _disturbances).Draw();

@@ -9,14 +9,16 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     public void Draw()
     {
         Drawing.Rare = (
-            Dice.Chance(Odds.Trial.WithSleep) ? Odds.Trial.SleepInSuchATrial : 0,
+            Dice.Chance(Odds.Trial.WithLongTimes) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
         for (int left = Dice.Pick(Odds.Trial.Rounds); left > 0; left--)
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
-            if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
+            if (Dice.Chance(Odds.Round.Unsteered))
+                new UnsteeredRound(Drawing, disturbances).Draw();
+            else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 Ballots();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
                 LaggingWitness(isLast: left == 1);
