@@ -40,7 +40,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
         string Line(Operation operation) => $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time)}";
         if (Prefix.Count == 0 && IsFirst)
         {
-            yield return $"Key {key}: it {State} at the beginning, and no legal order contains the operation that returned first:";
+            yield return $"Key {key} {State} at the beginning. No order of the operations explains the result of the one that returned first:";
         }
         else
         {

@@ -49,7 +49,7 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
         var named = header.SelectMany(values => values).Select(value => value.Line).ToHashSet();
         var steps = Steps([.. lines.Where(line => !named.Contains(line.Number))]);
         if (header[Also].FirstOrDefault(key => DeviationKinds.IsStep(key.Text) || !key.Text.Contains(' ')) is { Line: > 0 } odd)
-            throw Wrong(odd.Line, $"'{odd.Text}' is not a delay or an order of events; remove the line");
+            throw Wrong(odd.Line, $"'{Also}:' is only for the delays and orders that Labs saves with a run, and '{odd.Text}' is not one; remove the line");
         var schedule = new Schedule(
             [.. steps.Select(step => step.Step.Key), .. header[Also].Select(key => key.Text)],
             header.Contains("variation") ? Number("variation", 0, int.MaxValue) : 0);

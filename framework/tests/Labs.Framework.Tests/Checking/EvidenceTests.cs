@@ -26,7 +26,7 @@ public sealed class EvidenceTests
         var result = HistoryText.Check(SequentialModel.VersionedKv, "0 1..5 put a 3\n1 2..6 get a 9");
 
         Assert.That(result.Contradictions.Single().Tell(), Is.EqualTo([
-            "Key \"x\": it does not exist at the beginning, and no legal order contains the operation that returned first:",
+            "Key \"x\" does not exist at the beginning. No order of the operations explains the result of the one that returned first:",
             "  client 0 put \"a\" in \"x\" if its version was 3, 1 to 5",
         ]));
     }

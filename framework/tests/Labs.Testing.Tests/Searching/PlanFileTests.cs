@@ -39,7 +39,7 @@ public sealed class PlanFileTests
     [TestCase(Header + "variation: -1", "line 6: variation is '-1'; write a whole number from 0 to 2147483647")]
     [TestCase(Header + "1. add\n1. add", "line 7: two steps have the number 1; change one, or leave the number out")]
     [TestCase(Header + "after the 1st save of server/0: add", "line 6: this line happens during a step, but no step comes before it; move it below that step")]
-    [TestCase(Header + "also: step", "line 6: 'step' is not a delay or an order of events; remove the line")]
+    [TestCase(Header + "also: step", "line 6: 'also:' is only for the delays and orders that Labs saves with a run, and 'step' is not one; remove the line")]
     public void A_wrong_line_is_named(string text, string message)
     {
         Assert.That(() => PlanFile.Read(text), Throws.TypeOf<FormatException>().With.Message.EqualTo(message));
