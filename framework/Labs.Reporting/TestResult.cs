@@ -34,6 +34,9 @@ public sealed record TestResult
     /// none. It doesn't affect the points.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>The parts of <see cref="Advice"/>. They are not in the result file.</summary>
+    public CheckFinding? AdvisedState { get; init; }
+
     /// <summary>The first rule that a trial broke without losing points, because the rule only gives advice; <see langword="null"/> if
     /// there was none.</summary>
     public CheckFinding? AdvisedRule { get; init; }

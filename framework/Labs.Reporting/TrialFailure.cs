@@ -30,8 +30,8 @@ public sealed record TrialFailure
     /// <summary>The submission's line that threw, looped or left the simulation; null if none is known.</summary>
     public FailurePlace? Place { get; init; }
 
-    /// <summary>Whether no order of the clients' operations explains their results. It is not in the result file.</summary>
-    public bool IsAboutOrder { get; init; }
+    /// <summary>The name of the check's topic, such as <c>Order</c> or <c>MissingPart</c>. It is not in the result file.</summary>
+    public string? Topic { get; init; }
 
     /// <summary>The virtual time of the failure; null if the host ended the trial. It is not in the result file.</summary>
     public TimeSpan? At { get; init; }

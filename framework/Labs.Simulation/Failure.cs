@@ -9,10 +9,10 @@ public sealed record Failure(FailureKind Kind, string Reason, TimeSpan At, strin
 {
     /// <summary>The parts of the reason.</summary>
     /// <remarks>Files of earlier releases have only the sentence, so a missing value keeps what was read from it.</remarks>
-    public Violation Violation { get; init => field = value ?? field; } = Violation.Read(Reason);
+    public Violation Violation { get; init => field = value ?? field; } = Violation.Read(Reason, Details);
 
     /// <summary>A sentence that describes the problem.</summary>
-    public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value); }
+    public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value, Details); }
 
     /// <inheritdoc cref="Violation.See"/>
     public string? See => Violation.See;

@@ -17,16 +17,30 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <summary>The topic of the check, which decides how the failure is shown.</summary>
     public ViolationTopic Topic { get; init; }
 
-    /// <summary>Reads a reason that exists only as a sentence: in a stored file, or from a check that writes its own link.</summary>
+    /// <summary>Reads a failure that exists only as text: in a stored file, or from a check that writes its own link.</summary>
     /// <remarks>This is the only code that reads a reason.</remarks>
-    public static Violation Read(string reason)
+    /// <param name="reason">The failure's sentence.</param>
+    /// <param name="details">Its further lines, with which release 1.2.0 marked code that is not written yet.</param>
+    public static Violation Read(string reason, string details = "")
     {
         ArgumentNullException.ThrowIfNull(reason);
-        return reason.Split(Continuation, 2) is [var cause, var rest] ? WithLink(rest) with { Cause = WithLink(cause) } : WithLink(reason);
+        var read = reason.Split(Continuation, 2) is [var cause, var rest]
+            ? WithLink(rest) with { Cause = WithLink(cause) }
+            : WithLink(reason);
+        return read with
+        {
+            Topic = reason.StartsWith("no class implements ", StringComparison.Ordinal) ? ViolationTopic.MissingPart
+                : Missing().Match(details ?? "") is not { Success: true } missing ? ViolationTopic.Other
+                : missing.Groups["method"].Success ? ViolationTopic.MissingMethod
+                : ViolationTopic.MissingClass,
+        };
 
         static Violation WithLink(string text) =>
             Link().Match(text) is { Success: true } link ? new(text[..link.Index], link.Groups["see"].Value) : new(text);
     }
+
+    /// <summary>Whether the submission lacks code that the scenario needs.</summary>
+    public bool IsUnwritten() => Topic is ViolationTopic.MissingMethod or ViolationTopic.MissingClass or ViolationTopic.MissingPart;
 
     /// <summary>Returns the section to read first: that of the cause, or else the check's own.</summary>
     public string? FirstSection() => Cause?.See ?? See;
@@ -46,4 +60,8 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     [GeneratedRegex(@"[;,:]? see (?<see>labs/[\w./-]+#[\w-]+)\.?\z", RegexOptions.RightToLeft, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"\A(?:[\w-]+/\d+: )?(?:(?<method>System\.NotImplementedException)|Labs\.Testing\.SubjectException): ",
+        RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Missing();
 }

@@ -14,4 +14,13 @@ public enum ViolationTopic
 
     /// <summary>The nodes have sent too many bytes. The picture adds them up by sender.</summary>
     Bytes,
+
+    /// <summary>A method throws <see cref="NotImplementedException"/>, or a handler is missing.</summary>
+    MissingMethod,
+
+    /// <summary>No class implements the lab's contract.</summary>
+    MissingClass,
+
+    /// <summary>No class implements the interface of an optional part, so no trial of it is run.</summary>
+    MissingPart,
 }

@@ -23,7 +23,7 @@ internal static class FailureCause
         : new Violation(failure.Text, failure.See, failure.Rule)
         {
             Cause = failure.Cause is { } cause ? new Violation(cause.Text, cause.See, cause.Rule) : null,
-            Topic = failure.IsAboutOrder ? ViolationTopic.Order : ViolationTopic.Other,
+            Topic = Enum.TryParse(failure.Topic, out ViolationTopic topic) ? topic : ViolationTopic.Other,
         };
 
     /// <summary>Whether a check of the suite found the failure, not the student's code itself.</summary>

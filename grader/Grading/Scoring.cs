@@ -18,6 +18,8 @@ internal static class Scoring
         int inconclusive = trials.Count(trial => trial.Result.Verdict == Verdict.Inconclusive);
         var verdict = Judge(scenario.Tolerance, failed, inconclusive, trials.Count);
         TrialResult[] counted = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
+        var state = trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Passed)
+            .Select(result => result.Run.Explanation?.Violation).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
             Name = scenario.Name,
@@ -34,11 +36,8 @@ internal static class Scoring
                     .Take(TestResult.FailuresMax)
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],
-            Advice = trials.Where(trial => trial.Result.Verdict == Verdict.Passed)
-                .Select(trial => trial.Result.Run.Explanation)
-                .OfType<Explanation>()
-                .Select(explanation => PlainText.Line(explanation.Reason))
-                .FirstOrDefault(),
+            Advice = state is null ? null : PlainText.Line($"{state}"),
+            AdvisedState = state is null ? null : new CheckFinding { Text = Line(state.Text), See = state.See, Rule = state.Rule },
             AdvisedRule = trials.Select(trial => trial.Result.Run.Advice).OfType<Simulation.Violation>()
                 .Select(advice => new CheckFinding { Text = Line(advice.Text), See = advice.See, Rule = advice.Rule })
                 .FirstOrDefault(),
@@ -78,10 +77,10 @@ internal static class Scoring
             Place = failure?.Place is { } place
                 ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
                 : null,
-            IsAboutOrder = found.Topic == ViolationTopic.Order,
+            Topic = $"{found.Topic}",
             At = HostEnded.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
-            IsUnwritten = FailureReport.SaysUnwritten(failure?.Details ?? ""),
+            IsUnwritten = found.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
             Replay = replay.For(scenario, result.Seed),
         };

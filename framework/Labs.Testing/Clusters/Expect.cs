@@ -145,7 +145,7 @@ public static class Expect
             };
         }
 
-        world.NoteMargin($"percent: the required number of {what}, as a share of the actual number", 100 * least / Math.Max(1, done), 100);
+        world.NoteMargin(AmountRule.MarginOfProgress(what), 100 * least / Math.Max(1, done), 100);
     }
 
     /// <summary>Fails the run if the clients' operations are not linearizable.</summary>
@@ -168,19 +168,6 @@ public static class Expect
         long statesMax = 1_000_000,
         Action<Contradiction>? found = null) =>
         Linearizable(world, model, operations, seen => Violation.Read($"{seen}; {otherwise}"), statesMax, found);
-
-    /// <summary>Fails the run with a rule if the clients' operations are not linearizable.</summary>
-    public static void Linearizable(
-        World world,
-        SequentialModel model,
-        IEnumerable<Operation> operations,
-        Rule rule,
-        long statesMax = 1_000_000,
-        Action<Contradiction>? found = null)
-    {
-        ArgumentNullException.ThrowIfNull(rule);
-        Linearizable(world, model, operations, rule.Describe, statesMax, found);
-    }
 
     internal static void Linearizable(
         World world,

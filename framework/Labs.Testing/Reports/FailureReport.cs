@@ -15,11 +15,13 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     private const string Undecided = "inconclusive";
     private const string NotWritten = "not written yet";
 
-    /// <summary>The parts of the reason.</summary>
-    public Violation Violation { get; init; } = Violation.Read(Reason);
+    private readonly string _sentence = Reason;
+
+    /// <summary>The parts of the reason. If they are not given, they are read from the reason and the details.</summary>
+    public Violation Violation { get => field ?? Violation.Read(_sentence, Details); init; }
 
     /// <summary>A description of the failure.</summary>
-    public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value); }
+    public string Reason { get => Violation.ToString(); init => (_sentence, Violation) = (value, null!); }
 
     /// <summary>The trial's seed.</summary>
     public ulong Seed { get; init; }
@@ -60,7 +62,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     /// <summary>Whether the submission lacks code that the scenario needs: a method throws <see cref="NotImplementedException"/>, or a
     /// handler or a class is missing.</summary>
-    public bool IsUnwritten => SaysUnwritten(Details);
+    public bool IsUnwritten => Violation.IsUnwritten();
 
     /// <summary>Whether <c>labs shrink</c> can look for a shorter run that fails in the same way.</summary>
     public bool CanShrink => Kind != Undecided && IsRepeatable(Kind);
@@ -80,15 +82,15 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <param name="kind">The kind of failure, as <see cref="Word"/> writes it.</param>
     public static bool IsRepeatable(string kind) => kind is not ("hang" or "memory" or "worker" or "nondeterministic");
 
-    /// <summary>Whether a failure's details say that code is not written yet.</summary>
-    public static bool SaysUnwritten(string details) => Unwritten().IsMatch(details);
+    /// <summary>Whether the details of a stored failure say that code is not written yet.</summary>
+    public static bool SaysUnwritten(string details) => Violation.Read("", details).IsUnwritten();
 
     /// <summary>Whether a trial only shows that the code of an optional scenario, which gives no points, is not written yet.</summary>
     public static bool IsLeftOut(Scenario scenario, TrialResult result)
     {
         ArgumentNullException.ThrowIfNull(scenario);
         ArgumentNullException.ThrowIfNull(result);
-        return scenario.Points == 0 && SaysUnwritten(result.Run.Failure?.Details ?? "");
+        return scenario.Points == 0 && result.IsUnwritten();
     }
 
     /// <summary>Creates the report of a trial.</summary>
@@ -166,8 +168,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
     private string MissingCode() =>
-        ReasonText.Contains(NotWritten, StringComparison.Ordinal)
-        || !Details.Contains(nameof(NotImplementedException), StringComparison.Ordinal)
+        Violation.Topic != ViolationTopic.MissingMethod || ReasonText.Contains(NotWritten, StringComparison.Ordinal)
             ? ReasonText
             : $"{NotWritten}: {ReasonText}";
 
@@ -202,8 +203,4 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     [GeneratedRegex(@" in (?<file>.+):line (?=\d+$)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Place();
-
-    [GeneratedRegex(@"\A(?:[\w-]+/\d+: )?(?:System\.NotImplementedException|Labs\.Testing\.SubjectException): ",
-        RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Unwritten();
 }

@@ -42,8 +42,7 @@ public sealed record AmountRule : Rule
                 throw new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true };
             }
 
-            world.NoteMargin(
-                $"percent: the required number of {what}, as a share of the actual number", 100 * Limit / Math.Max(1, amount), 100);
+            world.NoteMargin(MarginOfProgress(what), 100 * Limit / Math.Max(1, amount), 100);
             return;
         }
 
@@ -57,6 +56,8 @@ public sealed record AmountRule : Rule
 
         string End(string byDefault) => otherwise is null ? byDefault : $"; {otherwise}";
     }
+
+    internal static string MarginOfProgress(string what) => $"{what}: the minimum is this percentage of what was done";
 
     internal static string Write(long amount) => amount.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -123,8 +123,12 @@ public sealed class Scenario
     internal static bool NamesSearch(string name) => name.StartsWith("Search_", StringComparison.Ordinal);
 
     /// <summary>Describes an exception that a student's scenario threw.</summary>
-    internal static Failure FailureOf(Exception error, TimeSpan at) =>
-        Failure.Of(FailureKind.Exception, new($"your scenario threw {error.GetType().Name}: {error.Message.Trim()}"), at, error.ToString());
+    internal static Failure FailureOf(Exception error, TimeSpan at)
+    {
+        var topic = error is NotImplementedException ? ViolationTopic.MissingMethod : ViolationTopic.Other;
+        var violation = new Violation($"your scenario threw {error.GetType().Name}: {error.Message.Trim()}") { Topic = topic };
+        return Failure.Of(FailureKind.Exception, violation, at, error.ToString());
+    }
 
     /// <summary>Creates the cluster and runs the scenario's method.</summary>
     internal Task RunAsync(Trial trial) => IsMine && Plan is null ? RunMineAsync(trial) : InvokeAsync(trial);

@@ -64,11 +64,6 @@ public sealed class RunIndex
     /// <summary>Returns the call that an event belongs to; null if it belongs to none, or if the request was dropped.</summary>
     public TracedCall? CallOf(TraceEvent happened) => happened?.Peer is null ? null : _calls.GetValueOrDefault(happened.Call);
 
-    /// <summary>Returns the operation that an event belongs to; null if it belongs to none.</summary>
-    public TracedOperation? OperationOf(TraceEvent happened) => happened is null
-        ? null
-        : _operations.GetValueOrDefault(happened.Event is EventKind.Invoke or EventKind.Called ? happened.Id : happened.Call);
-
     /// <summary>Returns the event that led to another one; null if there is none.</summary>
     public TraceEvent? CauseOf(TraceEvent happened) => happened?.Cause > 0 ? Find(happened.Cause) : null;
 

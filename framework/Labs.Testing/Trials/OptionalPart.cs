@@ -5,8 +5,6 @@ namespace Labs.Testing;
 /// <summary>A part that a student begins by implementing its interface, which <see cref="ScenarioAttribute.Needs"/> names.</summary>
 public static class OptionalPart
 {
-    private const string Missing = "no class implements ";
-
     /// <summary>Whether a submission lacks the interface that a scenario needs.</summary>
     public static bool IsMissing(Scenario scenario, Subject subject)
     {
@@ -19,17 +17,17 @@ public static class OptionalPart
     public static bool IsMissing(TrialResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
-        return result.Run is { Events: 0, Failure: { } failure } && SaysMissing(failure.Reason);
+        return result.Run.Failure?.Violation.Topic == ViolationTopic.MissingPart;
     }
 
-    /// <summary>Whether the reason of a failure says that the submission lacks an interface.</summary>
-    public static bool SaysMissing(string reason) => reason?.StartsWith(Missing, StringComparison.Ordinal) == true;
+    /// <summary>Whether the reason of a stored failure says that the submission lacks an interface.</summary>
+    public static bool SaysMissing(string reason) => Violation.Read(reason ?? "").Topic == ViolationTopic.MissingPart;
 
     /// <summary>Creates the result of a trial whose interface is missing. Reports count it as not written yet.</summary>
     internal static TrialResult Result(Scenario scenario, ulong seed)
     {
-        string reason = $"{Missing}{scenario.Needs!.Name}, so part {scenario.Part} is not written yet";
-        var failure = new Failure(FailureKind.Exception, reason, TimeSpan.Zero, $"{typeof(SubjectException).FullName}: {reason}");
+        string reason = $"no class implements {scenario.Needs!.Name}, so part {scenario.Part} is not written yet";
+        var failure = Failure.Of(FailureKind.Exception, new Violation(reason) { Topic = ViolationTopic.MissingPart }, TimeSpan.Zero);
         return TrialResult.WithoutRun(seed, failure);
     }
 }

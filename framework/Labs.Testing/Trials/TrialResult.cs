@@ -9,6 +9,9 @@ namespace Labs.Testing;
 /// <param name="Console">The submission's console output, up to 64 KiB.</param>
 public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, string Console = "")
 {
+    /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
+    public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
+
     /// <summary>Creates the result of a trial that failed without a complete run, and so has no figures and no events.</summary>
     /// <param name="seed">The trial's seed.</param>
     /// <param name="failure">The failure.</param>

@@ -14,8 +14,8 @@ internal static class Advice
     {
         var known = result.Tests.SelectMany(test => test.Failures).Select(failure => MarkOf(FailureCause.ViolationOf(failure)))
             .ToHashSet();
-        return result.Tests.Where(test => test is { Advice: not null, Failures.Count: 0 })
-            .GroupBy(test => MarkOf(Violation.Read(test.Advice!)))
+        return result.Tests.Where(test => test is { AdvisedState: not null, Failures.Count: 0 })
+            .GroupBy(test => MarkOf(new Violation(test.AdvisedState!.Text, test.AdvisedState.See)))
             .Where(alike => !known.Contains(alike.Key))
             .Select(alike => Line(alike.First().Advice!, alike.Count() - 1))
             .Concat(result.Tests.Select(test => test.AdvisedRule).OfType<CheckFinding>().DistinctBy(rule => rule.Rule).Select(rule =>

@@ -2,6 +2,7 @@ using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 using Spectre.Console;
 using static Labs.Grader.Terminal.Quantity;
@@ -143,7 +144,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         }
     }
 
-    private static bool IsMissing(TestResult test) => test.Failures is [var first, ..] && OptionalPart.SaysMissing(first.Reason);
+    private static bool IsMissing(TestResult test) => test.Failures is [{ Topic: nameof(ViolationTopic.MissingPart) }, ..];
 
     private static string Color(TestResult test) => test.Verdict switch
     {

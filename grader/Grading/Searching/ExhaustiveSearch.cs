@@ -94,7 +94,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
 
     private bool IsFine(Scenario scenario, Attempt attempt, TrialResult result)
     {
-        if (!FailureReport.SaysUnwritten(result.Run.Failure?.Details ?? "")) return result.Verdict == Verdict.Passed;
+        if (!result.IsUnwritten()) return result.Verdict == Verdict.Passed;
         _unwritten.TryAdd(scenario, new FoundFailure(scenario, attempt, result));
         return true;
     }

@@ -27,7 +27,7 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     {
         var found = workers.Run(Trials(), trial => new TrialOrder(trial.Scenario.Name, 0, trial.Seed), (trial, result) =>
         {
-            bool isUnwritten = FailureReport.SaysUnwritten(result.Run.Failure?.Details ?? "");
+            bool isUnwritten = result.IsUnwritten();
             if (isUnwritten) _unwritten.TryAdd(trial.Scenario, Failure(trial.Scenario, result));
             if (result.Verdict == Verdict.Passed) Passed++;
             progressed();

@@ -139,7 +139,7 @@ internal sealed class WatchSession : IDisposable
 
         if (failure is var (failed, result))
         {
-            var outcome = FailureReport.Of(failed, result).IsUnwritten ? WatchOutcome.Unwritten : WatchOutcome.Failed;
+            var outcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
             Findings.Keep(failed.Part, submission.SourceHash, outcome, failed.Name);
         }
 

@@ -1,4 +1,5 @@
 using Labs.Grader.Submissions;
+using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
 
@@ -54,9 +55,17 @@ internal sealed class TrialExecutor(WorkerJob job)
     // If a submission lacks something, only the scenarios that need it fail.
     private static TrialResult Incomplete(ulong seed, SubjectException error)
     {
-        // With the name of the exception, reports say 'not written yet'.
-        string details = error.IsUnwritten ? $"{error.GetType().FullName}: {error.Message}" : "";
-        var failure = new Failure(FailureKind.Exception, error.Message, TimeSpan.Zero, details);
-        return TrialResult.WithoutRun(seed, failure);
+        var violation = new Violation(error.Message) { Topic = error.IsUnwritten ? ViolationTopic.MissingClass : ViolationTopic.Other };
+        return TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero));
     }
+}
+
+/// <summary>A worker's answer to an order, in which exactly one value is set.</summary>
+/// <param name="Result">The trial's result.</param>
+/// <param name="Rejected">The reason why the submission can't run at all.</param>
+/// <param name="Broken">The error in the framework or the suite.</param>
+internal sealed record TrialReport(TrialResult? Result = null, string? Rejected = null, string? Broken = null)
+{
+    /// <summary>The sandbox of the worker; null if it did not answer.</summary>
+    public SandboxFeatures? Sandbox { get; init; }
 }

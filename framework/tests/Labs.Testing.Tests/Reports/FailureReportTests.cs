@@ -22,6 +22,24 @@ public sealed class FailureReportTests
     private static readonly Scenario Greeting =
         Suite.Load(typeof(Labs.Toy.Tests.ToyCluster).Assembly).Scenarios.First(scenario => scenario.Name == "Servers_greet_each_other");
 
+    [TestCase(ViolationTopic.MissingMethod, "anything", true)]
+    [TestCase(ViolationTopic.MissingClass, "", true)]
+    [TestCase(ViolationTopic.Other, "System.NotImplementedException: not written yet", false)]
+    public void Only_the_topic_of_a_failure_says_that_code_is_missing(ViolationTopic topic, string details, bool isUnwritten)
+    {
+        var violation = new Violation("no class implements anything") { Topic = topic };
+        var result = TrialResult.WithoutRun(1, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero, details));
+
+        Assert.That((result.IsUnwritten(), OptionalPart.IsMissing(result)), Is.EqualTo((isUnwritten, false)));
+    }
+
+    [TestCase("Toy.Greet", "toy/1: System.NotImplementedException: Toy.Greet", ViolationTopic.MissingMethod)]
+    [TestCase("No public class", "Labs.Testing.SubjectException: No public class", ViolationTopic.MissingClass)]
+    [TestCase("no class implements IToy", "Labs.Testing.SubjectException: no class implements IToy", ViolationTopic.MissingPart)]
+    [TestCase("toy/1 threw", "System.InvalidOperationException: System.NotImplementedException: ", ViolationTopic.Other)]
+    public void A_failure_from_an_old_journal_gets_its_topic_from_its_text(string reason, string details, ViolationTopic topic) =>
+        Assert.That(new Failure(FailureKind.Exception, reason, TimeSpan.Zero, details).Violation.Topic, Is.EqualTo(topic));
+
     [Test]
     public void A_report_shows_the_failure_its_code_and_the_commands_that_repeat_it()
     {

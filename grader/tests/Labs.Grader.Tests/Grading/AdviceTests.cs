@@ -1,5 +1,6 @@
 using Labs.Grader.Grading;
 using Labs.Reporting;
+using Labs.Simulation;
 
 namespace Labs.Grader.Tests;
 
@@ -64,6 +65,7 @@ public sealed class AdviceTests
         Inconclusive = 0,
         Failures = [],
         Advice = advice,
+        AdvisedState = new CheckFinding { Text = Violation.Read(advice).Text, See = Violation.Read(advice).See },
         VirtualTime = TimeSpan.Zero,
         Rpcs = 0,
         Events = 0,
