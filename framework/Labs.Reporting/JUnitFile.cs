@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Xml;
+using System.Xml.Linq;
 
 namespace Labs.Reporting;
 
@@ -22,87 +23,57 @@ public static class JUnitFile
     /// <summary>Writes the file.</summary>
     public static void Write(Stream stream, StudentReport report)
     {
-        using (var xml = XmlWriter.Create(stream, Settings))
-        {
-            xml.WriteStartElement("testsuites");
-            xml.WriteAttributeString("name", report.Lab);
-            WriteCounts(xml, report, report.Tests);
-            foreach (var part in report.Tests.GroupBy(test => test.Part))
-                WriteSuite(xml, report, part.Key, [.. part]);
-            xml.WriteEndElement();
-        }
-
+        var suites = report.Tests.GroupBy(test => test.Part).Select(part => Suite(report, part.Key, [.. part]));
+        var root = new XElement("testsuites", new XAttribute("name", report.Lab), Counts(report, report.Tests), suites);
+        using (var xml = XmlWriter.Create(stream, Settings)) root.WriteTo(xml);
         stream.WriteByte((byte)'\n');
     }
 
-    private static void WriteSuite(XmlWriter xml, StudentReport report, string part, TestResult[] tests)
+    private static XElement Suite(StudentReport report, string part, TestResult[] tests)
     {
         string name = $"{report.Lab}.{PlainText.Line(part)}";
-        xml.WriteStartElement("testsuite");
-        xml.WriteAttributeString("name", name);
-        WriteCounts(xml, report, tests);
-        xml.WriteAttributeString("skipped", "0");
-        (string, string)[] points =
-            [("score", Text(tests.Sum(StudentReport.ScoreOf))), ("points", Text(tests.Sum(StudentReport.PointsOf)))];
-        WriteProperties(xml, [.. report.Receipt, .. points]);
-        foreach (var test in tests)
-            WriteCase(xml, report, test, name);
-        xml.WriteEndElement();
+        var properties = report.Receipt
+            .Append((Name: "score", Value: $"{tests.Sum(StudentReport.ScoreOf)}"))
+            .Append((Name: "points", Value: $"{tests.Sum(StudentReport.PointsOf)}"))
+            .Select(one => new XElement("property", new XAttribute("name", one.Name), new XAttribute("value", PlainText.Line(one.Value))));
+        return new XElement(
+            "testsuite",
+            new XAttribute("name", name),
+            Counts(report, tests),
+            new XAttribute("skipped", 0),
+            new XElement("properties", properties),
+            tests.Select(test => Case(report, test, name)));
     }
 
-    private static void WriteCounts(XmlWriter xml, StudentReport report, IReadOnlyList<TestResult> tests)
+    private static XAttribute[] Counts(StudentReport report, IReadOnlyList<TestResult> tests) =>
+    [
+        new("tests", tests.Count),
+        new("failures", report.Refusal is null ? tests.Count(test => !report.IsPassed(test)) : 0),
+        new("errors", report.Refusal is null ? 0 : tests.Count),
+        new("time", Seconds(TimeSpan.FromTicks(tests.Sum(test => test.VirtualTime.Ticks)))),
+    ];
+
+    private static XElement Case(StudentReport report, TestResult test, string suite)
     {
-        int failures = report.Refusal is null ? tests.Count(test => !report.IsPassed(test)) : 0;
-        xml.WriteAttributeString("tests", Text(tests.Count));
-        xml.WriteAttributeString("failures", Text(failures));
-        xml.WriteAttributeString("errors", Text(report.Refusal is null ? 0 : tests.Count));
-        xml.WriteAttributeString("time", Seconds(TimeSpan.FromTicks(tests.Sum(test => test.VirtualTime.Ticks))));
+        var failure = report.Refusal is not null ? Failure("error", "the submission was not run", "refused", report.RefusalText)
+            : report.IsPassed(test) ? null
+            : Failure("failure", Message(report, test), Kind(test), string.Join('\n', report.FailureLines(test)));
+        return new XElement(
+            "testcase",
+            new XAttribute("name", StudentReport.TitleOf(test)),
+            new XAttribute("classname", suite),
+            new XAttribute("time", Seconds(test.VirtualTime)),
+            failure,
+            new XElement("system-out", $"{StudentReport.ScoreOf(test)} of {StudentReport.PointsOf(test)} points; {report.Outcome(test)}"));
     }
 
-    private static void WriteCase(XmlWriter xml, StudentReport report, TestResult test, string suite)
-    {
-        xml.WriteStartElement("testcase");
-        xml.WriteAttributeString("name", StudentReport.TitleOf(test));
-        xml.WriteAttributeString("classname", suite);
-        xml.WriteAttributeString("time", Seconds(test.VirtualTime));
-        if (report.Refusal is not null)
-            WriteFailure(xml, "error", "the submission was not run", "refused", report.RefusalText);
-        else if (!report.IsPassed(test))
-            WriteFailure(xml, "failure", Message(report, test), Kind(test), string.Join('\n', report.FailureLines(test)));
-        string points = $"{StudentReport.ScoreOf(test)} of {StudentReport.PointsOf(test)} points";
-        xml.WriteElementString("system-out", $"{points}; {report.Outcome(test)}");
-        xml.WriteEndElement();
-    }
-
-    private static void WriteFailure(XmlWriter xml, string element, string message, string kind, string text)
-    {
-        xml.WriteStartElement(element);
-        xml.WriteAttributeString("message", message);
-        xml.WriteAttributeString("type", kind);
-        xml.WriteString(text);
-        xml.WriteEndElement();
-    }
-
-    private static void WriteProperties(XmlWriter xml, IEnumerable<(string Name, string Value)> properties)
-    {
-        xml.WriteStartElement("properties");
-        foreach (var (name, value) in properties)
-        {
-            xml.WriteStartElement("property");
-            xml.WriteAttributeString("name", name);
-            xml.WriteAttributeString("value", PlainText.Line(value));
-            xml.WriteEndElement();
-        }
-
-        xml.WriteEndElement();
-    }
+    private static XElement Failure(string element, string message, string kind, string text) =>
+        new(element, new XAttribute("message", message), new XAttribute("type", kind), text);
 
     private static string Message(StudentReport report, TestResult test) =>
         test.Failures is [var first, ..] ? StudentReport.ReasonLine(first) : report.Outcome(test);
 
     private static string Kind(TestResult test) => test.Failures is [var first, ..] ? PlainText.Line(first.Kind) : "failed";
-
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     private static string Seconds(TimeSpan time) =>
         (time.Ticks / (decimal)TimeSpan.TicksPerSecond).ToString("0.###", CultureInfo.InvariantCulture);
