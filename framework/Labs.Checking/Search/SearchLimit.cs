@@ -27,3 +27,10 @@ internal sealed class SearchLimit(CheckLimit limit)
         if (limit.Cancel.IsCancellationRequested) throw new SearchLimitException("time");
     }
 }
+
+/// <summary>Thrown if a search reaches one of its limits.</summary>
+internal sealed class SearchLimitException(string limit) : Exception($"out of {limit}")
+{
+    /// <summary>The limit: states, time or memory.</summary>
+    public string Limit => limit;
+}

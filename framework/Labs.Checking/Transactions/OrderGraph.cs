@@ -85,3 +85,26 @@ internal sealed class OrderGraph
         }
     }
 }
+
+/// <summary>An edge from a transaction or point to one that must come later.</summary>
+/// <param name="From">The first one's number.</param>
+/// <param name="To">The second one's number.</param>
+/// <param name="Kind">The reason. It has no meaning if the edge begins at a point.</param>
+/// <param name="Key">The key whose values prove the order; null if the times prove it.</param>
+internal sealed record Edge(int From, int To, OrderKind Kind, KeyList? Key);
+
+/// <summary>The reason why one transaction comes before another.</summary>
+internal enum OrderKind
+{
+    /// <summary>Both append to a key, and the first one's value is before the second one's.</summary>
+    AppendedBefore,
+
+    /// <summary>The second reads a value that the first appended.</summary>
+    Read,
+
+    /// <summary>The first reads a list without a value that the second appends.</summary>
+    NotRead,
+
+    /// <summary>The first returned before the second was called.</summary>
+    Returned,
+}

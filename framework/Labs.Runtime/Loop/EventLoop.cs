@@ -171,3 +171,20 @@ internal sealed class EventLoop(Action endRound, Action ended)
         }
     }
 }
+
+/// <summary>A callback that the event loop runs.</summary>
+/// <param name="Owner">The node whose code runs; <see langword="null"/> for the host's own work.</param>
+/// <param name="Run">The callback.</param>
+/// <param name="State">The callback's argument.</param>
+internal readonly record struct Work(RealNode? Owner, SendOrPostCallback Run, object? State);
+
+/// <summary>Work that is due at a later time and can be cancelled.</summary>
+internal sealed class CancelableEvent(Work work)
+{
+    /// <summary>The work; <see langword="null"/> once it is cancelled.</summary>
+    public Work? Work { get; private set; } = work;
+
+    /// <summary>Cancels the work.</summary>
+    /// <remarks>The alarm stays in the queue until it is due, but keeps nothing alive.</remarks>
+    public void Cancel() => Work = null;
+}

@@ -43,3 +43,20 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
 
     protected abstract void SetResult(object? reply);
 }
+
+/// <summary>A call with the task that its caller awaits.</summary>
+internal sealed class Call<TReply>(RealNode caller, string target, MessageType type) : Call(caller, target, type)
+    where TReply : class
+{
+    private readonly TaskCompletionSource<TReply?> _reply = new();
+
+    public Task<TReply?> Task => _reply.Task;
+
+    protected override void SetResult(object? reply) => _reply.SetResult((TReply?)reply);
+}
+
+/// <summary>A request that has arrived.</summary>
+/// <param name="Type">The name of its type.</param>
+/// <param name="Payload">The encoded request.</param>
+/// <param name="Reply">Sends the encoded reply.</param>
+internal sealed record Request(string Type, byte[] Payload, Action<byte[]> Reply);

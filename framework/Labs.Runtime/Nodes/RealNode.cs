@@ -1,3 +1,4 @@
+using System.Globalization;
 using Labs.Framework;
 
 namespace Labs.Runtime;
@@ -210,4 +211,13 @@ public sealed partial class RealNode : INode
             Escaped(error, "a call from outside");
         }
     }
+}
+
+/// <summary>Addresses of nodes: a group's name, a slash and a number, as in <c>raft/2</c>.</summary>
+internal static class NodeAddress
+{
+    public static string GroupOf(string address) => address[..address.LastIndexOf('/')];
+
+    public static int NumberOf(string address) =>
+        int.Parse(address.AsSpan(address.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture);
 }

@@ -90,3 +90,45 @@ internal sealed class EventQueue
         return work;
     }
 }
+
+/// <summary>The position of an event in the queue.</summary>
+/// <remarks>Events are sorted by time, then by a priority that depends on the seed, then by sequence.</remarks>
+/// <param name="Time">The time at which the event is due.</param>
+/// <param name="Priority">The priority; lower values come first.</param>
+/// <param name="Sequence">The number of events that were scheduled before.</param>
+/// <param name="Slot">The index of the event's data, which doesn't affect the order.</param>
+internal readonly record struct EventKey(long Time, ulong Priority, long Sequence, int Slot)
+{
+    public bool Precedes(in EventKey other)
+    {
+        if (Time != other.Time)
+            return Time < other.Time;
+        return Priority != other.Priority ? Priority < other.Priority : Sequence < other.Sequence;
+    }
+}
+
+/// <summary>An entry of the event queue.</summary>
+/// <param name="Owner">The incarnation whose event it is; null for the world.</param>
+/// <param name="Run">The callback to run.</param>
+/// <param name="State">The callback's argument.</param>
+/// <param name="IsCode">Whether the callback runs the owner's code, instead of only completing a task that it awaits.</param>
+/// <param name="Turn">The turn that scheduled it, if events are kept.</param>
+internal readonly record struct Work(Incarnation? Owner, SendOrPostCallback Run, object? State, bool IsCode, int Turn = 0);
+
+/// <summary>A scheduled event that can be canceled.</summary>
+/// <remarks>A canceled event neither moves the time nor counts as an event.</remarks>
+internal sealed class CancelableEvent(SendOrPostCallback callback, object? state)
+{
+    public static readonly SendOrPostCallback Fire = static alarm => ((CancelableEvent)alarm!).FireNow();
+
+    private SendOrPostCallback? _callback = callback;
+    private object? _state = state;
+
+    public bool IsCancelled => _callback is null;
+
+    /// <summary>Cancels the event.</summary>
+    /// <remarks>It stays in the queue until its time, but releases its references now.</remarks>
+    public void Cancel() => (_callback, _state) = (null, null);
+
+    private void FireNow() => _callback?.Invoke(_state);
+}

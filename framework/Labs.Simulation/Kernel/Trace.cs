@@ -224,3 +224,25 @@ internal sealed class Trace(bool isKept, int limit)
         _droppedStates[dropped.Node] = (known, isTurningPoint ? dropped.Event is EventKind.Crash or EventKind.Pause : isHalted);
     }
 }
+
+/// <summary>The code that caused an event.</summary>
+/// <param name="Line">The line that acted.</param>
+/// <param name="Caller">The line that called its method in the same turn; null if there is none.</param>
+internal sealed record Origin(SourceLine Line, SourceLine? Caller);
+
+/// <summary>The kinds of events in the trace hash.</summary>
+internal enum TraceKind
+{
+    Begin = 1,
+    Crash,
+    Send,
+    Lost,
+    Receive,
+    Reply,
+    Answer,
+    Save,
+    Callback,
+    Fault,
+    Write,
+    Rename,
+}

@@ -19,3 +19,23 @@ internal interface IGate
     /// <param name="effect">The effect; null if the node has read a file.</param>
     void Did(SimulatedNode node, EffectKind? effect);
 }
+
+/// <summary>A request or reply on its way through the gate.</summary>
+/// <param name="Request">The request, or the one that this is the reply to.</param>
+/// <param name="IsReply">Whether it is the reply.</param>
+/// <param name="Key">The key of its random draws.</param>
+/// <param name="Content">The hash of its bytes.</param>
+/// <param name="Sent">The event that sent it, if events are kept.</param>
+/// <param name="Arrive">Hands it to its receiver.</param>
+internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong Content, int Sent, Action Arrive)
+{
+    public SimulatedNode From => IsReply ? Request.Target : Request.Source;
+
+    public SimulatedNode To => IsReply ? Request.Source : Request.Target;
+
+    /// <summary>Whether the caller still waits for the reply.</summary>
+    public bool IsAwaited => Request.Call is { IsDone: false, Caller.IsAlive: true };
+
+    /// <summary>Whether it only repeats an earlier message, as a heartbeat does. The gate decides that.</summary>
+    public bool IsIdle { get; set; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -81,4 +82,14 @@ public sealed class Subject
         object[] own = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         return (TContract)constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
     }
+}
+
+/// <summary>A source of objects that replace the student's, and forward the scenario's calls to code outside the simulation.</summary>
+internal interface IStandIns
+{
+    /// <summary>Starts what the objects need, before the scenario runs.</summary>
+    void Begin(World world);
+
+    /// <summary>Creates the object for a contract.</summary>
+    object Create(Type contract, object[] arguments);
 }

@@ -69,3 +69,72 @@ internal abstract class TypeView
     /// <summary>Returns the name as in C# source code.</summary>
     public override string ToString() => SourceName.Of(this);
 }
+
+/// <summary>The sorts of types that C# has.</summary>
+internal enum TypeSort
+{
+    Class,
+    Struct,
+    Interface,
+    Enum,
+    Array,
+}
+
+/// <summary>A member of a <see cref="TypeView"/>.</summary>
+internal abstract class MemberView(object source, string name)
+{
+    /// <summary>The object of reflection, or the symbol.</summary>
+    public object Source => source;
+
+    public string Name => name;
+}
+
+/// <summary>An instance field. If it holds the value of a property, it has that property's name.</summary>
+/// <param name="source">The object of reflection, or the symbol.</param>
+/// <param name="name">The name.</param>
+/// <param name="access">The keyword: public, internal, protected or private.</param>
+internal sealed class FieldView(object source, string name, string access) : MemberView(source, SourceNameOf(name))
+{
+    public string Access => access;
+
+    /// <summary>Returns the name of the property or parameter for which the compiler made a field, or else the field's own.</summary>
+    /// <remarks>The field of a property is <c>&lt;Name&gt;k__BackingField</c>, and that of a parameter <c>&lt;name&gt;P</c>.</remarks>
+    public static string SourceNameOf(string name) =>
+        name.Length > 0 && name[0] == '<' && name.LastIndexOf('>') is > 1 and var end ? name.Remove(end).Remove(0, 1) : name;
+}
+
+/// <summary>An instance property.</summary>
+internal sealed class PropertyView(object source, string name, TypeView type, TypeView owner, TypeView origin) : MemberView(source, name)
+{
+    public TypeView Type => type;
+
+    /// <summary>The type that declares it.</summary>
+    public TypeView Owner => owner;
+
+    /// <summary>The type that declares the first property that it overrides; its owner if it overrides none.</summary>
+    public TypeView Origin => origin;
+
+    /// <summary>Whether it has a public getter.</summary>
+    public bool IsReadable { get; set; }
+
+    /// <summary>Whether it has a public <c>set</c> or <c>init</c>.</summary>
+    public bool IsWritable { get; set; }
+}
+
+/// <summary>A public constructor.</summary>
+internal sealed class ConstructorView(object source, IReadOnlyList<ParameterView> parameters) : MemberView(source, ".ctor")
+{
+    public IReadOnlyList<ParameterView> Parameters => parameters;
+}
+
+/// <summary>A parameter of a constructor.</summary>
+internal sealed class ParameterView(object source, string name, TypeView type, bool isReference) : MemberView(source, name)
+{
+    public TypeView Type => type;
+
+    /// <summary>Whether it is declared with <c>in</c>, <c>ref</c> or <c>out</c>.</summary>
+    public bool IsReference => isReference;
+
+    /// <summary>Whether it has the name of a property, apart from upper and lower case.</summary>
+    public bool Matches(PropertyView property) => string.Equals(Name, property.Name, StringComparison.OrdinalIgnoreCase);
+}
