@@ -22,17 +22,13 @@ internal static class InputFile
     public static byte[] Read(UserPath path, int bytesMax = BytesMax, string fix = "check that it is the right file")
     {
         Check(path);
-        try
+        return InputException.OnFileError($"{path} can't be read", () =>
         {
             // A spreadsheet on Windows keeps its file open for writing.
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             return ReadAtMost(file, bytesMax) ?? throw new InputException(
                 $"{path} is larger than the limit of {bytesMax / Megabyte:N0} MB; {fix}");
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{path} can't be read: {error.Message}");
-        }
+        });
     }
 
     /// <summary>Reads a stream to its end, which a pipe or a device may never reach.</summary>

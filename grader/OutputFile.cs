@@ -16,14 +16,7 @@ internal static class OutputFile
         string full = Path.GetFullPath(path);
         if (Directory.Exists(full)) throw new InputException($"{path} can't be written: it is a folder");
         if (!Directory.Exists(Path.GetDirectoryName(full))) throw new InputException($"{path} can't be written: its folder does not exist");
-        try
-        {
-            Try(full);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{path} can't be written: {error.Message}");
-        }
+        InputException.OnFileError($"{path} can't be written", () => Try(full));
     }
 
     /// <summary>Creates a folder for new files, if it does not exist.</summary>
@@ -47,26 +40,36 @@ internal static class OutputFile
     {
         using var content = new MemoryStream();
         write(content);
-        try
+        Write(path, content.ToArray());
+    }
+
+    /// <inheritdoc cref="Write(UserPath, Action{Stream})"/>
+    public static void Write(UserPath path, byte[] content) =>
+        InputException.OnFileError($"{path} can't be written", () => ReplaceOrOverwrite(path, content));
+
+    /// <summary>Writes files into a folder, and creates the folders that they need.</summary>
+    /// <exception cref="InputException">A file can't be written.</exception>
+    public static void WriteAll(UserPath folder, IEnumerable<SourceFile> files)
+    {
+        foreach (var file in files)
         {
-            Write(path.Full, content.ToArray());
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{path} can't be written: {error.Message}");
+            var path = folder.Combine(file.Path.Split('/'));
+            CreateFolder(path.Folder());
+            Write(path, file.Content);
         }
     }
 
     /// <summary>Writes a new file beside the old one, then replaces the old one.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="content">Its new content.</param>
-    /// <param name="ending">The extension of the new file while it is incomplete.</param>
-    public static void Replace(string path, byte[] content, string ending)
+    /// <param name="write">Writes the new content.</param>
+    /// <param name="ending">The extension of the new file while it is incomplete. By default it is random, because other processes may
+    /// write the same file, even from a container with the same process numbers.</param>
+    public static void Replace(string path, Action<Stream> write, string? ending = null)
     {
-        string part = path + ending;
+        string part = path + (ending ?? $".{Path.GetRandomFileName()}{PartEnding}");
         try
         {
-            File.WriteAllBytes(part, content);
+            using (var file = File.Create(part)) write(file);
             if (!OperatingSystem.IsWindows() && File.Exists(path)) File.SetUnixFileMode(part, File.GetUnixFileMode(path));
             Move(part, path);
         }
@@ -89,13 +92,13 @@ internal static class OutputFile
         }
     }
 
-    private static void Write(string path, byte[] content)
+    private static void ReplaceOrOverwrite(string path, byte[] content)
     {
         try
         {
             if (IsReplaceable(path))
             {
-                Replace(path, content, $".{Environment.ProcessId}{PartEnding}");
+                Replace(path, file => file.Write(content));
                 return;
             }
         }

@@ -5,10 +5,13 @@ internal static class RealPath
 {
     private const int LinksMax = 40;
 
+    /// <summary>Returns a path without symbolic links and <c>..</c>. Parts that don't exist yet stay unchanged.</summary>
+    public static string Of(string path) => Follow(Path.GetFullPath(path), LinksMax);
+
     /// <summary>Whether a path leads to a place, or to something inside it. Neither has to exist.</summary>
     public static bool IsIn(string path, string place)
     {
-        string relative = Path.GetRelativePath(Follow(Path.GetFullPath(place), LinksMax), Follow(Path.GetFullPath(path), LinksMax));
+        string relative = Path.GetRelativePath(Of(place), Of(path));
         return !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
     }
 

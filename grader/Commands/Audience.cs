@@ -11,13 +11,44 @@ internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
     /// <summary>Creates all commands. A command can be for several kinds of users.</summary>
     public static IReadOnlyList<Audience> All(CommandContext context)
     {
-        var quiz = QuizCommand.Make(context);
-        return
+        var quiz = new QuizCommand(context).Make();
+        Command[] forStudents =
         [
-            new("students", StudentCommands.Make(quiz, context)),
-            new("instructors", InstructorCommands.Make(quiz, context)),
-            new("lab authors", AuthorCommands.Make(context)),
+            new ListCommand(context).Make(),
+            new StatusCommand(context).Make(),
+            new CheckCommand(context).Make(),
+            new GradeCommand(context).Make(),
+            new WatchCommand(context).Make(),
+            new SearchCommand(context).Make(),
+            new ReplayCommand(context).Make(),
+            new ShrinkCommand(context).Make(),
+            DebugCommand.Make(context),
+            new RunCommand(context).Make(),
+            new HistoryCommand(context).Make(),
+            new HuntCommand(context).Make(),
+            quiz,
+            new UpdateCommand(context).Make(),
         ];
+        Command[] forInstructors =
+        [
+            new HandoutCommand(context).Make(),
+            new BatchCommand(context).Make(),
+            new CourseCommand(context).Make(),
+            new CopiesCommand(context).Make(),
+            quiz,
+            new MergeCommand(context).Make(),
+        ];
+        Command[] forAuthors =
+        [
+            new NewCommand(context).Make(),
+            new SoakCommands(context).MakeSoak(),
+            new MutantsCommand(context).Make(),
+            new RulesCommand(context).Make(),
+            new SoakCommands(context).MakePhantoms(),
+            new SoakCommands(context).MakeRecord(),
+            new SoakCommands(context).MakeCompare(),
+        ];
+        return [new("students", forStudents), new("instructors", forInstructors), new("lab authors", forAuthors)];
     }
 
     /// <summary>Lists the commands of some users, each once.</summary>

@@ -7,55 +7,47 @@ namespace Labs.Grader.Commands;
 /// <content>The options about deadlines and stored results, and about the files that take the points back to a platform.</content>
 internal sealed partial class BatchCommand
 {
-    private readonly Option<bool> _regrade = new("--regrade")
-    {
-        Description = "Like --resume, but also grade the submissions again whose results are from another release or an earlier suite",
-    };
+    private readonly Option<bool> _regrade = Inputs.Flag(
+        "--regrade", "Like --resume, but also grade the submissions again whose results are from another release or an earlier suite");
 
-    private readonly Option<string?> _deadline = new("--deadline")
-    {
-        HelpName = "RULE",
-        Description = "When the lab is due and what being late costs: '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days', or a file with this line",
-    };
+    private readonly Option<string?> _deadline = Inputs.Value(
+        "--deadline",
+        "RULE",
+        "When the lab is due and what being late costs: '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days', or a file with this line");
 
     private readonly Option<string?> _attempts = new Option<string?>("--attempts")
     {
         Description = "Which of a student's attempts counts (default: the latest, but ask if it gets nothing and another gets points)",
     }.AcceptOnlyFromAmong("latest", "best");
 
-    private readonly Option<bool> _detailedStatus = new("--detailed-status")
-    {
-        Description = "Exit with status 4 if a case is unresolved, so that status 1 means only that points were lost",
-    };
+    private readonly Option<bool> _detailedStatus = Inputs.Flag(
+        "--detailed-status", "Exit with status 4 if a case is unresolved, so that status 1 means only that points were lost");
 
-    private readonly Option<string?> _gradeFile = new("--grade-file", "--canvas")
-    {
-        HelpName = "FILE",
-        Description = "A grade file from Canvas, Moodle, Blackboard or Brightspace; the results get a file with the lab's points, to import there",
-    };
+    private readonly Option<string?> _gradeFile = Inputs.Value(
+        "--grade-file",
+        "FILE",
+        "A grade file from Canvas, Moodle, Blackboard or Brightspace; the results get a file with the lab's points, to import there",
+        "--canvas");
 
-    private readonly Option<string?> _gradeColumn = new("--grade-column", "--canvas-column")
-    {
-        HelpName = "NAME",
-        Description = "The name or number of the assignment in the grade file (default: the one named like the lab)",
-    };
+    private readonly Option<string?> _gradeColumn = Inputs.Value(
+        "--grade-column",
+        "NAME",
+        "The name or number of the assignment in the grade file (default: the one named like the lab)",
+        "--canvas-column");
 
-    private readonly Option<string?> _feedback = new("--feedback")
-    {
-        HelpName = "DIR",
-        Description = "Write a report for each student to this folder, and an archive of comments for Canvas",
-    };
+    private readonly Option<string?> _feedback = Inputs.Value(
+        "--feedback", "DIR", "Write a report for each student to this folder, and an archive of comments for Canvas");
 
     private Option[] ResultOptions => [_regrade, _deadline, _attempts, _gradeFile, _gradeColumn, _feedback, _detailedStatus];
 
     // The platforms' grade files, which also list the students.
     private IEnumerable<UserPath> GradeFiles(ParseResult parsed) =>
-        _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : [];
+        PathOf(parsed, _gradeFile) is { } file ? [file] : [];
 
     private CourseRules Rules(ParseResult parsed, Suite suite, Authorship authorship)
     {
-        var adjustments = _context.PathOf(parsed.GetValue(_out)) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
-        var deadline = _context.PathOf(parsed.GetValue(_deadline)) is { } rule ? Deadline.Read(rule) : null;
+        var adjustments = PathOf(parsed, _out) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
+        var deadline = PathOf(parsed, _deadline) is { } rule ? Deadline.Read(rule) : null;
         return new CourseRules(authorship, deadline, adjustments)
         {
             Rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments),
@@ -76,14 +68,14 @@ internal sealed partial class BatchCommand
     // Reports problems with the grade file now, not after hours of grading.
     private GradeFile? ReadGradeFile(ParseResult parsed, BatchRequest request) =>
         GradeFile.ReadIfGiven(
-            _context.PathOf(parsed.GetValue(_gradeFile)), request.Suite.Suite.Lab.Name, parsed.GetValue(_gradeColumn));
+            PathOf(parsed, _gradeFile), request.Suite.Suite.Lab.Name, parsed.GetValue(_gradeColumn));
 
     private ClassFiles OpenResults(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
         var files = new ClassFiles(request, results)
         {
             GradeFile = ReadGradeFile(parsed, request),
-            Feedback = _context.PathOf(parsed.GetValue(_feedback)),
+            Feedback = PathOf(parsed, _feedback),
         };
         new KeptResults(request, results).Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
         return files;

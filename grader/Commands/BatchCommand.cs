@@ -11,34 +11,27 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs batch LAB DIR --out DIR</c>: grades a class.</summary>
-internal sealed partial class BatchCommand
+internal sealed partial class BatchCommand(CommandContext context)
+    : LabsCommand(context, "batch", "Grades a class, and writes each student's result, a gradebook and an overview.")
 {
     private const int PreviewStudentsMin = 10;
     private const int PreviewTrialsMin = 10;
 
-    private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Argument<string> _class = new("DIR")
     {
         Description = "The download from Canvas, Moodle, Gradescope, Blackboard or Brightspace, or a folder with a clone, a folder or an archive for each student",
     };
 
-    private readonly Option<string?> _out = new("--out")
-    {
-        HelpName = "DIR",
-        Description = "The folder for the results; it must be new or empty, and only --dry-run needs none",
-    };
+    private readonly Option<string?> _out = Inputs.Value(
+        "--out", "DIR", "The folder for the results; it must be new or empty, and only --dry-run needs none");
 
-    private readonly Option<bool> _dryRun = new("--dry-run")
-    {
-        Description = "Run no trials: show how the download and the roster are read, and which submission counts for whom",
-    };
+    private readonly Option<bool> _dryRun = Inputs.Flag(
+        "--dry-run", "Run no trials: show how the download and the roster are read, and which submission counts for whom");
 
-    private readonly Option<bool> _resume = Inputs.Resume("Continue a batch: grade new and changed submissions, and keep all other results");
-    private readonly Option<string[]> _only = new("--only")
-    {
-        HelpName = "STUDENT",
-        Description = "Grade only this student again, and keep all other results; can be repeated",
-    };
+    private readonly Option<bool> _resume = Inputs.Flag(
+        "--resume", "Continue a batch: grade new and changed submissions, and keep all other results");
+    private readonly Option<string[]> _only = Inputs.Values(
+        "--only", "STUDENT", "Grade only this student again, and keep all other results; can be repeated");
 
     private readonly ClassOptions _classOptions = new();
     private readonly Option<int?> _preview = Inputs.Count(
@@ -48,49 +41,30 @@ internal sealed partial class BatchCommand
     private readonly Option<int?> _trials = Inputs.Trials();
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; it is the same for all students");
     private readonly Option<string?> _seedSecret = Inputs.SeedSecret();
-    private readonly Option<bool> _showSeeds = new("--show-seeds")
-    {
-        Description = "Show seeds in students' reports although they come from a secret; with --resume, also in existing reports",
-    };
+    private readonly Option<bool> _showSeeds = Inputs.Flag(
+        "--show-seeds", "Show seeds in students' reports although they come from a secret; with --resume, also in existing reports");
 
-    private readonly Option<int?> _jobs = Inputs.Count(
-        "--jobs", "The number of students to grade at the same time (default: one for each processor)", 1024);
-
+    private readonly Option<int?> _jobs = Inputs.Jobs("students to grade");
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
     private readonly Option<Shard?> _shard = Inputs.Shard("Grade only every N-th student, starting with the I-th; then --resume without --shard writes the overview");
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
     private readonly Option<bool> _quiet = Inputs.Quiet();
-    private readonly CommandContext _context;
 
-    private BatchCommand(CommandContext context) => _context = context;
+    protected override Symbol[] Symbols =>
+    [
+        LabArgument, _class, _out, _dryRun, _resume, _only, .. _classOptions.All, .. ResultOptions, _preview, _part, _trials, _seed,
+        _seedSecret, _showSeeds, _jobs, _timeLimit, _shard, ReferenceOption, _requireIsolation, _quiet,
+    ];
 
-    public static Command Make(CommandContext context)
+    protected override int Run(ParseResult parsed)
     {
-        var batch = new BatchCommand(context);
-        var command = new Command("batch", "Grades a class, and writes each student's result, a gradebook and an overview.")
-        {
-            batch._lab, batch._class, batch._out, batch._dryRun, batch._resume, batch._only,
-        };
-        Option[] grading =
-        [
-            batch._preview, batch._part, batch._trials, batch._seed, batch._seedSecret, batch._showSeeds, batch._jobs, batch._timeLimit,
-            batch._shard, batch._withReference, batch._requireIsolation, batch._quiet,
-        ];
-        foreach (var option in batch._classOptions.All.Concat(batch.ResultOptions).Concat(grading)) command.Add(option);
-        command.SetAction(batch.Run);
-        return command;
-    }
-
-    private int Run(ParseResult parsed)
-    {
-        var folder = _context.PathOf(parsed.GetValue(_out));
+        var folder = PathOf(parsed, _out);
         if (folder is null && !parsed.GetValue(_dryRun)) throw new InputException("--out is missing; add --out DIR, the folder for the results");
         var results = new ResultsFolder(folder ?? (UserPath)Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
         var (import, request) = Read(parsed, results);
         var plan = Plan(request.Shard is null || parsed.GetValue(_dryRun) ? request.Submissions : request.Share, request, results);
         var matching = new ImportReport(import, request.Rules, plan);
-        var report = new BatchReport(Screen.Open(_context), request, results.Folder.Shown, parsed.GetValue(_quiet));
+        var report = new BatchReport(Screen.Open(Context), request, results.Folder.Shown, parsed.GetValue(_quiet));
         if (parsed.GetValue(_dryRun))
         {
             ReadGradeFile(parsed, request);
@@ -114,7 +88,7 @@ internal sealed partial class BatchCommand
     private GradedSubmission[] Plan(IReadOnlyList<ClassSubmission> submissions, BatchRequest request, ResultsFolder results)
     {
         var clones = submissions.Select(submission => submission.First.Git).OfType<Lazy<CloneState>>();
-        Threads.ForEach(clones, request.Jobs, (clone, _, _) => _ = clone.Value, _context.Cancel);
+        Threads.ForEach(clones, request.Jobs, (clone, _, _) => _ = clone.Value, Context.Cancel);
         return [.. submissions.Select(submission => request.Rules.Apply(submission, stored: null, results.Of(submission).Find))];
     }
 
@@ -125,9 +99,9 @@ internal sealed partial class BatchCommand
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)
-            report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, _context.Cancel)));
-        report.Watch(() => run.Run(report.Finished, _context.Cancel));
-        foreach (var (submission, reason) in run.Failed) _context.Error.WriteLine($"labs: {submission}: {PlainText.Lines(reason)}");
+            report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, Context.Cancel)));
+        report.Watch(() => run.Run(report.Finished, Context.Cancel));
+        foreach (var (submission, reason) in run.Failed) Context.Error.WriteLine($"labs: {submission}: {PlainText.Lines(reason)}");
         var rows = run.Rows();
         if (request.Shard is null)
         {
@@ -171,37 +145,35 @@ internal sealed partial class BatchCommand
 
     private (ClassImport Import, BatchRequest Request) Read(ParseResult parsed, ResultsFolder results)
     {
-        var catalog = LabCatalog.Find(_context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
+        var suite = OpenLab(parsed);
         var lab = suite.Suite.Lab;
-        var course = new SubmissionChoice(catalog, Given: null, parsed.GetValue(_withReference) ?? []);
+        var course = ChoiceOf(parsed);
         // Otherwise, a wrong name would cost all students their points.
         course.CheckReferences(lab);
-        var settings = _classOptions.Read(parsed, _context, GradeFiles(parsed)).For(catalog, lab, course.WithReference);
+        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed)).For(Catalog, lab, course.WithReference);
         var import = ClassImport.Read(
-            _context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
+            Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
         return (import, Request(parsed, suite, course, import));
     }
 
     private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice course, ClassImport import)
     {
-        var catalog = course.Catalog;
-        var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
-        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
+        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
         // An earlier release may have read the same file as another secret.
-        if (_context.PathOf(parsed.GetValue(_out)) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
+        if (PathOf(parsed, _out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;
         return new BatchRequest
         {
             Suite = suite,
-            Catalog = catalog,
+            Catalog = Catalog,
             Scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null),
             Submissions = import.Submissions,
             Only = Only(parsed, import),
             Rules = Rules(parsed, suite.Suite, import.Authorship),
             Regrade = parsed.GetValue(_regrade),
             WithReference = course.WithReference,
-            ReferenceHash = SubmissionCheck.HashOfReferences(catalog, course.WithReference),
+            ReferenceHash = SubmissionCheck.HashOfReferences(Catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),
             Secret = secret,
             ShowsSeeds = secret is null || parsed.GetValue(_showSeeds),

@@ -8,19 +8,18 @@ namespace Labs.Grader.Commands;
 /// <summary>The options that say how to read a download and a roster.</summary>
 internal sealed class ClassOptions
 {
-    private readonly Option<string?> _roster = new("--roster")
-    {
-        HelpName = "FILE",
-        Description = "The students, as a CSV file or a workbook with a column for logins, e-mail addresses or student numbers, or as a platform's gradebook",
-    };
+    private readonly Option<string?> _roster = Inputs.Value(
+        "--roster",
+        "FILE",
+        "The students, as a CSV file or a workbook with a column for logins, e-mail addresses or student numbers, or as a platform's gradebook");
 
-    private readonly Option<string[]> _columns = new("--roster-column")
-    {
-        HelpName = "FIELD=HEADING",
-        Description = "The roster's column for a field, as in login=Account; group= ignores the groups; can be repeated",
-    };
+    private readonly Option<string[]> _columns = Inputs.Values(
+        "--roster-column",
+        "FIELD=HEADING",
+        "The roster's column for a field, as in login=Account; group= ignores the groups; can be repeated");
 
-    private readonly Option<string?> _sheet = new("--roster-sheet") { HelpName = "NAME", Description = "The roster's sheet in a workbook (default: the first with students' ids)" };
+    private readonly Option<string?> _sheet = Inputs.Value(
+        "--roster-sheet", "NAME", "The roster's sheet in a workbook (default: the first with students' ids)");
 
     private readonly Option<string?> _platform = new("--platform")
     {
@@ -28,11 +27,10 @@ internal sealed class ClassOptions
         Description = $"What the download is: {string.Join(", ", Platform.All.Select(platform => platform.Name))} (default: what its names show)",
     };
 
-    private readonly Option<string?> _encoding = new("--encoding")
-    {
-        HelpName = "NAME",
-        Description = "The encoding of the roster and of the names in the download if they are not Unicode, such as gbk (default: the most likely one)",
-    };
+    private readonly Option<string?> _encoding = Inputs.Value(
+        "--encoding",
+        "NAME",
+        "The encoding of the roster and of the names in the download if they are not Unicode, such as gbk (default: the most likely one)");
 
     private readonly Option<string?> _teams = new Option<string?>("--teams")
     {

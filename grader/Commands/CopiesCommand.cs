@@ -9,56 +9,39 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs copies LAB DIR --out DIR</c>: finds similar submissions.</summary>
 internal sealed class CopiesCommand(CommandContext context)
+    : LabsCommand(context, "copies", "Finds submissions that are alike although names, comments and layout differ.")
 {
     private const int PagesMax = 50;
     private const int PercentMin = 20;
 
-    private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Argument<string> _class = new("DIR") { Description = "The submissions of the class, as for 'labs batch'" };
     private readonly Option<string> _out = new("--out") { HelpName = "DIR", Description = "The folder for the pages", Required = true };
     private readonly ClassOptions _classOptions = new();
-    private readonly Option<string[]> _against = new("--against")
-    {
-        HelpName = "DIR",
-        Description = "Also compare with these submissions, such as last year's; can be repeated",
-    };
+    private readonly Option<string[]> _against = Inputs.Values(
+        "--against", "DIR", "Also compare with these submissions, such as last year's; can be repeated");
 
-    private readonly Option<string?> _sources = new("--sources")
-    {
-        HelpName = "DIR",
-        Description = "Also write the lab's files of each submission to this folder, for other tools such as JPlag",
-    };
+    private readonly Option<string?> _sources = Inputs.Value(
+        "--sources", "DIR", "Also write the lab's files of each submission to this folder, for other tools such as JPlag");
 
-    public static Command Make(CommandContext context)
-    {
-        var copies = new CopiesCommand(context);
-        var command = new Command("copies", "Finds submissions that are alike although names, comments and layout differ.")
-        {
-            copies._lab, copies._class, copies._out, copies._against, copies._sources,
-        };
-        foreach (var option in copies._classOptions.All) command.Add(option);
-        command.SetAction(copies.Run);
-        return command;
-    }
+    protected override Symbol[] Symbols => [LabArgument, _class, _out, _against, _sources, .. _classOptions.All];
 
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find(context);
-        string name = parsed.GetRequiredValue(_lab);
-        catalog.Require(name);
-        var lab = catalog.LabOf(name);
-        var results = new ResultsFolder(context.PathOf(parsed.GetRequiredValue(_out)));
+        string name = parsed.GetRequiredValue(LabArgument);
+        Catalog.Require(name);
+        var lab = Catalog.LabOf(name);
+        var results = new ResultsFolder(Context.PathOf(parsed.GetRequiredValue(_out)));
         if (results.HasBatch)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
-        var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
+        var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var known = Fingerprints.AllOf(skeleton);
-        var settings = _classOptions.Read(parsed, context, gradeFiles: []).For(catalog, lab, withReference: lab.BuildsOn);
+        var settings = _classOptions.Read(parsed, Context, gradeFiles: []).For(Catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [
-            .. Read(catalog, lab, context.PathOf(parsed.GetRequiredValue(_class)), results, settings, known),
-            .. from folder in (parsed.GetValue(_against) ?? []).Select(given => context.PathOf(given))
+            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, known),
+            .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
                let place = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
-               from old in Read(catalog, lab, folder, results, settings with { Roster = Roster.None, Platform = null }, known)
+               from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, known)
                select old with { Name = $"{place}/{old.Name}", Folder = $"{place}-{old.Folder}", IsKnown = true },
         ];
         var pairs = SimilarPair.Among(submissions);
@@ -66,14 +49,14 @@ internal sealed class CopiesCommand(CommandContext context)
         OutputFile.CreateFolder(results.Folder);
         for (int i = 0; i < shown; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
         results.Write("index.html", CopyPages.List(lab.Title, pairs, shown));
-        if (context.PathOf(parsed.GetValue(_sources)) is { } sources) Write(sources, skeleton, submissions);
+        if (PathOf(parsed, _sources) is { } sources) Write(sources, skeleton, submissions);
         var list = results.Folder.Combine("index.html");
-        context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
+        Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
         return ExitStatus.Passed;
     }
 
     private IEnumerable<ComparedSubmission> Read(
-        LabCatalog catalog, Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
+        Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
     {
         var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
         listing.Unpacker.Write();
@@ -84,11 +67,11 @@ internal sealed class CopiesCommand(CommandContext context)
             try
             {
                 if (work.Refusal is { } refusal) throw new InputException(refusal);
-                files = new SubmissionChoice(catalog, work.Path, WithReference: []).Read(lab).Files;
+                files = new SubmissionChoice(Catalog, work.Path, WithReference: []).Read(lab).Files;
             }
             catch (InputException error)
             {
-                context.Error.WriteLine($"labs: {submission.Name} is left out: {PlainText.Line(error.Message)}");
+                Context.Error.WriteLine($"labs: {submission.Name} is left out: {PlainText.Line(error.Message)}");
                 continue;
             }
 
@@ -105,15 +88,7 @@ internal sealed class CopiesCommand(CommandContext context)
 
     private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
     {
-        var folders = submissions.Select(one => ($"submissions/{one.Folder}", one.Files)).Append(("skeleton", skeleton));
-        foreach (var (name, files) in folders)
-        {
-            foreach (var file in files)
-            {
-                var path = folder.Combine([.. name.Split('/'), .. file.Path.Split('/')]);
-                OutputFile.CreateFolder(path.Folder());
-                OutputFile.Write(path, stream => stream.Write(file.Content));
-            }
-        }
+        foreach (var submission in submissions) OutputFile.WriteAll(folder.Combine("submissions", submission.Folder), submission.Files);
+        OutputFile.WriteAll(folder.Combine("skeleton"), skeleton);
     }
 }

@@ -11,82 +11,61 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs grade LAB</c>: grades a submission.</summary>
-internal sealed class GradeCommand
+internal sealed class GradeCommand(CommandContext context) : LabsCommand(context, "grade", "Grades a submission.")
 {
-    private const int JobsMax = 1024;
-
-    private readonly Argument<string> _lab = Inputs.Lab();
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<string?> _part = Inputs.Part();
     private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
-
     private readonly Option<bool> _mine = Inputs.Mine();
     private readonly Option<int?> _trials = Inputs.Trials();
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one");
-    private readonly Option<int?> _jobs = Inputs.Count("--jobs", "The number of trials to run at the same time (default: one for each processor)", JobsMax);
+    private readonly Option<int?> _jobs = Inputs.Jobs();
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
     private readonly Option<TimeSpan?> _totalTimeLimit = Inputs.Seconds(
         "--total-time-limit",
         "The processor time that all trials may use together, in seconds; later trials fail without running (default: it grows with the lab)");
 
     private readonly Option<string?> _seedSecret = Inputs.SeedSecret();
-    private readonly Option<string?> _verify = new("--verify")
-    {
-        HelpName = "RESULT",
-        Description = "Repeat the grading of this result file, and compare the results",
-    };
+    private readonly Option<string?> _verify = Inputs.Value(
+        "--verify", "RESULT", "Repeat the grading of this result file, and compare the results");
 
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
-
-    private readonly ReportFiles _files;
-    private readonly Option<string?> _journal = new("--journal") { HelpName = "FILE", Description = "Save each trial's result in this file as soon as it ends" };
-    private readonly Option<bool> _resume = Inputs.Resume("Resume the grading that the journal has recorded");
+    private readonly ReportFiles _files = new(context);
+    private readonly Option<string?> _journal = Inputs.Value(
+        "--journal", "FILE", "Save each trial's result in this file as soon as it ends");
+    private readonly Option<bool> _resume = Inputs.Flag("--resume", "Resume the grading that the journal has recorded");
     private readonly Option<Shard?> _shard = Inputs.Shard("Run only every N-th scenario, starting with the I-th; 'labs merge' combines the results");
     private readonly Option<bool> _quiet = Inputs.Quiet();
-    private readonly CommandContext _context;
 
-    private GradeCommand(CommandContext context) => (_context, _files) = (context, new ReportFiles(context));
+    protected override Symbol[] Symbols =>
+    [
+        LabArgument, SubmissionOption, _part, _scenario, _trials, _seed, _jobs, _timeLimit, _seedSecret, _verify, ReferenceOption,
+        _requireIsolation, _journal, _resume, _shard, _quiet, _mine, _totalTimeLimit, .. _files.Options,
+    ];
 
-    public static Command Make(CommandContext context)
-    {
-        var grade = new GradeCommand(context);
-        var command = new Command("grade", "Grades a submission.")
-        {
-            grade._lab, grade._submission, grade._part, grade._scenario, grade._trials, grade._seed, grade._jobs, grade._timeLimit,
-            grade._seedSecret, grade._verify, grade._withReference, grade._requireIsolation, grade._journal, grade._resume, grade._shard,
-            grade._quiet, grade._mine, grade._totalTimeLimit,
-        };
-        foreach (var file in grade._files.Options) command.Add(file);
-        command.SetAction(grade.Run);
-        return command;
-    }
-
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
         if (parsed.GetValue(_mine) && Inputs.FirstGiven(parsed, [_verify, _seedSecret, _journal, _shard, .. _files.Options]) is { } other)
             throw new InputException($"your own tests give no points, so they have no result for {other.Name}; remove that option or --mine");
         _files.Check(parsed);
-        var catalog = LabCatalog.Find(_context);
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var choice = ChoiceOf(parsed);
         var saved = ReadSaved(parsed);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        var check = saved is null ? null : new ResultCheck(saved, suite, _context.Output);
+        var suite = OpenLab(parsed);
+        var check = saved is null ? null : new ResultCheck(saved, suite, Context.Output);
         if (check is not null && check.PrintNeededRelease()) return ExitStatus.PointsLost;
         var request = Request(parsed, suite, choice, check);
         request = check?.Apply(request) ?? request;
         using var journal = Journal(parsed, request);
-        if (journal?.Notice is { } notice) _context.Print(notice);
+        if (journal?.Notice is { } notice) Context.Print(notice);
         request = request with { Journal = journal };
-        var report = new GradeReport(Screen.Open(_context), catalog, request, parsed.GetValue(_quiet))
+        var report = new GradeReport(Screen.Open(Context), Catalog, request, parsed.GetValue(_quiet))
         {
-            Edits = [.. new CourseEdits(catalog).Lines(suite.Suite.Lab.Name)],
+            Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name)],
         };
         using var run = new GradingRun(request, report.Finished);
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
-            report.Watch(run.Trials, () => run.Run(_context.Cancel, report.TrialToShow));
+            report.Watch(run.Trials, () => run.Run(Context.Cancel, report.TrialToShow));
         }
         catch (OperationCanceledException)
         {
@@ -99,7 +78,7 @@ internal sealed class GradeCommand
         if (parsed.GetValue(_mine))
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
         if (choice is { Given: null, WithReference: [] } && check is null && request.Secret is null)
-            new LastGrades(catalog).Keep(suite.Suite, result);
+            new LastGrades(Catalog).Keep(suite.Suite, result);
         var forStudent = new StudentReport(result) { ShowsSeeds = request.Secret is null, CauseOf = FailureCause.Of };
         Publish(parsed, forStudent, request.Submission.Root);
         if (check is not null) return check.PrintComparison(request, result);
@@ -109,12 +88,12 @@ internal sealed class GradeCommand
     private void Publish(ParseResult parsed, StudentReport report, string? root)
     {
         _files.Write(parsed, report);
-        if (!parsed.GetValue(_quiet)) JobLog.Annotate(_context, report, root);
+        if (!parsed.GetValue(_quiet)) JobLog.Annotate(Context, report, root);
     }
 
     private SavedResult? ReadSaved(ParseResult parsed)
     {
-        if (_context.PathOf(parsed.GetValue(_verify)) is not { } path) return null;
+        if (PathOf(parsed, _verify) is not { } path) return null;
         if (Inputs.FirstGiven(parsed, _part, _scenario, _trials, _seed, _shard) is { } other)
             throw new InputException($"--verify takes its settings from the file; remove {other.Name}");
         return SavedResult.Read(path);
@@ -122,7 +101,7 @@ internal sealed class GradeCommand
 
     private TrialJournal? Journal(ParseResult parsed, GradeRequest request)
     {
-        if (_context.PathOf(parsed.GetValue(_journal)) is { } path)
+        if (PathOf(parsed, _journal) is { } path)
             return new TrialJournal(path, request.Identity, parsed.GetValue(_resume));
         return parsed.GetValue(_resume) ? throw new InputException("--resume needs the journal of the interrupted grading; add --journal FILE") : null;
     }
@@ -131,22 +110,22 @@ internal sealed class GradeCommand
     {
         var shard = parsed.GetValue(_shard);
         using var compiler = Compiler.For(choice);
-        var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, _context.Cancel) : null;
+        var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, Context.Cancel) : null;
         var (parts, pattern) = (parsed.GetValue(_part), parsed.GetValue(_scenario));
         var scenarios = mine is not null
             ? ScenarioChoice.Choose(mine.Require(), parts, pattern)
             : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);
         string? all = shard is null ? null : Shard.HashOf(scenarios, parsed.GetValue(_trials));
         scenarios = shard?.Of(scenarios) ?? scenarios;
-        var secret = SeedSecret.Choose(_context.PathOf(parsed.GetValue(_seedSecret)), parsed.GetValue(_seed), suite.Suite.Lab.Name);
-        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
+        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
+        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
         if (check is not null && secret is not null)
             secret = secret.For(check.BaseSeed) ?? throw new InputException("the result was graded with the seeds of another secret");
         ulong baseSeed = secret?.SetId ?? check?.BaseSeed ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name);
         var submission = Load(parsed, suite, choice, compiler, reason =>
             Refusal.Result(suite, scenarios, choice.Name, baseSeed, reason) with
             {
-                SubmissionHash = compiler.HashOf(choice, suite.Suite.Lab.Name, _context.Cancel),
+                SubmissionHash = compiler.HashOf(choice, suite.Suite.Lab.Name, Context.Cancel),
                 Shard = shard?.ToString(),
                 ShardOf = all,
             });
@@ -175,7 +154,7 @@ internal sealed class GradeCommand
     {
         try
         {
-            return LoadedSubmission.Load(compiler, suite, choice, _context.Cancel);
+            return LoadedSubmission.Load(compiler, suite, choice, Context.Cancel);
         }
         catch (InputException error)
         {

@@ -7,6 +7,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs handout DIR</c>: writes the students' repository.</summary>
 internal sealed class HandoutCommand(CommandContext context)
+    : LabsCommand(context, "handout", "Writes the students' repository: the labs without solutions, and the grader as a package.")
 {
     private readonly Argument<string?> _students = new("DIR")
     {
@@ -14,67 +15,47 @@ internal sealed class HandoutCommand(CommandContext context)
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private readonly Option<string?> _gradescope = new("--gradescope")
-    {
-        HelpName = "DIR",
-        Description = "Write an autograder for Gradescope for each lab to this folder, with a zip archive to upload",
-    };
+    private readonly Option<string?> _gradescope = Inputs.Value(
+        "--gradescope", "DIR", "Write an autograder for Gradescope for each lab to this folder, with a zip archive to upload");
 
-    private readonly Option<string[]> _labs = new("--labs") { HelpName = "LAB,LAB", Description = "Only these labs" };
+    private readonly Option<string[]> _labs = Inputs.Values("--labs", "LAB,LAB", "Only these labs");
+    private readonly Option<string?> _feed = Inputs.Value(
+        "--feed", "SOURCE", "Get the packages of Labs from this NuGet feed, an address or a folder (default: the handout contains them)");
 
-    private readonly Option<string?> _feed = new("--feed")
-    {
-        HelpName = "SOURCE",
-        Description = "Get the packages of Labs from this NuGet feed, an address or a folder (default: the handout contains them)",
-    };
+    private readonly Option<string?> _packages = Inputs.Value(
+        "--packages", "DIR", "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed");
 
-    private readonly Option<string?> _packages = new("--packages")
-    {
-        HelpName = "DIR",
-        Description = "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed",
-    };
+    protected override Symbol[] Symbols => [_students, _labs, _gradescope, _feed, _packages];
 
-    public static Command Make(CommandContext context)
+    protected override int Run(ParseResult parsed)
     {
-        var handout = new HandoutCommand(context);
-        var command = new Command("handout", "Writes the students' repository: the labs without solutions, and the grader as a package.")
-        {
-            handout._students, handout._labs, handout._gradescope, handout._feed, handout._packages,
-        };
-        command.SetAction(handout.Run);
-        return command;
-    }
-
-    private int Run(ParseResult parsed)
-    {
-        var (students, bundles) = (context.PathOf(parsed.GetValue(_students)), context.PathOf(parsed.GetValue(_gradescope)));
-        var (source, folder) = (context.PathOf(parsed.GetValue(_feed)), context.PathOf(parsed.GetValue(_packages)));
+        var (students, bundles) = (Context.PathOf(parsed.GetValue(_students)), PathOf(parsed, _gradescope));
+        var (source, folder) = (PathOf(parsed, _feed), PathOf(parsed, _packages));
         bool hasHandout = students is not null || bundles is not null;
         if (!hasHandout && (folder is null || source is not null))
             throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
-        var catalog = LabCatalog.Find(context);
-        var course = new CourseFiles(catalog);
+        var course = new CourseFiles(Catalog);
         var labs = course.Choose([.. (parsed.GetValue(_labs) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))]);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
         if (hasHandout)
         {
             var feed = source is null ? Feed.InRepository(packages.Value) : Feed.Named(source, folder is null ? null : packages.Value);
-            var files = new HandoutFiles(catalog, feed);
+            var files = new HandoutFiles(Catalog, feed);
             if (students is not null) WriteStudents(students, files.ForStudents(labs), labs);
             if (bundles is not null) WriteBundles(bundles, files, labs);
-            if (source is not null) context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
+            if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
         }
 
         if (folder is not null) WritePackages(folder, packages.Value);
         if (SuiteBuild.Configuration != "Release")
-            context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
+            Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
         return ExitStatus.Passed;
     }
 
-    private void WriteStudents(UserPath folder, IReadOnlyList<HandoutFile> files, IReadOnlyList<string> labs)
+    private void WriteStudents(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs)
     {
         HandoutFolder.Write(folder, files);
-        context.Print(
+        Context.Print(
             $"{folder}: {files.Count:N0} files for students, with the labs {string.Join(", ", labs)}; release {CourseRelease.Of(folder)}.");
     }
 
@@ -86,14 +67,13 @@ internal sealed class HandoutCommand(CommandContext context)
             var bundle = folder.Combine(lab);
             HandoutFolder.Write(bundle, files);
             OutputFile.Write(bundle.Change(path => path + ".zip"), stream => HandoutFolder.WriteArchive(stream, files));
-            context.Print($"{bundle}.zip: {files.Count:N0} files for Gradescope to grade {lab}.");
+            Context.Print($"{bundle}.zip: {files.Count:N0} files for Gradescope to grade {lab}.");
         }
     }
 
     private void WritePackages(UserPath folder, PackageSet packages)
     {
-        OutputFile.CreateFolder(folder);
-        foreach (var file in packages.Files) OutputFile.Write(folder.Combine(file.Path), stream => stream.Write(file.Content));
-        context.Print($"{Path.GetFullPath(folder)}: {packages.Files.Count} packages of Labs {packages.Version}.");
+        OutputFile.WriteAll(folder, packages.Files);
+        Context.Print($"{Path.GetFullPath(folder)}: {packages.Files.Count} packages of Labs {packages.Version}.");
     }
 }

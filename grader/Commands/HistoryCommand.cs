@@ -6,33 +6,32 @@ using Labs.Simulation;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs history FILE --model NAME</c>: checks a recorded history.</summary>
-internal static class HistoryCommand
+internal sealed class HistoryCommand(CommandContext context)
+    : LabsCommand(context, "history", "Checks a recorded history: for linearizability, strict serializability, or session guarantees.")
 {
-    public static Command Make(CommandContext context)
+    private readonly Argument<string> _file = new("FILE")
     {
-        var file = new Argument<string>("FILE")
-        {
-            Description = "The history: one JSON object for each operation, or EDN or JSON from Jepsen",
-        };
-        string names = string.Join(", ", HistoryModel.All.Select(model => model.Name));
-        var model = new Option<string?>("--model") { HelpName = "NAME", Description = $"The model to check against: {names} (default: the one that the file names or implies)" };
-        var timeLimit = Inputs.TimeLimit("The longest time for the check", TimeLimits.History);
-        var html = Inputs.Html();
-        var command = new Command("history", "Checks a recorded history: for linearizability, strict serializability, or session guarantees.")
-        {
-            file, model, timeLimit, html,
-        };
-        command.SetAction(parsed =>
-        {
-            var path = context.PathOf(parsed.GetRequiredValue(file));
-            var picture = context.PathOf(parsed.GetValue(html));
-            if (picture is not null) OutputFile.Check(picture);
-            var named = parsed.GetValue(model) is { } name ? Find(name) : null;
-            var text = HistoryText.Read(path, context.Cancel);
-            named ??= Find(text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {names}"));
-            return named.Check(text, picture, parsed.GetValue(timeLimit) ?? TimeLimits.History, context);
-        });
-        return command;
+        Description = "The history: one JSON object for each operation, or EDN or JSON from Jepsen",
+    };
+
+    private readonly Option<string?> _model = Inputs.Value(
+        "--model", "NAME", $"The model to check against: {Names} (default: the one that the file names or implies)");
+
+    private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the check", TimeLimits.History);
+    private readonly Option<string?> _html = Inputs.Html();
+
+    protected override Symbol[] Symbols => [_file, _model, _timeLimit, _html];
+
+    private static string Names => string.Join(", ", HistoryModel.All.Select(model => model.Name));
+
+    protected override int Run(ParseResult parsed)
+    {
+        var path = Context.PathOf(parsed.GetRequiredValue(_file));
+        var picture = OutputOf(parsed, _html);
+        var named = parsed.GetValue(_model) is { } name ? Find(name) : null;
+        var text = HistoryText.Read(path, Context.Cancel);
+        named ??= Find(text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {Names}"));
+        return named.Check(text, picture, parsed.GetValue(_timeLimit) ?? TimeLimits.History, Context);
     }
 
     private static HistoryModel Find(string name) =>

@@ -2,40 +2,21 @@ using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
 using Labs.Grader.Questions;
-using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs hunt LAB</c>: plants a bug in a copy of the student's code, and asks for its line.</summary>
-internal sealed class HuntCommand
+internal sealed class HuntCommand(CommandContext context)
+    : LabsCommand(context, "hunt", "Plants a bug in a hidden copy of your solution, shows a run that fails, and asks for the line.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Option<string?> _part = Inputs.Part();
     private readonly Option<ulong?> _seed = Inputs.Seed("Repeat the hunt with this seed (default: a new hunt)");
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
-    private readonly Option<string?> _html = new("--html")
-    {
-        HelpName = "FILE",
-        Description = "Write the picture of the run to this file, and open no browser (default: a file in .labs/)",
-    };
+    private readonly Option<string?> _html = Inputs.Value(
+        "--html", "FILE", "Write the picture of the run to this file, and open no browser (default: a file in .labs/)");
 
-    private readonly CommandContext _context;
-
-    private HuntCommand(CommandContext context) => _context = context;
-
-    public static Command Make(CommandContext context)
-    {
-        var hunt = new HuntCommand(context);
-        var command = new Command("hunt", "Plants a bug in a hidden copy of your solution, shows a run that fails, and asks for the line.")
-        {
-            hunt._lab, hunt._part, hunt._seed, hunt._submission, hunt._withReference, hunt._html,
-        };
-        command.SetAction(hunt.Run);
-        return command;
-    }
+    protected override Symbol[] Symbols => [LabArgument, _part, _seed, SubmissionOption, ReferenceOption, _html];
 
     private static string NoBug(string? parts, bool hasAvoided) =>
         $"no {(hasAvoided ? "new " : "")}bug was found that shows only after a fault"
@@ -46,8 +27,8 @@ internal sealed class HuntCommand
     private void Open(string path)
     {
         bool hasDesktop = !OperatingSystem.IsLinux()
-            || ((string[])["DISPLAY", "WAYLAND_DISPLAY"]).Any(name => _context.Variable(name) is { Length: > 0 });
-        if (!_context.IsInteractive || !hasDesktop) return;
+            || ((string[])["DISPLAY", "WAYLAND_DISPLAY"]).Any(name => Context.Variable(name) is { Length: > 0 });
+        if (!Context.IsInteractive || !hasDesktop) return;
         try
         {
             Process.Start(new ProcessStartInfo(path) { UseShellExecute = true })?.Dispose();
@@ -58,23 +39,22 @@ internal sealed class HuntCommand
         }
     }
 
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find(_context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
+        var suite = OpenLab(parsed);
         var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null);
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
-        var picture = _context.PathOf(parsed.GetValue(_html)) ?? (UserPath)Path.Combine(catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");
+        var picture = PathOf(parsed, _html) ?? (UserPath)Path.Combine(Catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");
         if (parsed.GetValue(_html) is null) OutputFile.CreateFolder(Path.GetDirectoryName(picture)!);
         OutputFile.Check(picture);
         ulong seed = parsed.GetValue(_seed) ?? Seeds.Parse("random");
-        var dialogue = Dialogue.On(_context);
+        var dialogue = Dialogue.On(Context);
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
-        var last = new LastHunts(catalog, suite.Suite.Lab.Name);
+        var last = new LastHunts(Catalog, suite.Suite.Lab.Name);
         var avoided = last.Avoided(parsed.GetValue(_seed));
-        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoided), _context);
+        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoided), Context);
         if (hunt is not null || avoided.Count > 0) last.Add(seed, hunt?.Change, avoided);
         if (hunt is null) throw new InputException(NoBug(parsed.GetValue(_part), hasAvoided: avoided.Count > 0));
         OutputFile.Write(picture, hunt.Draw);

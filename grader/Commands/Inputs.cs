@@ -11,28 +11,29 @@ namespace Labs.Grader.Commands;
 internal static partial class Inputs
 {
     /// <summary>Creates the argument for a lab: its name or a path in its folder, which is easier to complete in a shell.</summary>
-    public static Argument<string> Lab() => new("LAB")
+    public static Argument<string> Lab(string moreHelp = "", bool isOptional = false) => new("LAB")
     {
-        Description = "The name of the lab's folder in labs/, or a path into it",
+        Arity = isOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
+        Description = $"The name of the lab's folder in labs/, or a path into it{moreHelp}",
         CustomParser = result => LabPath().Match(result.Tokens[0].Value) is { Success: true } path
             ? path.Groups["lab"].Value
             : result.Tokens[0].Value,
     };
 
-    /// <summary>Creates the option for the submission's folder or archive.</summary>
-    public static Option<string?> Submission() =>
-        new("--submission")
-        {
-            HelpName = "PATH",
-            Description = "A repository, a folder of it or an archive; see grader/SUBMISSIONS.md (default: this repository)",
-        };
+    /// <summary>Creates an option without a value.</summary>
+    public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
-    /// <summary>Creates the option for the lower labs for which the reference solution replaces the submission.</summary>
-    public static Option<string[]> WithReference() => new("--with-reference")
-    {
-        HelpName = "LAB",
-        Description = "Use the reference solution of this lab instead of the submission's own; for a lab that the graded lab builds on",
-    };
+    /// <summary>Creates an option with a text, which the help calls <paramref name="valueName"/>.</summary>
+    public static Option<string?> Value(string name, string valueName, string description, params string[] aliases) =>
+        new(name, aliases) { HelpName = valueName, Description = description };
+
+    /// <summary>Creates an option with a text that can be repeated.</summary>
+    public static Option<string[]> Values(string name, string valueName, string description) =>
+        new(name) { HelpName = valueName, Description = description };
+
+    /// <summary>Creates the option for the number of things to do at once, such as <c>trials to run</c>.</summary>
+    public static Option<int?> Jobs(string things = "trials to run") =>
+        Count("--jobs", $"The number of {things} at the same time (default: one for each processor)", 1024);
 
     /// <summary>Creates the option for a seed.</summary>
     public static Option<ulong?> Seed(string description) => new("--seed")
@@ -53,33 +54,25 @@ internal static partial class Inputs
     };
 
     /// <summary>Creates the option for the file with the secret of a class, from which the seeds are derived.</summary>
-    public static Option<string?> SeedSecret() => new("--seed-secret")
-    {
-        HelpName = "FILE",
-        Description = "Derive the trials' seeds from the secret in this file; students' reports then show no seeds and no commands to replay",
-    };
+    public static Option<string?> SeedSecret() => Value(
+        "--seed-secret",
+        "FILE",
+        "Derive the trials' seeds from the secret in this file; students' reports then show no seeds and no commands to replay");
 
     /// <summary>Creates the option for the HTML file with the picture of a run.</summary>
-    public static Option<string?> Html() => new("--html")
-    {
-        HelpName = "FILE",
-        Description = "Write a picture of the run to this file, to open in a browser",
-    };
+    public static Option<string?> Html() => Value("--html", "FILE", "Write a picture of the run to this file, to open in a browser");
 
     /// <summary>Creates the option for the student's own tests.</summary>
-    public static Option<bool> Mine() =>
-        new("--mine") { Description = "Run only your own scenarios and plans in labs/LAB/my-tests, which give no points" };
+    public static Option<bool> Mine() => Flag("--mine", "Run only your own scenarios and plans in labs/LAB/my-tests, which give no points");
 
     /// <summary>Creates the option for the parts of the lab to run.</summary>
-    public static Option<string?> Part() => new("--part") { HelpName = "A,B", Description = "Only these parts" };
+    public static Option<string?> Part() => Value("--part", "A,B", "Only these parts");
 
     /// <summary>Creates the option for the scenario to run.</summary>
-    public static Option<string> ScenarioName(string description = "The scenario's name") =>
-        new("--scenario") { HelpName = "NAME", Description = description, Required = true };
+    public static Option<string?> ScenarioName(string description = "The scenario's name") => Value("--scenario", "NAME", description);
 
     /// <summary>Creates the option for a pattern of the names of the scenarios to run.</summary>
-    public static Option<string?> ScenarioPattern() =>
-        new("--scenario") { HelpName = "PATTERN", Description = "Only scenarios with this name; * matches any text" };
+    public static Option<string?> ScenarioPattern() => Value("--scenario", "PATTERN", "Only scenarios with this name; * matches any text");
 
     /// <summary>Creates an option for a whole number.</summary>
     public static Option<int?> Count(string name, string description, int max, int min = 1) => new(name)
@@ -97,16 +90,11 @@ internal static partial class Inputs
         Count("--trials", "The number of trials for each scenario (default: the number in lab.json)", 1_000_000);
 
     /// <summary>Creates the option that refuses to run a submission if a part of the sandbox is missing.</summary>
-    public static Option<bool> RequireIsolation() => new("--require-isolation")
-    {
-        Description = "Refuse to run if this system lacks a part of the sandbox other than 'network'",
-    };
+    public static Option<bool> RequireIsolation() => Flag(
+        "--require-isolation", "Refuse to run if this system lacks a part of the sandbox other than 'network'");
 
     /// <summary>Creates the option to print only the summary.</summary>
-    public static Option<bool> Quiet() => new("--quiet") { Description = "Print only the summary line" };
-
-    /// <summary>Creates the option to resume interrupted work.</summary>
-    public static Option<bool> Resume(string description) => new("--resume") { Description = description };
+    public static Option<bool> Quiet() => Flag("--quiet", "Print only the summary line");
 
     /// <summary>Creates the option for the share of the work to do.</summary>
     public static Option<Shard?> Shard(string description) => new("--shard")

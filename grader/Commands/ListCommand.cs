@@ -5,20 +5,17 @@ using Labs.Grader.Terminal;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs list [LAB]</c>: lists the labs, or a lab's parts and scenarios.</summary>
-internal static class ListCommand
+internal sealed class ListCommand(CommandContext context) : LabsCommand(context, "list", "Lists the labs, or the scenarios of one lab.")
 {
-    public static Command Make(CommandContext context)
+    private readonly Argument<string?> _lab = new("LAB") { Description = "A lab whose scenarios to list", Arity = ArgumentArity.ZeroOrOne };
+
+    protected override Symbol[] Symbols => [_lab];
+
+    protected override int Run(ParseResult parsed)
     {
-        var lab = new Argument<string?>("LAB") { Description = "A lab whose scenarios to list", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("list", "Lists the labs, or the scenarios of one lab.") { lab };
-        command.SetAction(parsed =>
-        {
-            var catalog = LabCatalog.Find(context);
-            var report = new ListReport(Screen.Open(context));
-            if (parsed.GetValue(lab) is { } name) report.Print(catalog.Open(name).Suite);
-            else report.Print([.. catalog.Labs().Select(catalog.LabOf)]);
-            return ExitStatus.Passed;
-        });
-        return command;
+        var report = new ListReport(Screen.Open(Context));
+        if (parsed.GetValue(_lab) is { } name) report.Print(Catalog.Open(name).Suite);
+        else report.Print([.. Catalog.Labs().Select(Catalog.LabOf)]);
+        return ExitStatus.Passed;
     }
 }

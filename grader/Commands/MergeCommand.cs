@@ -5,58 +5,31 @@ using Labs.Reporting;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs merge RESULT... --json FILE</c>: combines the results of several shares.</summary>
-internal static class MergeCommand
+internal sealed class MergeCommand(CommandContext context)
+    : LabsCommand(context, "merge", "Combines the results of 'grade --shard' into one, identical to a grading without shards.")
 {
-    public static Command Make(CommandContext context)
+    private readonly Argument<string[]> _files = new("RESULT")
     {
-        var files = new Argument<string[]>("RESULT")
-        {
-            Description = "The result files of all shards, in any order",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        var json = new Option<string>("--json")
-        {
-            HelpName = "FILE",
-            Description = "Write the combined result to this file",
-            Required = true,
-        };
-        var command = new Command("merge", "Combines the results of 'grade --shard' into one, identical to a grading without shards.")
-        {
-            files, json,
-        };
-        command.SetAction(parsed =>
-        {
-            var path = context.PathOf(parsed.GetRequiredValue(json));
-            OutputFile.Check(path);
-            var result = Merge([.. parsed.GetRequiredValue(files).Select(file => Read(context.PathOf(file)))]);
-            OutputFile.Write(path, stream => ResultFile.Write(stream, result));
-            context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {result.Score} of {result.MaxScore} points.");
-            return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
-        });
-        return command;
+        Description = "The result files of all shards, in any order",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<string> _json =
+        new("--json") { HelpName = "FILE", Description = "Write the combined result to this file", Required = true };
+
+    protected override Symbol[] Symbols => [_files, _json];
+
+    protected override int Run(ParseResult parsed)
+    {
+        var path = Context.PathOf(parsed.GetRequiredValue(_json));
+        OutputFile.Check(path);
+        LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
+        var result = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
+        OutputFile.Write(path, stream => ResultFile.Write(stream, result));
+        Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {result.Score} of {result.MaxScore} points.");
+        return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private static LabResult Merge(LabResult[] shards)
-    {
-        try
-        {
-            return ResultShards.Merge(shards);
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"the results can't be merged: {error.Message}");
-        }
-    }
-
-    private static LabResult Read(UserPath path)
-    {
-        try
-        {
-            return ResultReader.Read(InputFile.Read(path));
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{path} is {error.Message}");
-        }
-    }
+    private static LabResult Read(UserPath path) =>
+        InputException.OnFormatError($"{path} is ", () => ResultReader.Read(InputFile.Read(path)));
 }

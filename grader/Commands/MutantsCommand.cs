@@ -10,42 +10,31 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs mutants LAB</c>: tests a suite with solutions that have known bugs.</summary>
-internal sealed class MutantsCommand
+internal sealed class MutantsCommand(CommandContext context)
+    : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
     private const int TrialsMax = 100_000;
-    private const int JobsMax = 1024;
+    private const int BestMax = 1024;
 
-    private readonly Argument<string> _lab = Inputs.Lab();
-    private readonly Option<string?> _mutant = new("--mutant") { HelpName = "NAME|FILE", Description = "Only this mutant" };
-    private readonly Option<bool> _generated = new("--generated")
-    {
-        Description = "Use mutants that are generated from the reference; each runs only until it fails",
-    };
+    private readonly Argument<string> _labs = Inputs.Lab("; or several names, separated by commas");
+    private readonly Option<string?> _mutant = Inputs.Value("--mutant", "NAME|FILE", "Only this mutant");
+    private readonly Option<bool> _generated = Inputs.Flag(
+        "--generated", "Use mutants that are generated from the reference; each runs only until it fails");
 
-    private readonly Option<bool> _variants = new("--variants")
-    {
-        Description = "Use variants instead, which are correct and must pass each trial, and vacuous solutions, which must get no points",
-    };
+    private readonly Option<bool> _variants = Inputs.Flag(
+        "--variants", "Use variants instead, which are correct and must pass each trial, and vacuous solutions, which must get no points");
 
     private readonly Option<int?> _sample = Inputs.Count(
         "--sample", "Only this many mutants of each lab; all others must still apply", TrialsMax);
 
-    private readonly Option<string?> _sampleKey = new("--sample-key")
-    {
-        HelpName = "TEXT",
-        Description = "A text that decides which mutants are in the sample, such as a commit's hash",
-    };
+    private readonly Option<string?> _sampleKey = Inputs.Value(
+        "--sample-key", "TEXT", "A text that decides which mutants are in the sample, such as a commit's hash");
 
-    private readonly Option<bool> _untilDead = new("--until-dead")
-    {
-        Description = "Run each mutant only until it loses points, beginning with the scenario that its file names",
-    };
+    private readonly Option<bool> _untilDead = Inputs.Flag(
+        "--until-dead", "Run each mutant only until it loses points, beginning with the scenario that its file names");
 
-    private readonly Option<string?> _expect = new("--expect")
-    {
-        HelpName = "KIND",
-        Description = "Only mutants whose file expects this kind of failure, such as safety",
-    };
+    private readonly Option<string?> _expect = Inputs.Value(
+        "--expect", "KIND", "Only mutants whose file expects this kind of failure, such as safety");
 
     private readonly Option<string?> _part = Inputs.Part();
     private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
@@ -53,52 +42,38 @@ internal sealed class MutantsCommand
         "--trials", "The number of trials for each scenario (default: the number in lab.json)", TrialsMax);
 
     private readonly Option<int?> _best = Inputs.Count(
-        "--best", $"After {MutantPlan.FirstTrials} trials, run only the given number of scenarios: those in which the mutant fails most often", JobsMax);
+        "--best", $"After {MutantPlan.FirstTrials} trials, run only the given number of scenarios: those in which the mutant fails most often", BestMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one");
-    private readonly Option<int?> _jobs = Inputs.Count("--jobs", "The number of trials to run at the same time (default: one for each processor)", JobsMax);
+    private readonly Option<int?> _jobs = Inputs.Jobs();
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
-    private readonly Option<string?> _json = new("--json") { HelpName = "FILE", Description = $"Write the kill matrix to this file, in the schema {KillFile.Schema}" };
-    private readonly Option<string?> _write = new("--write")
-    {
-        HelpName = "DIR",
-        Description = "Write each mutant to this folder as a submission for grade and replay, and run nothing",
-    };
+    private readonly Option<string?> _json = Inputs.Value(
+        "--json", "FILE", $"Write the kill matrix to this file, in the schema {KillFile.Schema}");
+    private readonly Option<string?> _write = Inputs.Value(
+        "--write", "DIR", "Write each mutant to this folder as a submission for grade and replay, and run nothing");
 
-    private readonly Option<bool> _quiet = new("--quiet") { Description = "Print only the summary line" };
-    private readonly CommandContext _context;
+    private readonly Option<bool> _quiet = Inputs.Quiet();
 
-    private MutantsCommand(CommandContext context) => _context = context;
+    protected override Symbol[] Symbols =>
+    [
+        _labs, _mutant, _generated, _variants, _part, _scenario, _trials, _best, _seed, _jobs, _timeLimit, _json, _write, _quiet, _sample,
+        _sampleKey, _untilDead, _expect,
+    ];
 
-    public static Command Make(CommandContext context)
-    {
-        var mutants = new MutantsCommand(context);
-        var command = new Command("mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
-        {
-            mutants._lab, mutants._mutant, mutants._generated, mutants._variants, mutants._part, mutants._scenario, mutants._trials,
-            mutants._best, mutants._seed, mutants._jobs, mutants._timeLimit, mutants._json, mutants._write, mutants._quiet,
-            mutants._sample, mutants._sampleKey, mutants._untilDead, mutants._expect,
-        };
-        mutants._lab.Description += "; or several names, separated by commas";
-        command.SetAction(mutants.Run);
-        return command;
-    }
-
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
         RefuseTogether(parsed, _generated, _variants, _mutant, _expect);
         RefuseTogether(parsed, _untilDead, _variants);
         RefuseTogether(parsed, _untilDead, _best);
         if (parsed.GetValue(_sampleKey) is not null && parsed.GetValue(_sample) is null)
             throw new InputException($"{_sampleKey.Name} needs {_sample.Name} N");
-        string[] labs = parsed.GetRequiredValue(_lab).Split(',');
+        string[] labs = parsed.GetRequiredValue(_labs).Split(',');
         if (labs.Length > 1 && Inputs.FirstGiven(parsed, _mutant, _json, _write) is { } single)
             throw new InputException($"{single.Name} works with only one lab; run the command for each");
-        if (_context.PathOf(parsed.GetValue(_json)) is { } json) OutputFile.Check(json);
-        var catalog = LabCatalog.Find(_context);
-        List<BuiltSuite> suites = [.. labs.Select(catalog.Open)];
+        OutputOf(parsed, _json);
+        List<BuiltSuite> suites = [.. labs.Select(Catalog.Open)];
         // A failure in one lab doesn't stop the others.
-        var results = suites.ConvertAll(suite => Passes(parsed, catalog, suite));
+        var results = suites.ConvertAll(suite => Passes(parsed, suite));
         return results.TrueForAll(passes => passes) ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
@@ -108,16 +83,16 @@ internal sealed class MutantsCommand
             throw new InputException($"{one.Name} and {other.Name} can't be combined; use one of them");
     }
 
-    private bool Passes(ParseResult parsed, LabCatalog catalog, BuiltSuite suite)
+    private bool Passes(ParseResult parsed, BuiltSuite suite)
     {
         var (isGenerated, areVariants) = (parsed.GetValue(_generated), parsed.GetValue(_variants));
         string lab = suite.Suite.Lab.Name;
-        var bank = MutantBank.Open(catalog, suite.Suite.Lab);
-        var folder = _context.PathOf(parsed.GetValue(_write));
-        var report = new MutantsReport(Screen.Open(_context), areVariants, parsed.GetValue(_quiet));
+        var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
+        var folder = PathOf(parsed, _write);
+        var report = new MutantsReport(Screen.Open(Context), areVariants, parsed.GetValue(_quiet));
         var mutants = isGenerated ? GeneratedMutants.Of(bank.Reference)
             : areVariants ? bank.Variants()
-            : Choose(bank, _context.PathOf(parsed.GetValue(_mutant)), folder is not null);
+            : Choose(bank, PathOf(parsed, _mutant), folder is not null);
         if (isGenerated && folder is null) mutants = Sift(bank, mutants, report);
         if (parsed.GetValue(_expect) is { } expected) mutants = Expecting(mutants, expected);
         if (parsed.GetValue(_sample) is { } count) mutants = MutantSample.Of(mutants, count, parsed.GetValue(_sampleKey) ?? "");
@@ -130,8 +105,8 @@ internal sealed class MutantsCommand
         string kind = areVariants ? "solution" : "mutant";
         var watch = Stopwatch.StartNew();
         var plan = Plan(parsed, suite.Suite, stopsAtDeath: isGenerated || parsed.GetValue(_untilDead));
-        var compiler = new MutantCompiler(suite, catalog, hasRules: areVariants);
-        var compiled = isGenerated ? compiler.Some(mutants, _context.Cancel) : compiler.All(mutants, kind, _context.Cancel);
+        var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants);
+        var compiled = isGenerated ? compiler.Some(mutants, Context.Cancel) : compiler.All(mutants, kind, Context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
         var matrix = RunAll(parsed, plan, compiled, report, kind);
         if (areVariants)
@@ -146,7 +121,7 @@ internal sealed class MutantsCommand
             report.PrintSummary(matrix, lab, watch.Elapsed);
         }
 
-        if (_context.PathOf(parsed.GetValue(_json)) is { } file)
+        if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, lab, plan.BaseSeed, matrix, isComplete: !plan.StopsAtDeath));
         return areVariants ? matrix.Results.All(result => result.Unexpected.Count == 0) : matrix.Survivors.Count == 0;
     }
@@ -166,7 +141,7 @@ internal sealed class MutantsCommand
         report.PrintDetail(
             $"{Quantity.Count(compiled.Length, kind)}, {plan.Scenarios.Count:N0} scenarios, {plan.TrialsOfAll:N0} trials for each, "
             + $"base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, () => runner.Run(compiled, report.Tried, Finish, _context.Cancel));
+        report.Watch(plan.TrialsOfAll * compiled.Length, () => runner.Run(compiled, report.Tried, Finish, Context.Cancel));
         return new KillMatrix(plan.Scenarios, results);
 
         void Finish(int index, MutantResult result)
@@ -203,14 +178,8 @@ internal sealed class MutantsCommand
         {
             // The name of a generated mutant is a line of code, which can't be a folder's name.
             string name = areGenerated ? $"{i:0000}" : mutants[i].Name;
-            foreach (var file in mutants[i].Files)
-            {
-                var path = folder.Combine(name, file.Path);
-                OutputFile.CreateFolder(path.Folder());
-                OutputFile.Write(path, stream => stream.Write(file.Content));
-            }
-
-            _context.Print($"{folder.Combine(name)}: {mutants[i].Name}");
+            OutputFile.WriteAll(folder.Combine(name), mutants[i].Files);
+            Context.Print($"{folder.Combine(name)}: {mutants[i].Name}");
         }
     }
 }

@@ -11,9 +11,6 @@ namespace Labs.Grader.Commands;
 /// <param name="Scenario">Its scenario.</param>
 internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
-    /// <summary>Creates the option.</summary>
-    public static Option<string?> Option(string description) => new("--plan") { HelpName = "FILE", Description = description };
-
     /// <summary>Demands the options that name a trial, unless a file names it.</summary>
     public static void RequireTrial(CommandResult result, Option[] files, params Option[] needed)
     {
@@ -35,16 +32,7 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
         if (context.PathOf(parsed.GetValue(option)) is not { } path) return null;
         if (Inputs.FirstGiven(parsed, replaced) is { } other)
             throw new InputException($"a plan names its own scenario and seed; remove {other.Name}, or change the plan");
-        PlanFile plan;
-        try
-        {
-            plan = PlanFile.Read(InputFile.ReadText(path));
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{path}, {error.Message}");
-        }
-
+        var plan = InputException.OnFormatError($"{path}, ", () => PlanFile.Read(InputFile.ReadText(path)));
         if (plan.Lab != scenarios.Lab) throw new InputException($"{path} is a plan of {plan.Lab}, not {scenarios.Lab}; name that lab");
         var scenario = scenarios.Find(plan.Scenario);
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");

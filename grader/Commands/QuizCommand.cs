@@ -12,71 +12,45 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs quiz LAB [DIR]</c>: asks questions about runs of a student's own code, on paper or in the terminal.</summary>
-internal sealed class QuizCommand
+internal sealed class QuizCommand(CommandContext context) : LabsCommand(
+    context, "quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Argument<string?> _class = new("DIR")
     {
         Arity = ArgumentArity.ZeroOrOne,
         Description = "The submissions of the class, as for 'labs batch'; without it, you practise with your own solution",
     };
 
-    private readonly Option<string?> _out = new("--out")
-    {
-        HelpName = "DIR",
-        Description = "The folder for the sheets and keys; it must be new or empty",
-    };
+    private readonly Option<string?> _out = Inputs.Value("--out", "DIR", "The folder for the sheets and keys; it must be new or empty");
+    private readonly Option<string?> _seedSecret = Inputs.Value(
+        "--seed-secret", "FILE", "Derive the questions of a class from the secret in this file; the same secret gives the same sheets");
 
-    private readonly Option<string?> _seedSecret = new("--seed-secret")
-    {
-        HelpName = "FILE",
-        Description = "Derive the questions of a class from the secret in this file; the same secret gives the same sheets",
-    };
-
-    private readonly Option<bool> _resume = Inputs.Resume("Continue with a folder: make the sheets that are missing, or whose submission has changed");
+    private readonly Option<bool> _resume = Inputs.Flag(
+        "--resume", "Continue with a folder: make the sheets that are missing, or whose submission has changed");
     private readonly ClassOptions _classOptions = new();
-    private readonly Option<string?> _gradeFile = new("--grade-file")
-    {
-        HelpName = "FILE",
-        Description = "A grade file from Canvas, Moodle, Blackboard or Brightspace, which adds ids to the roster, or is the roster",
-    };
+    private readonly Option<string?> _gradeFile = Inputs.Value(
+        "--grade-file",
+        "FILE",
+        "A grade file from Canvas, Moodle, Blackboard or Brightspace, which adds ids to the roster, or is the roster");
 
-    private readonly Option<int?> _jobs = Inputs.Count(
-        "--jobs", "The number of sheets to make at the same time (default: one for each processor)", 1024);
+    private readonly Option<int?> _jobs = Inputs.Jobs("sheets to make");
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
     private readonly Option<string?> _part = Inputs.Part();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<ulong?> _seed = Inputs.Seed("Practise with the questions of this seed (default: new questions)");
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly CommandContext _context;
-
-    private QuizCommand(CommandContext context) => _context = context;
 
     private Option[] OptionsOfClass => [_out, _seedSecret, _resume, .. _classOptions.All, _gradeFile, _jobs, _requireIsolation];
 
-    public static Command Make(CommandContext context)
-    {
-        var quiz = new QuizCommand(context);
-        var command = new Command("quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")
-        {
-            quiz._lab, quiz._class,
-        };
-        foreach (var option in quiz.OptionsOfClass.Concat([quiz._part, quiz._withReference, quiz._seed, quiz._submission]))
-            command.Add(option);
-        command.SetAction(quiz.Run);
-        return command;
-    }
+    protected override Symbol[] Symbols => [LabArgument, _class, .. OptionsOfClass, _part, ReferenceOption, _seed, SubmissionOption];
 
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
-        var download = _context.PathOf(parsed.GetValue(_class));
+        var download = Context.PathOf(parsed.GetValue(_class));
         if (download is null && Inputs.FirstGiven(parsed, OptionsOfClass) is { } forClass)
             throw new InputException($"{forClass.Name} is for a class; name its folder or download after the lab");
-        if (download is not null && Inputs.FirstGiven(parsed, _seed, _submission) is { } forPractice)
+        if (download is not null && Inputs.FirstGiven(parsed, _seed, SubmissionOption) is { } forPractice)
             throw new InputException($"{forPractice.Name} is for practice, and can't be combined with a class; remove it");
-        var catalog = LabCatalog.Find(_context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var suite = OpenLab(parsed);
+        var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
         Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, pattern: null).Where(scenario => scenario.IsSearch)];
@@ -89,9 +63,9 @@ internal sealed class QuizCommand
 
     private int Practise(BuiltSuite suite, SubmissionChoice choice, Scenario[] searches, ulong seed)
     {
-        var dialogue = Dialogue.On(_context);
+        var dialogue = Dialogue.On(Context);
         dialogue.Say($"Making questions from runs of your code. To repeat this quiz, add --seed {Seeds.Format(seed)}.");
-        var questions = Runner.Use(suite, choice, runner => Quiz.Make(runner, searches, seed), _context);
+        var questions = Runner.Use(suite, choice, runner => Quiz.Make(runner, searches, seed), Context);
         int right = Practice.Run(dialogue, questions);
         dialogue.Say($"\nRight answers: {right} of {questions.Count}.");
         return right == questions.Count ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -100,11 +74,11 @@ internal sealed class QuizCommand
     private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice course, Scenario[] searches)
     {
         var lab = suite.Suite.Lab;
-        var path = _context.PathOf(parsed.GetValue(_out)) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
+        var path = PathOf(parsed, _out) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
         var secret = SeedSecret.Read(
-            _context.PathOf(parsed.GetValue(_seedSecret)) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
+            PathOf(parsed, _seedSecret) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
             lab.Name);
-        SeedSecret.WarnIfReadable(_context.PathOf(parsed.GetValue(_seedSecret)), _context.Error);
+        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
         var results = new ResultsFolder(path);
         var import = Import(parsed, download, results, course, lab);
         var quiz = new ClassQuiz
@@ -118,18 +92,18 @@ internal sealed class QuizCommand
         };
         var folder = new QuizFolder(path, lab);
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
-        foreach (string line in import.Facts().Concat(import.Warnings())) _context.Print(PlainText.Lines(line));
+        foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
         ReportCases(import, results);
         import.Listing.Unpacker.Write();
 
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
-        _context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
-        quiz.Write(folder, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Finished, _context.Cancel);
+        Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
+        quiz.Write(folder, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Finished, Context.Cancel);
         foreach (var (student, reason) in quiz.Failed)
-            _context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
+            Context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
         int kept = done - made - quiz.Failed.Count;
-        _context.Print($"Wrote {Count(made, "sheet")}" + (empty > 0 ? $" ({empty:N0} without questions)" : "")
+        Context.Print($"Wrote {Count(made, "sheet")}" + (empty > 0 ? $" ({empty:N0} without questions)" : "")
             + (kept > 0 ? $", and kept {kept:N0}." : ".")
             + (made + kept > 0 ? $" Print {path.Combine(QuizFolder.PrintName)}, and keep {path.Combine("keys")} to yourself." : ""));
         if (!quiz.Failed.IsEmpty) return ExitStatus.GraderFailed;
@@ -143,7 +117,7 @@ internal sealed class QuizCommand
                 if (sheet is null) return;
                 (made, empty) = (made + 1, empty + (sheet.Questions.Count == 0 ? 1 : 0));
                 string outcome = sheet.Questions.Count == 0 ? $"no questions: {sheet.Problem}" : Count(sheet.Questions.Count, "question");
-                _context.Print($"[{done}/{quiz.Students.Count}] {PlainText.Line(sheet.Student.Label)}: {outcome}");
+                Context.Print($"[{done}/{quiz.Students.Count}] {PlainText.Line(sheet.Student.Label)}: {outcome}");
             }
         }
     }
@@ -151,7 +125,7 @@ internal sealed class QuizCommand
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
         var settings = _classOptions.Read(
-            parsed, _context, _context.PathOf(parsed.GetValue(_gradeFile)) is { } file ? [file] : []);
+            parsed, Context, PathOf(parsed, _gradeFile) is { } file ? [file] : []);
         settings = settings.For(course.Catalog, lab, course.WithReference) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }
@@ -162,9 +136,9 @@ internal sealed class QuizCommand
         if (cases.Count == 0) return;
         var questions = cases.SelectMany(one => one.Submissions, (one, student) => (student.Name, one.Problem));
         if (import.Settings.Decisions.With(questions) is { } decisions) results.Write(Decisions.FileName, decisions);
-        _context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
-        foreach (var one in cases) _context.Print($"  {PlainText.Line(one.Problem)}.");
-        _context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
+        Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
+        foreach (var one in cases) Context.Print($"  {PlainText.Line(one.Problem)}.");
+        Context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
             + "write the login beside each submission that counts, or 'ignore'. Then repeat the command with --resume.");
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -9,50 +10,25 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs replay LAB</c>: runs one trial again and prints its events.</summary>
-internal sealed class ReplayCommand
+internal sealed class ReplayCommand(CommandContext context) : LabsCommand(context, "replay", "Repeats one trial and shows its events.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab();
-    private readonly Option<string> _scenario = Inputs.ScenarioName("The scenario's name (default: the one in the schedule)");
+    private readonly Option<string?> _scenario = Inputs.ScenarioName("The scenario's name (default: the one in the schedule)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the schedule)");
     private readonly Option<string?> _release = Inputs.Release();
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
-    private readonly Option<string?> _schedule = new("--schedule")
-    {
-        HelpName = "FILE",
-        Description = "Inject only the faults listed in this file, which 'labs shrink' wrote",
-    };
+    private readonly Option<string?> _schedule = Inputs.Value(
+        "--schedule", "FILE", "Inject only the faults listed in this file, which 'labs shrink' wrote");
 
-    private readonly Option<string?> _plan = PlanInput.Option("Run the steps of a search in this file, which you can edit");
-    private readonly Option<string?> _trace = new("--trace") { HelpName = "FILE", Description = "Write the events to this file, one JSON object on each line" };
+    private readonly Option<string?> _plan = Inputs.Value("--plan", "FILE", "Run the steps of a search in this file, which you can edit");
+    private readonly Option<string?> _trace = Inputs.Value(
+        "--trace", "FILE", "Write the events to this file, one JSON object on each line");
     private readonly Option<string?> _html = Inputs.Html();
-    private readonly Option<string?> _server = new("--server")
-    {
-        HelpName = "0,2",
-        Description = "Print only the events of these servers, and faults",
-    };
-
+    private readonly Option<string?> _server = Inputs.Value("--server", "0,2", "Print only the events of these servers, and faults");
     private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
-    private readonly CommandContext _context;
 
-    private ReplayCommand(CommandContext context)
-    {
-        _context = context;
-        _scenario.Required = false;
-    }
+    protected override Symbol[] Symbols =>
+        [LabArgument, _scenario, _seed, _release, SubmissionOption, ReferenceOption, _schedule, _plan, _trace, _html, _server, _last];
 
-    public static Command Make(CommandContext context)
-    {
-        var replay = new ReplayCommand(context);
-        var command = new Command("replay", "Repeats one trial and shows its events.")
-        {
-            replay._lab, replay._scenario, replay._seed, replay._release, replay._submission, replay._withReference,
-            replay._schedule, replay._plan, replay._trace, replay._html, replay._server, replay._last,
-        };
-        command.Validators.Add(result => PlanInput.RequireTrial(result, [replay._schedule, replay._plan], replay._scenario, replay._seed));
-        command.SetAction(replay.Run);
-        return command;
-    }
+    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_schedule, _plan], _scenario, _seed);
 
     private static (string Name, object? Value)[] Fields(TraceEvent happened, LoadedSubmission submission) =>
     [
@@ -62,44 +38,39 @@ internal sealed class ReplayCommand
         ("source", happened.Source is { } line ? submission.FromHere(line.ToString()) : null),
     ];
 
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
-        var trace = _context.PathOf(parsed.GetValue(_trace));
-        if (trace is not null) OutputFile.Check(trace);
-        var html = _context.PathOf(parsed.GetValue(_html));
-        if (html is not null) OutputFile.Check(html);
-        var catalog = LabCatalog.Find(_context);
-        var scenarios = new ScenarioSource(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), _context.Cancel);
-        var plan = PlanInput.Read(parsed, _context, _plan, scenarios, _scenario, _seed, _schedule);
-        var schedule = _context.PathOf(parsed.GetValue(_schedule)) is { } file
+        var (trace, html) = (OutputOf(parsed, _trace), OutputOf(parsed, _html));
+        var scenarios = new ScenarioSource(Catalog, OpenLab(parsed), Context.Cancel);
+        var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed, _schedule);
+        var schedule = PathOf(parsed, _schedule) is { } file
             ? ScheduleInput.Read(file, scenarios, parsed.GetValue(_scenario), parsed.GetValue(_seed))
             : null;
         var attempt = plan?.Plan.Attempt ?? schedule?.Attempt;
-        string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? parsed.GetRequiredValue(_scenario);
+        string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
         ulong seed = attempt?.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
-        var submission = scenarios.Load(choice);
+        var submission = scenarios.Load(ChoiceOf(parsed));
 
         // Runs the trial as it was graded, then in another process with events. The result must be the same.
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        var graded = pool.RunAlone(submission.Job, order, _context.Cancel);
+        var graded = pool.RunAlone(submission.Job, order, Context.Cancel);
         plan?.Check(graded);
         order = order with { KeepTrace = true, Schedule = order.Schedule ?? Schedule.Everything };
         // A trial that the grader had to end has no events.
-        var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, _context.Cancel);
+        var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, Context.Cancel);
 
         var report = new ReplayReport(
-            _context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
+            Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
         report.Print(scenario, graded, traced);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
         {
             IsPlan = plan is not null,
-        }.Doubt(graded, CourseRelease.Of(catalog.Root));
+        }.Doubt(graded, CourseRelease.Of(Catalog.Root));
         if (plan is not null) report.PrintUnreached(graded);
         if (schedule is not null) report.PrintComparison(schedule, graded, isOtherRelease: doubt is not null);
-        if (doubt is not null) _context.Print($"\n{doubt}");
+        if (doubt is not null) Context.Print($"\n{doubt}");
         if (trace is not null)
             OutputFile.Write(trace, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
                 (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
@@ -109,11 +80,11 @@ internal sealed class ReplayCommand
                 ? submission.Replay.Plan(plan.Path.Shown)
                 : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
             var page = new RunPage(scenario.Title, traced) { Replays = [again], PathFor = submission.FromHere };
-            OutputFile.Write(html, (page with { SourceFolder = _context.Folder }).Write);
+            OutputFile.Write(html, (page with { SourceFolder = Context.Folder }).Write);
             report.PrintPicture(html.Shown);
         }
 
-        new ShownTrials(catalog.Root).Show(ShownTrial.Of(scenarios.Lab, scenario, traced, attempt) with { Picture = html?.Full });
+        new ShownTrials(Catalog.Root).Show(ShownTrial.Of(scenarios.Lab, scenario, traced, attempt) with { Picture = html?.Full });
         bool isSame = graded.Verdict == traced.Verdict && graded.Run.TraceHash == traced.Run.TraceHash;
         if (graded.Verdict != Verdict.Passed || !isSame) return ExitStatus.PointsLost;
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;

@@ -63,5 +63,5 @@ internal sealed class ReportFiles(CommandContext context)
     private ClassroomSubmission Submission(LabResult result) =>
         ClassroomSubmission.Read(context.Variable, result.Lab, result.Submission, DateTimeOffset.UtcNow);
 
-    private static Option<string?> Option(string name, string description) => new(name) { HelpName = "FILE", Description = description };
+    private static Option<string?> Option(string name, string description) => Inputs.Value(name, "FILE", description);
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using Labs.Grader.Grading;
 using Labs.Grader.Running;
 using Labs.Grader.Submissions;
@@ -15,16 +16,13 @@ internal sealed partial class RunCommand
 {
     private const int WorkersDefault = 4;
 
-    private readonly Option<string?> _input = new("--input")
-    {
-        HelpName = "DIR",
-        Description = "Let workers work on copies of this folder's text files, while some of them are killed",
-    };
+    private readonly Option<string?> _input = Inputs.Value(
+        "--input", "DIR", "Let workers work on copies of this folder's text files, while some of them are killed");
 
     private readonly Option<int?> _workers = Inputs.Count("--workers", "The number of workers for --input (default: 4)", 32);
-    private readonly Option<string?> _output = new("--output") { HelpName = "DIR", Description = "Put the output of --input into this folder" };
+    private readonly Option<string?> _output = Inputs.Value("--output", "DIR", "Put the output of --input into this folder");
 
-    private int RunJob(ParseResult parsed, LabCatalog catalog, BuiltSuite suite, UserPath input)
+    private int RunJob(ParseResult parsed, BuiltSuite suite, UserPath input)
     {
         string lab = suite.Suite.Lab.Name;
         var deployment = BuiltSuite.LoadJobDeployment(suite.Files) ?? throw new InputException($"{lab} does not work on files; leave out --input");
@@ -37,23 +35,22 @@ internal sealed partial class RunCommand
         if (expected.Keys.FirstOrDefault(folder.Inputs.ContainsKey) is { } taken)
             throw new InputException($"{input} contains '{taken}', which is the name of an output file; use a folder without old output");
 
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
-        var submission = LoadedSubmission.Load(suite, choice, _context.Cancel, isSimulated: false);
+        var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed), Context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
-        _context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
+        Context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
         foreach (string name in folder.Skipped)
-            _context.Print($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
-        using var run = new JobRun(suite.Files, submission, folder, workers, _context.Print);
-        string? failure = run.Run(_context.Cancel) ?? Difference(expected, folder);
+            Context.Print($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
+        using var run = new JobRun(suite.Files, submission, folder, workers, Context.Print);
+        string? failure = run.Run(Context.Cancel) ?? Difference(expected, folder);
         string time = string.Create(CultureInfo.InvariantCulture, $"{run.Elapsed.TotalSeconds:0.0} s and {Quantity.Count(run.Kills, "kill")}");
         if (failure is not null)
         {
-            _context.Print($"FAILED after {time}: {failure}");
+            Context.Print($"FAILED after {time}: {failure}");
             return ExitStatus.PointsLost;
         }
 
-        _context.Print($"OK: after {time}, the output matches a sequential run.");
-        SaveOutput(_context.PathOf(parsed.GetValue(_output)), folder, [.. expected.Keys]);
+        Context.Print($"OK: after {time}, the output matches a sequential run.");
+        SaveOutput(PathOf(parsed, _output), folder, [.. expected.Keys]);
         return ExitStatus.Passed;
     }
 
@@ -72,11 +69,11 @@ internal sealed partial class RunCommand
     {
         if (target is null)
         {
-            _context.Print("To keep the output, add --output DIR.");
+            Context.Print("To keep the output, add --output DIR.");
             return;
         }
 
-        folder.CopyTo(target, names);
-        _context.Print($"The {names.Count} output files are in {target}.");
+        OutputFile.WriteAll(target, names.Select(name => new SourceFile(name, Encoding.UTF8.GetBytes(folder.Read(name)!))));
+        Context.Print($"The {names.Count} output files are in {target}.");
     }
 }

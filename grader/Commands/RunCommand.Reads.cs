@@ -11,11 +11,8 @@ internal sealed partial class RunCommand
     private readonly Option<int?> _gets =
         Inputs.Count("--gets", "The percentage of gets among the operations of the load test (default: about half)", 100, min: 0);
 
-    private readonly Option<string?> _reads = new("--reads")
-    {
-        HelpName = "MODES",
-        Description = "How servers answer gets, if the lab has several ways; with a list, run a load test of each and compare them",
-    };
+    private readonly Option<string?> _reads = Inputs.Value(
+        "--reads", "MODES", "How servers answer gets, if the lab has several ways; with a list, run a load test of each and compare them");
 
     private string[] ReadModes(ParseResult parsed, string lab, Deployment deployment)
     {
@@ -39,15 +36,15 @@ internal sealed partial class RunCommand
             var (status, result) = Load(request with { Reads = mode, Required = modes }, plan, disks, json: null);
             if (status != ExitStatus.Passed) return status;
             results.Add((mode, result));
-            _context.Print("");
+            Context.Print("");
         }
 
         var rates = results.GroupBy(one => one.Mode, one => one.Result, StringComparer.Ordinal)
             .Select(all => (Mode: all.Key, Rate: all.Sum(result => result.Operations) / all.Sum(result => result.Time.TotalSeconds)))
             .ToList();
-        _context.Print($"{"reads",-8}{"operations a second",21}{"ratio",8}");
+        Context.Print($"{"reads",-8}{"operations a second",21}{"ratio",8}");
         foreach (var (mode, rate) in rates)
-            _context.Print(string.Create(CultureInfo.InvariantCulture, $"{mode,-8}{rate,21:N0}{rate / rates[0].Rate,8:0.00}"));
+            Context.Print(string.Create(CultureInfo.InvariantCulture, $"{mode,-8}{rate,21:N0}{rate / rates[0].Rate,8:0.00}"));
         return ExitStatus.Passed;
     }
 }

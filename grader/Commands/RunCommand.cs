@@ -11,7 +11,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs run LAB</c>: runs a submission as a real service, with a prompt or under load.</summary>
-internal sealed partial class RunCommand
+internal sealed partial class RunCommand(CommandContext context)
+    : LabsCommand(context, "run", "Runs a submission as real processes, with a prompt or with a load test.")
 {
     private const int PromptClients = 8;
     private const int LoadClientsDefault = 10;
@@ -21,76 +22,49 @@ internal sealed partial class RunCommand
 
     private static readonly TimeSpan DurationDefault = TimeSpan.FromSeconds(10);
 
-    private readonly Argument<string> _lab = Inputs.Lab();
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
     private readonly Option<int?> _servers = Inputs.Count("--servers", "The number of servers (default: 3, or what the lab needs)", 9);
-    private readonly Option<string?> _data = new("--data") { HelpName = "DIR", Description = "Keep the servers' disks in this folder for the next run" };
+    private readonly Option<string?> _data = Inputs.Value("--data", "DIR", "Keep the servers' disks in this folder for the next run");
     private readonly Option<int?> _clients =
         Inputs.Count("--clients", "Run a load test with this number of clients instead of the prompt (default: 10)", 100);
 
     private readonly Option<TimeSpan?> _duration = Inputs.Duration("--duration", "The duration of the load test, such as 60s or 5m (default: 10s)");
-    private readonly Option<string?> _faults = new("--faults")
-    {
-        HelpName = "kill,pause,cut,members",
-        Description = "Inject faults of these kinds into the servers during the load test",
-    };
+    private readonly Option<string?> _faults = Inputs.Value(
+        "--faults", "kill,pause,cut,members", "Inject faults of these kinds into the servers during the load test");
 
-    private readonly Option<string?> _history = new("--history")
-    {
-        HelpName = "FILE",
-        Description = "Write the clients' history of the load test to this file; 'labs history' checks it",
-    };
+    private readonly Option<string?> _history = Inputs.Value(
+        "--history", "FILE", "Write the clients' history of the load test to this file; 'labs history' checks it");
 
-    private readonly Option<string?> _json = new("--json")
-    {
-        HelpName = "FILE",
-        Description = "Write the figures of the load test to this file, for scripts",
-    };
-
-    private readonly Option<string?> _scenario = new("--scenario")
-    {
-        HelpName = "NAME",
-        Description = "Run a scenario of the suite on the real servers; only wrong answers count, not how long something takes",
-    };
+    private readonly Option<string?> _json = Inputs.Value("--json", "FILE", "Write the figures of the load test to this file, for scripts");
+    private readonly Option<string?> _scenario = Inputs.Value(
+        "--scenario", "NAME", "Run a scenario of the suite on the real servers; only wrong answers count, not how long something takes");
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The seed from which the scenario draws its faults; 'random' draws one");
-    private readonly CommandContext _context;
 
-    private RunCommand(CommandContext context) => _context = context;
+    protected override Symbol[] Symbols =>
+    [
+        LabArgument, SubmissionOption, ReferenceOption, _servers, _data, _clients, _duration, _faults, _history, _json, _gets, _reads,
+        _scenario, _seed, _input, _workers, _output,
+    ];
 
-    public static Command Make(CommandContext context)
+    protected override int Run(ParseResult parsed)
     {
-        var run = new RunCommand(context);
-        var command = new Command("run", "Runs a submission as real processes, with a prompt or with a load test.")
-        {
-            run._lab, run._submission, run._withReference, run._servers, run._data, run._clients, run._duration, run._faults, run._history,
-            run._json, run._gets, run._reads, run._scenario, run._seed, run._input, run._workers, run._output,
-        };
-        command.SetAction(run.Run);
-        return command;
-    }
-
-    private int Run(ParseResult parsed)
-    {
-        var catalog = LabCatalog.Find(_context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        if (_context.PathOf(parsed.GetValue(_input)) is { } input) return RunJob(parsed, catalog, suite, input);
+        var suite = OpenLab(parsed);
+        if (PathOf(parsed, _input) is { } input) return RunJob(parsed, suite, input);
         if (Inputs.FirstGiven(parsed, _workers, _output) is { } jobOption)
             throw new InputException($"{jobOption.Name} needs --input, the folder with the files that the workers read");
-        var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(catalog, suite));
-        if (parsed.GetValue(_scenario) is { } name) return RunScenario(parsed, catalog, suite, deployment, name);
+        var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(suite));
+        if (parsed.GetValue(_scenario) is { } name) return RunScenario(parsed, suite, deployment, name);
         if (parsed.GetResult(_seed) is not null) throw new InputException("--seed needs --scenario: only a scenario draws its faults from a seed");
         int servers = Servers(parsed, suite.Suite.Lab.Name, deployment);
         string[] modes = ReadModes(parsed, suite.Suite.Lab.Name, deployment);
         bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, _clients, _duration, _faults, _history, _json, _gets) is not null;
         var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
-        using var disks = DiskFolder.Open(_context.PathOf(parsed.GetValue(_data)), suite.Suite.Lab.Name, servers);
+        var choice = ChoiceOf(parsed);
+        using var disks = DiskFolder.Open(PathOf(parsed, _data), suite.Suite.Lab.Name, servers);
         var request = new RunRequest(
             suite,
             deployment,
-            LoadedSubmission.Load(suite, choice, _context.Cancel, isSimulated: false),
+            LoadedSubmission.Load(suite, choice, Context.Cancel, isSimulated: false),
             servers,
             plan is null ? PromptClients : parsed.GetValue(_clients) ?? LoadClientsDefault)
         {
@@ -99,8 +73,8 @@ internal sealed partial class RunCommand
             Required = modes,
         };
         if (modes.Length > 1) return CompareReads(request, plan!, modes);
-        if (plan is not null) return Load(request, plan, disks, _context.PathOf(parsed.GetValue(_json))).Status;
-        using var prompt = new Prompt(request, disks, _context);
+        if (plan is not null) return Load(request, plan, disks, PathOf(parsed, _json)).Status;
+        using var prompt = new Prompt(request, disks, Context);
         return prompt.Run();
     }
 
@@ -110,21 +84,21 @@ internal sealed partial class RunCommand
         && (plan is null || plan.Faults.Contains(FaultKind.Members)
             || Enumerable.Range(servers, servers).Select(Deployment.ServerAddress).Any(disks.Has));
 
-    private int RunScenario(ParseResult parsed, LabCatalog catalog, BuiltSuite suite, Deployment deployment, string name)
+    private int RunScenario(ParseResult parsed, BuiltSuite suite, Deployment deployment, string name)
     {
         if (Inputs.FirstGiven(parsed, _servers, _data, _clients, _duration, _faults, _history, _json, _gets, _reads) is { } other)
             throw new InputException($"{other.Name} can't be used with --scenario: the scenario says what happens");
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
             throw new InputException(OnlySimulated(suite.Suite.Lab.Name, scenario.Name, deployment));
-        var choice = new SubmissionChoice(catalog, _context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
+        var choice = ChoiceOf(parsed);
         using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
-            suite, deployment, LoadedSubmission.Load(suite, choice, _context.Cancel), scenario.Servers, ScenarioClients);
-        using var service = new RunningService(request, disks, _context.Print, _ => { }, (_, _) => { }, _context.Cancel);
+            suite, deployment, LoadedSubmission.Load(suite, choice, Context.Cancel), scenario.Servers, ScenarioClients);
+        using var service = new RunningService(request, disks, Context.Print, _ => { }, (_, _) => { }, Context.Cancel);
         ulong seed = parsed.GetValue(_seed) ?? 1;
-        var result = new RealRun(deployment, service).Run(scenario, seed, _context.Cancel);
-        _context.Cancel.ThrowIfCancellationRequested();
+        var result = new RealRun(deployment, service).Run(scenario, seed, Context.Cancel);
+        Context.Cancel.ThrowIfCancellationRequested();
         var (word, status) = result.Verdict switch
         {
             Verdict.Passed => ("OK", ExitStatus.Passed),
@@ -132,9 +106,9 @@ internal sealed partial class RunCommand
             _ => ("UNDECIDED", ExitStatus.Undecided),
         };
         string? reason = result.Run.Failure?.Reason ?? result.Run.Inconclusive;
-        _context.Print(
+        Context.Print(
             $"{word}: {scenario.Title}, seed {Seeds.Format(seed)}, on {scenario.Servers} real servers, in {result.Run.VirtualTime.TotalSeconds:0.0} s");
-        if (reason is not null) _context.Print($"  {PlainText.Line(reason)}");
+        if (reason is not null) Context.Print($"  {PlainText.Line(reason)}");
         return status;
     }
 
@@ -145,7 +119,7 @@ internal sealed partial class RunCommand
     private (int Status, LoadResult Result) Load(RunRequest request, LoadPlan plan, DiskFolder disks, UserPath? json)
     {
         var path = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
-        var report = new LoadReport(Screen.Open(_context), request, plan);
+        var report = new LoadReport(Screen.Open(Context), request, plan);
         var result = Load(request, plan, disks, report, path);
         return (Judge(request, plan, disks, json, path, report, result), result);
     }
@@ -165,10 +139,10 @@ internal sealed partial class RunCommand
         if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
         int status = result.Failure is null ? verdict : Fail(result);
         if (status != ExitStatus.PointsLost) return status;
-        if (plan.History is null) _context.Print($"The history is in {path = disks.Keep(path)}.");
+        if (plan.History is null) Context.Print($"The history is in {path = disks.Keep(path)}.");
         if (request.Deployment.Model is SequentialModel)
-            _context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
-        foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) _context.Print(line);
+            Context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
+        foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) Context.Print(line);
         return status;
     }
 
@@ -177,12 +151,12 @@ internal sealed partial class RunCommand
     {
         try
         {
-            var history = HistoryText.Read(path, _context.Cancel);
-            return HistoryModel.Of(request.Deployment.Model).Check(history, null, TimeLimits.History, _context);
+            var history = HistoryText.Read(path, Context.Cancel);
+            return HistoryModel.Of(request.Deployment.Model).Check(history, null, TimeLimits.History, Context);
         }
         catch (InputException error)
         {
-            _context.Print($"UNKNOWN: {error.Message}");
+            Context.Print($"UNKNOWN: {error.Message}");
             return ExitStatus.Undecided;
         }
     }
@@ -190,7 +164,7 @@ internal sealed partial class RunCommand
     // The stack trace was already printed.
     private int Fail(LoadResult result)
     {
-        _context.Print($"FAILED: {result.Failure!.Split('\n')[0]}");
+        Context.Print($"FAILED: {result.Failure!.Split('\n')[0]}");
         return ExitStatus.PointsLost;
     }
 
@@ -198,13 +172,13 @@ internal sealed partial class RunCommand
     {
         using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
         return report.Watch(
-            record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(_context.Cancel));
+            record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(Context.Cancel));
     }
 
     private LoadPlan Plan(ParseResult parsed, string lab, Deployment deployment)
     {
-        var (history, json) = (_context.PathOf(parsed.GetValue(_history)), _context.PathOf(parsed.GetValue(_json)));
-        foreach (var file in new[] { history, json }.OfType<UserPath>()) OutputFile.Check(file);
+        var history = OutputOf(parsed, _history);
+        OutputOf(parsed, _json);
         return new LoadPlan(
             parsed.GetValue(_duration) ?? DurationDefault,
             Faults(parsed.GetValue(_faults), lab, deployment),
@@ -235,11 +209,11 @@ internal sealed partial class RunCommand
             : throw new InputException($"{lab} can run on at most {deployment.ServersMax} server{(deployment.ServersMax == 1 ? "" : "s")}, not {servers}");
     }
 
-    private static string NoService(LabCatalog catalog, BuiltSuite suite)
+    private string NoService(BuiltSuite suite)
     {
         string lab = suite.Suite.Lab.Name;
         if (BuiltSuite.LoadJobDeployment(suite.Files) is not null) return $"{lab} works on files; name a folder of text files with --input";
-        string[] others = [.. catalog.Labs().Where(other => catalog.LabOf(other).BuildsOn.Contains(lab))];
+        string[] others = [.. Catalog.Labs().Where(other => Catalog.LabOf(other).BuildsOn.Contains(lab))];
         string hint = others.Length == 0 ? "" : $"; run a lab that builds on it: {string.Join(", ", others)}";
         return $"{lab} has no service for clients{hint}";
     }

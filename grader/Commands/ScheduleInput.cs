@@ -13,7 +13,7 @@ internal static class ScheduleInput
     /// <exception cref="InputException">The file can't be read, is not a schedule, or belongs to another trial.</exception>
     public static ScheduleFile Read(UserPath path, ScenarioSource scenarios, string? scenario, ulong? seed)
     {
-        var file = Read(path);
+        var file = InputException.OnFormatError($"{path}, ", () => ScheduleFile.Read(InputFile.ReadText(path)));
         Check("lab", file.Lab, scenarios.Lab);
         Check("scenario", scenarios.Find(file.Scenario).Name, scenarios.Find(scenario ?? file.Scenario).Name);
         Check("seed", Seeds.Format(file.Attempt.Seed), Seeds.Format(seed ?? file.Attempt.Seed));
@@ -22,18 +22,6 @@ internal static class ScheduleInput
         void Check(string what, string actual, string expected)
         {
             if (actual != expected) throw new InputException($"{path} is a schedule of {what} {actual}, not {expected}; remove the option, or give another schedule");
-        }
-    }
-
-    private static ScheduleFile Read(UserPath path)
-    {
-        try
-        {
-            return ScheduleFile.Read(InputFile.ReadText(path));
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{path}, {error.Message}");
         }
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Labs.Grader.Grading;
-using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Simulation;
 using Labs.Testing;
@@ -10,13 +9,12 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs search LAB</c>: looks for a bug for longer than a grade does, and explains the first one.</summary>
 internal sealed class SearchCommand(CommandContext context)
+    : LabsCommand(context, "search", "Looks for a bug with new seeds, for as long as you like, and shrinks the first failure.")
 {
-    private const int JobsMax = 1024;
     private const int FaultsMax = 9;
 
     private static readonly TimeSpan DefaultTime = TimeSpan.FromMinutes(5);
 
-    private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Option<string?> _part = Inputs.Part();
     private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
     private readonly Option<TimeSpan?> _time = Inputs.Duration(
@@ -26,41 +24,27 @@ internal sealed class SearchCommand(CommandContext context)
         "--exhaustive", "Try every run with at most N faults from a few small starts, instead of random plans", FaultsMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed (default: a new one; with --exhaustive, the lab's)");
-    private readonly Option<string?> _submission = Inputs.Submission();
-    private readonly Option<string[]> _withReference = Inputs.WithReference();
-    private readonly Option<int?> _jobs = Inputs.Count(
-        "--jobs", "The number of trials to run at the same time (default: one for each processor)", JobsMax);
+    private readonly Option<int?> _jobs = Inputs.Jobs();
 
-    public static Command Make(CommandContext context)
-    {
-        var search = new SearchCommand(context);
-        var command = new Command("search", "Looks for a bug with new seeds, for as long as you like, and shrinks the first failure.")
-        {
-            search._lab, search._part, search._scenario, search._time, search._exhaustive, search._seed, search._submission,
-            search._withReference, search._jobs,
-        };
-        command.SetAction(search.Run);
-        return command;
-    }
+    protected override Symbol[] Symbols =>
+        [LabArgument, _part, _scenario, _time, _exhaustive, _seed, SubmissionOption, ReferenceOption, _jobs];
 
-    private int Run(ParseResult parsed)
+    protected override int Run(ParseResult parsed)
     {
-        var catalog = LabCatalog.Find(context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
+        var suite = OpenLab(parsed);
         var scenarios = Choose(suite.Suite, parsed);
-        var choice = new SubmissionChoice(catalog, context.PathOf(parsed.GetValue(_submission)), parsed.GetValue(_withReference) ?? []);
-        var submission = LoadedSubmission.Load(suite, choice, context.Cancel);
+        var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed), Context.Cancel);
         int jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount;
         var (found, isDecided) = Search(parsed, submission, scenarios, jobs);
-        if (found is null) context.Cancel.ThrowIfCancellationRequested();
+        if (found is null) Context.Cancel.ThrowIfCancellationRequested();
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
         var report = FailureReport.Of(found.Scenario, found.Result).With(submission);
         if (report is { CanShrink: true, IsUnwritten: false })
-            report = Shrink(catalog, submission, found, jobs);
+            report = Shrink(submission, found, jobs);
         else
-            new ShownTrials(catalog.Root).Show(ShownTrial.Of(submission.Replay.Lab, found.Scenario, found.Result, found.Attempt));
-        foreach (string line in new FailureOverview([report]).Lines(report)) context.Print(line);
+            new ShownTrials(Catalog.Root).Show(ShownTrial.Of(submission.Replay.Lab, found.Scenario, found.Result, found.Attempt));
+        foreach (string line in new FailureOverview([report]).Lines(report)) Context.Print(line);
         return ExitStatus.PointsLost;
     }
 
@@ -81,11 +65,11 @@ internal sealed class SearchCommand(CommandContext context)
         var (lab, faults) = (submission.Replay.Lab, parsed.GetValue(_exhaustive));
         ulong seed = parsed.GetValue(_seed) ?? (faults is null ? Seeds.Parse("random") : Seeds.OfLab(lab));
         var time = parsed.GetValue(_time) ?? (faults is null ? DefaultTime : Timeout.InfiniteTimeSpan);
-        var report = new SearchReport(Screen.Open(context));
+        var report = new SearchReport(Screen.Open(Context));
         report.Print($"Searching {submission.Name} for {lab}: {Count(scenarios.Count, "scenario")}, "
             + (faults is { } most ? $"every run with at most {Count(most, "fault")}" : $"for {time.TotalSeconds:N0} s")
             + $", seed {Seeds.Format(seed)}, {Count(jobs, "trial")} at a time. Ctrl-C stops it.");
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.Cancel);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Context.Cancel);
         end.CancelAfter(time);
         using var workers = new SearchWorkers(submission.Job, jobs, isLong: time > DefaultTime || faults > 2, end.Token);
         if (faults is null)
@@ -105,15 +89,14 @@ internal sealed class SearchCommand(CommandContext context)
         return (found, all.IsComplete);
     }
 
-    private FailureReport Shrink(LabCatalog catalog, LoadedSubmission submission, FoundFailure found, int jobs)
+    private FailureReport Shrink(LoadedSubmission submission, FoundFailure found, int jobs)
     {
-        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(context), submission.FromHere));
+        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(Context), submission.FromHere));
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
-        Shrinker shrinker = null!;
-        report.Watch(scenario, found.Attempt.Seed, () => shrinker = run.Run(found.Attempt, report.Progressed, context.Cancel));
+        var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
         report.Print(scenario, shrinker, run);
         var smallest = run.Smallest(shrinker);
-        var files = new ShrunkFiles(catalog, scenario, submission.Replay);
+        var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
         var failure = FailureReport.Of(scenario, smallest.Result).With(submission) with
         {
             Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],

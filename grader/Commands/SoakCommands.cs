@@ -14,25 +14,17 @@ internal sealed class SoakCommands(CommandContext context)
 
     private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Argument<string> _file = new("FILE") { Description = "The file with the trace hashes" };
-    private readonly Option<string?> _submission = new("--submission")
-    {
-        HelpName = "PATH",
-        Description = "A solution that you trust, because it runs without a sandbox (default: the reference solution)",
-    };
+    private readonly Option<string?> _submission = Inputs.Value(
+        "--submission", "PATH", "A solution that you trust, because it runs without a sandbox (default: the reference solution)");
 
-    private readonly Option<int?> _jobs = Inputs.Count(
-        "--jobs", "The number of trials to run at the same time (default: one for each processor)", 1024);
+    private readonly Option<int?> _jobs = Inputs.Jobs();
 
     public Command MakeSoak()
     {
         var trials = Inputs.Count("--trials", "The number of trials for each scenario (default: 200)", TrialsMax);
         var seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one (default: 0x1)");
         var part = Inputs.Part();
-        var pattern = new Option<string?>("--scenario")
-        {
-            HelpName = "PATTERN",
-            Description = "Only scenarios whose name contains this; * matches any text",
-        };
+        var pattern = Inputs.Value("--scenario", "PATTERN", "Only scenarios whose name contains this; * matches any text");
         var subsets = Inputs.Count(
             "--subsets", "Repeat each trial this many times without some of its deviations, which must not make it fail", CountMax, min: 0);
         var servers = Inputs.Count(

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Labs.Grader.Grading;
-using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Grader.Updating;
 using Labs.Testing;
@@ -8,32 +7,29 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs status</c>: shows the last points of each lab, without compiling or running anything.</summary>
-internal static class StatusCommand
+internal sealed class StatusCommand(CommandContext context)
+    : LabsCommand(context, "status", "Shows your last points in each lab and part, and what to do next.")
 {
-    public static Command Make(CommandContext context)
-    {
-        var lab = Inputs.Lab();
-        lab.Arity = ArgumentArity.ZeroOrOne;
-        var command = new Command("status", "Shows your last points in each lab and part, and what to do next.") { lab };
-        command.SetAction(parsed => Run(LabCatalog.Find(context), parsed.GetValue(lab), context));
-        return command;
-    }
+    private readonly Argument<string> _lab = Inputs.Lab(isOptional: true);
 
-    private static int Run(LabCatalog catalog, string? chosen, CommandContext context)
+    protected override Symbol[] Symbols => [_lab];
+
+    protected override int Run(ParseResult parsed)
     {
-        var labs = (chosen is null ? catalog.Labs() : [catalog.Require(chosen)]).Select(name => new LabStatus(catalog, catalog.LabOf(name)))
+        string? chosen = parsed.GetValue(_lab);
+        var labs = (chosen is null ? Catalog.Labs() : [Catalog.Require(chosen)]).Select(name => new LabStatus(Catalog, Catalog.LabOf(name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
-        var edits = new CourseEdits(catalog);
-        if (edits.Interruption is { } interruption) context.Print($"{interruption}{Environment.NewLine}");
+        var edits = new CourseEdits(Catalog);
+        if (edits.Interruption is { } interruption) Context.Print($"{interruption}{Environment.NewLine}");
         foreach (var lab in labs[true])
         {
-            context.Cancel.ThrowIfCancellationRequested();
-            context.Print(string.Join(Environment.NewLine, lab.Lines().Append("")));
+            Context.Cancel.ThrowIfCancellationRequested();
+            Context.Print(string.Join(Environment.NewLine, lab.Lines().Append("")));
         }
 
-        foreach (string line in edits.FileLines(labs.SelectMany(some => some).Select(lab => lab.Name))) context.Print(line);
-        if (labs[false].Any()) context.Print($"Not begun: {string.Join(", ", labs[false].Select(lab => lab.Name))}");
-        if (!labs[true].Any()) context.Print($"  next: choose a lab in labs/README.md, and run {ShellWord.Launcher} watch LAB");
+        foreach (string line in edits.FileLines(labs.SelectMany(some => some).Select(lab => lab.Name))) Context.Print(line);
+        if (labs[false].Any()) Context.Print($"Not begun: {string.Join(", ", labs[false].Select(lab => lab.Name))}");
+        if (!labs[true].Any()) Context.Print($"  next: choose a lab in labs/README.md, and run {ShellWord.Launcher} watch LAB");
         return ExitStatus.Passed;
     }
 }

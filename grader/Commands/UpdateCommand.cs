@@ -7,70 +7,61 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs update SOURCE</c>: brings a students' repository to a newer handout.</summary>
-internal static class UpdateCommand
+internal sealed class UpdateCommand(CommandContext context)
+    : LabsCommand(context, "update", "Gets a newer release of the course, and keeps your work.")
 {
-    public static Command Make(CommandContext context)
+    private readonly Argument<string?> _source = new("SOURCE")
     {
-        var source = new Argument<string?>("SOURCE")
-        {
-            Description = "The newer handout: a folder, a zip or tar archive, or a Git URL (default: the URL that your course names)",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would change, and change nothing" };
-        var into = new Option<string?>("--into")
-        {
-            HelpName = "DIR",
-            Description = "The students' repository to update (default: this one)",
-        };
-        var branch = new Option<string?>("--branch") { HelpName = "NAME", Description = "The branch or tag of a Git repository" };
-        var force = new Option<bool>("--force")
-        {
-            Description = "Accept an older release, another course or fewer labs, and restore the course's files; your work is still kept",
-        };
-        var command = new Command("update", "Gets a newer release of the course, and keeps your work.")
-        {
-            source, dryRun, into, branch, force,
-        };
-        command.SetAction(parsed =>
-        {
-            bool isForced = parsed.GetValue(force);
-            var given = context.PathOf(parsed.GetValue(source));
-            string root = context.PathOf(parsed.GetValue(into)) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(given, context);
-            string? known = RepositoryState.Read(root, isForced).Current.Notes.Source;
-            var from = given ?? context.PathOf(known)
-                ?? throw new InputException($"your course names no place to update from; write '{ShellWord.Launcher} update SOURCE' with the folder, archive or Git URL from your instructor");
-            Update(root, HandoutSource.Read(from, parsed.GetValue(branch), context), isForced, parsed.GetValue(dryRun), context);
-            return ExitStatus.Passed;
-        });
-        return command;
+        Description = "The newer handout: a folder, a zip or tar archive, or a Git URL (default: the URL that your course names)",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Option<bool> _dryRun = Inputs.Flag("--dry-run", "Show what would change, and change nothing");
+    private readonly Option<string?> _into = Inputs.Value("--into", "DIR", "The students' repository to update (default: this one)");
+    private readonly Option<string?> _branch = Inputs.Value("--branch", "NAME", "The branch or tag of a Git repository");
+    private readonly Option<bool> _force = Inputs.Flag(
+        "--force", "Accept an older release, another course or fewer labs, and restore the course's files; your work is still kept");
+
+    protected override Symbol[] Symbols => [_source, _dryRun, _into, _branch, _force];
+
+    protected override int Run(ParseResult parsed)
+    {
+        bool isForced = parsed.GetValue(_force);
+        var given = Context.PathOf(parsed.GetValue(_source));
+        string root = PathOf(parsed, _into) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(given);
+        string? known = RepositoryState.Read(root, isForced).Current.Notes.Source;
+        var from = given ?? Context.PathOf(known)
+            ?? throw new InputException($"your course names no place to update from; write '{ShellWord.Launcher} update SOURCE' with the folder, archive or Git URL from your instructor");
+        Update(root, HandoutSource.Read(from, parsed.GetValue(_branch), Context), isForced, parsed.GetValue(_dryRun));
+        return ExitStatus.Passed;
     }
 
     // A repository from before 1.2.0 lacks this command, so its student runs the new handout's.
-    private static string DefaultRoot(UserPath? source, CommandContext context)
+    private string DefaultRoot(UserPath? source)
     {
-        string own = LabCatalog.Find(context).Root;
-        string here = Repository.RootAbove(context.Folder) ?? context.Folder;
+        string own = Catalog.Root;
+        string here = Repository.RootAbove(Context.Folder) ?? Context.Folder;
         bool isOld = RepositoryState.OtherKind(here) is null && !File.Exists(Path.Combine(here, CourseRelease.ManifestName));
         bool isSource = source is not null && Path.GetRelativePath(own, Path.GetFullPath(source)) == ".";
         return isOld || isSource || RepositoryState.OtherKind(own) is not null ? here : own;
     }
 
-    private static void Update(string root, NewHandout handout, bool isForced, bool isDryRun, CommandContext context)
+    private void Update(string root, NewHandout handout, bool isForced, bool isDryRun)
     {
         using var only = isDryRun ? null : UpdateWriter.Lock(root);
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
         UpdateChecks.Check(plan, isForced);
         string report = UpdateReport.Of(plan);
-        context.Output.Write(report);
+        Context.Output.Write(report);
         if (plan.IsUpToDate) return;
         if (isDryRun)
         {
-            context.Print("\nThis was a dry run, so nothing has changed.");
+            Context.Print("\nThis was a dry run, so nothing has changed.");
             return;
         }
 
-        new UpdateWriter(plan, report).Run(context);
-        context.Print($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
-        if (Path.Exists(Path.Combine(root, ".git"))) context.Print("Now commit the update: 'git add -A', then 'git commit'.");
+        new UpdateWriter(plan, report).Run(Context);
+        Context.Print($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
+        if (Path.Exists(Path.Combine(root, ".git"))) Context.Print("Now commit the update: 'git add -A', then 'git commit'.");
     }
 }

@@ -18,7 +18,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public Func<string, string> FromHere { get; init; } = SourcePaths.InRepository;
 
     /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
-    public IReadOnlyList<Violation> Warnings { get; init; } = [];
+    public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
     /// <summary>Explanations of how the submission was read, if it was ambiguous.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -64,7 +64,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <remarks>If there are any, it must not run.</remarks>
     /// <inheritdoc cref="Load(BuiltSuite, SubmissionChoice, CancellationToken, bool)"/>
     /// <exception cref="InputException">The submission is missing or does not compile.</exception>
-    public static (LoadedSubmission Submission, IReadOnlyList<Violation> Violations) Check(
+    public static (LoadedSubmission Submission, IReadOnlyList<SourceProblem> Violations) Check(
         BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel)
     {
         using var compiler = Compiler.For(choice);
@@ -109,7 +109,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             lab, SubmissionLocator.ReadSolution(catalog, lab).Files, suite.Files.Contracts)),
     ];
 
-    private static (LoadedSubmission Submission, IReadOnlyList<Violation> Violations) Check(
+    private static (LoadedSubmission Submission, IReadOnlyList<SourceProblem> Violations) Check(
         Compiler compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
         string lab = suite.Suite.Lab.Name;

@@ -8,7 +8,7 @@ namespace Labs.Grader.Grading;
 /// <param name="Content">What a worker needs to run them.</param>
 /// <param name="Suite">The scenarios and plans.</param>
 /// <param name="Warnings">The compiler's warnings.</param>
-internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<Violation> Warnings)
+internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<SourceProblem> Warnings)
 {
     /// <summary>Returns the folder of a lab's tests.</summary>
     public static string FolderOf(LabCatalog catalog, string lab) => Path.Combine(catalog.DefaultSubmission, lab, MyTests.Folder);

@@ -12,6 +12,7 @@ namespace Labs.Grader.Grading;
 /// <param name="output">The writer for the answer.</param>
 internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWriter output)
 {
+    private const int DifferencesMax = 20;
     private const int TrialsMax = 1_000_000;
     private const string Releases = "grader/reference/compatibility.md lists the releases";
 
@@ -130,12 +131,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
     };
 
-    private void Print(IReadOnlyList<string> differences)
+    private void Print(IReadOnlyList<Difference> differences)
     {
         output.WriteLine(differences.Count == 0
             ? "Verified: the second grading has the same result as the file."
             : "Not verified: the second grading differs from the file.");
-        foreach (string line in differences) output.WriteLine($"  {line}");
+        foreach (var difference in differences.Take(DifferencesMax)) output.WriteLine($"  {difference.Line}");
+        if (differences.Count > DifferencesMax) output.WriteLine($"  ... and {differences.Count - DifferencesMax} more");
         if (Has("tests")) output.WriteLine("To repeat a grade with secret seeds, add --seed-secret.");
         if (Has("tests") && HasOwnPoints)
             output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
@@ -143,6 +145,6 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
             output.WriteLine("The lab or the framework has changed since the first grading. Use the commit of the repository with which it was made.");
         if (Has("submissionHash")) output.WriteLine("Other files were graded. If the first grading used --with-reference, add the same option.");
 
-        bool Has(string member) => differences.Any(line => line.StartsWith(member, StringComparison.Ordinal));
+        bool Has(string member) => differences.Any(difference => difference.Member == member);
     }
 }

@@ -10,8 +10,6 @@ namespace Labs.Grader.Grading;
 /// trials.</remarks>
 internal sealed class SavedResult
 {
-    private const int DifferencesMax = 20;
-
     // Fields that may differ in a correct repetition: times, names, the text of exceptions, the commit that only a clone has, and the
     // share, because only its scenarios are repeated.
     private static readonly string[] Ignored =
@@ -33,8 +31,6 @@ internal sealed class SavedResult
     /// <summary>The file's content.</summary>
     public LabResult Result { get; }
 
-    private IEnumerable<JsonElement> Tests => _root.GetProperty("tests").EnumerateArray();
-
     /// <summary>Reads a result file.</summary>
     /// <exception cref="InputException">The file is not a result.</exception>
     public static SavedResult Read(UserPath path)
@@ -44,8 +40,7 @@ internal sealed class SavedResult
             // An editor or PowerShell may have saved the file in another encoding.
             byte[] content = Encoding.UTF8.GetBytes(InputFile.ReadText(path));
             var result = ResultReader.Read(content);
-            using var document = JsonDocument.Parse(content, Strict);
-            var kept = new SavedResult(path.Shown, document.RootElement.Clone(), result);
+            var kept = new SavedResult(path.Shown, JsonElement.Parse(content, Strict), result);
             if (kept.Result.Refusal is not null)
                 throw new InputException($"{path} has no trials to repeat, because the submission was not run; see labs check");
             if (kept.Result.Tests.CountBy(test => test.Name).FirstOrDefault(name => name.Value > 1) is { Key: { } twice })
@@ -66,13 +61,13 @@ internal sealed class SavedResult
     /// <exception cref="InputException">The numbers are neither equal nor those of the lab.</exception>
     public int? Trials(IReadOnlyList<Scenario> scenarios)
     {
-        var complete = Tests.Zip(scenarios).Where(pair => !IsAbandoned(pair.First)).ToList();
+        var complete = Result.Tests.Zip(scenarios).Where(pair => !IsAbandoned(pair.First)).ToList();
         // The file has only the first failures, so a scenario with that many may have been abandoned, too.
-        var certain = complete.Where(pair => pair.First.GetProperty("failures").GetArrayLength() < TestResult.FailuresMax).ToList();
+        var certain = complete.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
         foreach (var tests in new[] { complete, certain })
         {
-            if (tests.All(pair => TrialsOf(pair.First) == pair.Second.Trials)) return null;
-            int[] run = [.. tests.Select(pair => TrialsOf(pair.First)).Distinct()];
+            if (tests.All(pair => pair.First.Trials == pair.Second.Trials)) return null;
+            int[] run = [.. tests.Select(pair => pair.First.Trials).Distinct()];
             if (run is [> 0 and var trials]) return trials;
         }
 
@@ -81,41 +76,36 @@ internal sealed class SavedResult
 
     /// <summary>Lists the differences in the receipt.</summary>
     /// <remarks>If there are any, repeating the trials is pointless.</remarks>
-    public IReadOnlyList<string> ReceiptDifferences(LabResult now) =>
-        [.. Compare(now).Where(line => Receipt.Contains(line.Split(':')[0]))];
+    public IReadOnlyList<Difference> ReceiptDifferences(LabResult now) => [.. Differences(now).Where(one => Receipt.Contains(one.Member))];
 
-    /// <summary>Lists the differences from another result, one per line; none if the grades are the same.</summary>
-    public IReadOnlyList<string> Differences(LabResult now)
-    {
-        List<string> all = [.. Compare(now)];
-        return all.Count <= DifferencesMax ? all : [.. all.Take(DifferencesMax), $"... and {all.Count - DifferencesMax} more"];
-    }
-
-    private IEnumerable<string> Compare(LabResult now)
+    /// <summary>Lists the differences from another result; none if the grades are the same.</summary>
+    public IReadOnlyList<Difference> Differences(LabResult now)
     {
         using var stream = new MemoryStream();
         ResultFile.Write(stream, now);
-        using var document = JsonDocument.Parse(stream.ToArray());
-        return [.. Compare("", _root, document.RootElement)];
+        var root = JsonElement.Parse(stream.ToArray());
+        return
+        [
+            .. Compared(_root, root).SelectMany(
+                name => Compare(name, Member(_root, name), Member(root, name)), (name, line) => new Difference(name, line)),
+        ];
     }
 
     private static IEnumerable<string> Compare(string at, JsonElement kept, JsonElement now)
     {
         if (kept.ValueKind == JsonValueKind.Object && now.ValueKind == JsonValueKind.Object)
-        {
-            var names = Members(kept).Union(Members(now)).Except(Ignored);
-            return names.SelectMany(name => Compare(Join(at, name), Member(kept, name), Member(now, name)));
-        }
+            return Compared(kept, now).SelectMany(name => Compare($"{at}.{name}", Member(kept, name), Member(now, name)));
 
         if (kept.ValueKind == JsonValueKind.Array && now.ValueKind == JsonValueKind.Array && kept.GetArrayLength() == now.GetArrayLength())
             return kept.EnumerateArray().Zip(now.EnumerateArray()).SelectMany((pair, i) => Compare($"{at}[{i}]", pair.First, pair.Second));
         return kept.ValueKind == now.ValueKind && JsonElement.DeepEquals(kept, now) ? [] : [$"{at}: {Short(kept)} in the file, {Short(now)} now"];
     }
 
-    private static bool IsAbandoned(JsonElement test) => test.GetProperty("failures").EnumerateArray()
-        .Count(failure => Costly.Contains(failure.GetProperty("kind").GetString()!)) >= TrialQueue.CostlyMax;
+    private static bool IsAbandoned(TestResult test) =>
+        test.Failures.Count(failure => Costly.Contains(failure.Kind)) >= TrialQueue.CostlyMax;
 
-    private static IEnumerable<string> Members(JsonElement element) => element.EnumerateObject().Select(member => member.Name);
+    private static IEnumerable<string> Compared(JsonElement kept, JsonElement now) =>
+        kept.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);
 
     private static JsonElement Member(JsonElement element, string name) => element.TryGetProperty(name, out var value) ? value : default;
 
@@ -126,8 +116,9 @@ internal sealed class SavedResult
         JsonValueKind.Object => "an object",
         _ => PlainText.Line(value.GetRawText(), most: 100),
     };
-
-    private static string Join(string at, string name) => at.Length == 0 ? name : $"{at}.{name}";
-
-    private static int TrialsOf(JsonElement test) => test.GetProperty("trials").GetInt32();
 }
+
+/// <summary>A value in which a result file differs from another grading.</summary>
+/// <param name="Member">The member at the top of the file that contains the value.</param>
+/// <param name="Line">The value's path and both values, for the user.</param>
+internal sealed record Difference(string Member, string Line);

@@ -23,15 +23,10 @@ internal sealed class TrialJournal : IDisposable
     public TrialJournal(UserPath path, string identity, bool resume)
     {
         _path = path;
-        try
-        {
-            // Two gradings would overwrite each other's lines, and any other mode of sharing would let a second one in.
-            _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"the journal {path} can't be opened: {error.Message}");
-        }
+        // Two gradings would overwrite each other's lines, and any other mode of sharing would let a second one in.
+        _file = InputException.OnFileError(
+            $"the journal {path} can't be opened",
+            () => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0));
 
         try
         {
@@ -163,3 +158,23 @@ internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, Tr
 /// <summary>JSON types of a journal's lines.</summary>
 [JsonSerializable(typeof(JournalEntry))]
 internal sealed partial class JournalJson : JsonSerializerContext;
+
+/// <summary>The first line of a journal, as <see cref="GradeRequest.Identity"/> of any release wrote it.</summary>
+/// <param name="Line">The format, the lab, and then settings, each after a word that names it.</param>
+internal sealed record JournalIdentity(string Line)
+{
+    /// <summary>The release that wrote the line; null if the line is damaged.</summary>
+    public string? Release => After("framework") is { } release && Testing.Release.IsVersion(release) ? release : null;
+
+    private (string? Lab, string? Seeds, string? Submission) Subject =>
+        (After("labs-journal/1"), After("set") ?? After("seed"), After("of"));
+
+    /// <summary>Whether both lines have the same lab, seeds and submission.</summary>
+    public bool HasSameSubject(JournalIdentity other) => Subject == other.Subject;
+
+    /// <summary>Whether both lines have the same settings, including the suite.</summary>
+    public bool DiffersOnlyInRelease(JournalIdentity other) =>
+        Line.Replace($" framework {Release} ", $" framework {other.Release} ", StringComparison.Ordinal) == other.Line;
+
+    private string? After(string word) => Line.Split(' ').SkipWhile(one => one != word).ElementAtOrDefault(1);
+}

@@ -22,3 +22,17 @@ internal sealed record ChildDeath(int Status, string Output)
     // SIGABRT, SIGBUS (7 on Linux, 10 on macOS), SIGFPE or SIGSEGV.
     private bool IsAbnormal => Status < 0 || Status - 128 is 4 or 5 or 6 or 7 or 8 or 10 or 11;
 }
+
+/// <summary>Exit statuses of a child process that ends itself.</summary>
+internal static class ChildExit
+{
+    /// <summary>The grader closed the pipe.</summary>
+    public const int Done = 0;
+
+    /// <summary>The heap reached its limit.</summary>
+    public const int Memory = 86;
+
+    /// <summary>The system killed the process (SIGKILL), usually because the machine ran out of memory.</summary>
+    /// <remarks>A submission can't cause this within its limits.</remarks>
+    public const int Killed = 128 + 9;
+}

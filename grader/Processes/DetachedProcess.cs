@@ -29,24 +29,15 @@ internal static class DetachedProcess
     /// <remarks>A script that waits for the end of a pipe, or for a lock, would otherwise wait for this process.</remarks>
     public static void Detach()
     {
-        _ = StartSession();
+        _ = Libc.StartSession();
         foreach (string name in Directory.GetFileSystemEntries("/dev/fd"))
         {
             // The runtime's own files have the flag that closes them when a program starts.
             int file = int.Parse(Path.GetFileName(name), CultureInfo.InvariantCulture);
-            if (file >= StandardFiles && Control(file, GetFlags) == 0) _ = Close(file);
+            if (file >= StandardFiles && Control(file, GetFlags) == 0) _ = Libc.Close(file);
         }
     }
 
-    [DllImport("libc", EntryPoint = "setsid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int StartSession();
-
     [DllImport("libc", EntryPoint = "fcntl")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Control(int file, int command);
-
-    [DllImport("libc", EntryPoint = "close")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Close(int file);
 }

@@ -58,7 +58,7 @@ internal static class Landlock
         return works;
     }
 
-    private static bool CanRead(string path) => OpenFile(path, CloseOnRestart | NonBlocking) is >= 0 and var file && Close(file) == 0;
+    private static bool CanRead(string path) => OpenFile(path, CloseOnRestart | NonBlocking) is >= 0 and var file && Libc.Close(file) == 0;
 
     private static SandboxFeatures Restrict(SandboxAccess access)
     {
@@ -75,7 +75,7 @@ internal static class Landlock
         if (handle < 0) return SandboxFeatures.None;
         AllowAccess((nint)handle, rules, access);
         bool isApplied = Apply(RestrictSelf, (nint)handle, 0) == 0;
-        _ = Close((int)handle);
+        _ = Libc.Close((int)handle);
         return isApplied ? active : SandboxFeatures.None;
     }
 
@@ -98,35 +98,25 @@ internal static class Landlock
         var below = new FolderRule { Access = rights, Folder = OpenFile(path, PathOnly | CloseOnRestart) };
         if (below.Folder < 0) return;
         _ = Allow(AddRule, ruleset, BelowFolder, ref below, 0);
-        _ = Close(below.Folder);
+        _ = Libc.Close(below.Folder);
     }
 
-    [DllImport("libc", EntryPoint = "close")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Close(int file);
-
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Ask(nint number, nint rules, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Create(nint number, ref Ruleset rules, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Apply(nint number, nint handle, nuint flags);
 
     [DllImport("libc", EntryPoint = "open", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int OpenFile([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Allow(nint number, nint ruleset, nint kind, ref FolderRule rule, nint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Allow(nint number, nint ruleset, nint kind, ref PortRule rule, nint flags);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]

@@ -35,6 +35,5 @@ internal static class ParentWatch
     }
 
     [DllImport("libc", EntryPoint = "getppid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int FindParent();
 }

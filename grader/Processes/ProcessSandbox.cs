@@ -41,7 +41,7 @@ internal static class ProcessSandbox
         if (Environment.GetEnvironmentVariable(InheritedVariable) is { } inherited)
             return WithFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
 
-        var session = StartSession() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
+        var session = Libc.StartSession() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
         Landlock.HoldPaths(access);
         Restart(session | RestrictThread(access));
         // The restart has failed, so some threads are still outside.
@@ -63,7 +63,7 @@ internal static class ProcessSandbox
     private static SandboxFeatures RestrictThread(SandboxAccess access)
     {
         // Without this, only root may use Landlock and filters.
-        _ = SetProcess(NoNewPrivileges, 1, 0, 0, 0);
+        _ = Libc.SetProcess(NoNewPrivileges, 1, 0, 0, 0);
         bool hasLeftNetwork = access.Ports.Count == 0 && LeaveNetwork(NewNetwork) == 0;
         return (hasLeftNetwork ? SandboxFeatures.Network : SandboxFeatures.None) | Landlock.RestrictThread(access);
     }
@@ -86,24 +86,13 @@ internal static class ProcessSandbox
             _ = Execute(command[0], [.. command, null]);
     }
 
-    [DllImport("libc", EntryPoint = "setsid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int StartSession();
-
     [DllImport("libc", EntryPoint = "unshare")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int LeaveNetwork(int flags);
-
-    [DllImport("libc", EntryPoint = "prctl")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int SetProcess(int option, nuint a, nuint b, nuint c, nuint d);
 
     // On Linux, "Ansi" means UTF-8.
     [DllImport("libc", EntryPoint = "setenv", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SetVariable(string name, string value, int overwrite);
 
     [DllImport("libc", EntryPoint = "execv", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Execute(string program, string?[] arguments);
 }

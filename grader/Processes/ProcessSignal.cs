@@ -24,7 +24,6 @@ internal static class ProcessSignal
         _ = OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Send(process.Id, OperatingSystem.IsLinux() ? 18 : 19);
 
     [DllImport("libc", EntryPoint = "kill")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Send(int process, int signal);
 
     [DllImport("ntdll")]

@@ -111,7 +111,6 @@ internal static class SystemCallFilter
         [.. values.Select((value, index) => new Instruction(JumpIfEqual, (byte)(values.Length - index), 0, value)), Refuse];
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Install(nint number, nint operation, nint flags, ref Filter filter);
 
     // The id of a kind of processor in <linux/audit.h>, and its numbers of system calls.

@@ -30,15 +30,11 @@ internal sealed class DiskFolder : IDisposable
     /// <exception cref="InputException">The folder can't be used, is in use, or contains something else.</exception>
     public static DiskFolder Open(UserPath? given, string lab, int servers)
     {
-        try
+        return InputException.OnFileError($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks", () =>
         {
             string path = (given is null ? Directory.CreateTempSubdirectory("labs-run-") : Directory.CreateDirectory(given)).FullName;
             return Open(path, given, lab, servers);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks: {error.Message}");
-        }
+        });
     }
 
     /// <summary>Returns the folder of a server's disk.</summary>

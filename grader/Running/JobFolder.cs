@@ -24,7 +24,7 @@ internal sealed class JobFolder : IDisposable
     public static JobFolder Create(UserPath given)
     {
         if (!Directory.Exists(given)) throw new InputException($"{given} can't be read: the folder does not exist");
-        try
+        return InputException.OnFileError($"{given} can't be copied", () =>
         {
             var names = Directory.EnumerateFiles(given)
                 .Select(file => System.IO.Path.GetFileName(file))
@@ -37,30 +37,11 @@ internal sealed class JobFolder : IDisposable
             var files = new SharedFiles(path);
             foreach (var (name, text) in inputs) files.Write(name, text);
             return new JobFolder(path, inputs, [.. names[false]]);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{given} can't be copied: {error.Message}");
-        }
+        });
     }
 
     /// <summary>Reads a file that a worker wrote; returns null if it doesn't exist.</summary>
     public string? Read(string name) => new SharedFiles(Path).Read(name);
-
-    /// <summary>Copies files to the user's folder, and creates it if needed.</summary>
-    /// <exception cref="InputException">The folder can't be written.</exception>
-    public void CopyTo(UserPath target, IEnumerable<string> names)
-    {
-        try
-        {
-            Directory.CreateDirectory(target);
-            foreach (string name in names) File.WriteAllText(System.IO.Path.Combine(target, name), Read(name));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{target} can't be written: {error.Message}");
-        }
-    }
 
     /// <inheritdoc/>
     public void Dispose() => Directory.Delete(Path, recursive: true);

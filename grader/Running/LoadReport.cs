@@ -45,8 +45,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         {
             string time = at > TimeSpan.Zero ? $"{Seconds(at),8}  " : "";
             if (console.Profile.Capabilities.Interactive) console.WriteLine(time + text);
-            // The console's own layout would wrap long lines.
-            else console.Profile.Out.Writer.WriteLine(time + text);
+            else console.Print(time + text);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text;
 using Labs.Grader.Processes;
 using Labs.Runtime;
 
@@ -40,5 +41,29 @@ internal sealed class ReportOutbox
     private void Write(FrameStream outgoing)
     {
         foreach (var report in _waiting.GetConsumingEnumerable()) outgoing.Write(report);
+    }
+}
+
+/// <summary>A writer that sends the output of the student's code to the command, line by line.</summary>
+internal sealed class PrintedLines(ReportOutbox outbox) : TextWriter
+{
+    private const int LineMax = 1000;
+
+    private readonly StringBuilder _line = new();
+
+    /// <inheritdoc/>
+    public override Encoding Encoding => Encoding.UTF8;
+
+    /// <inheritdoc/>
+    public override void Write(char value)
+    {
+        if (value != '\n' && _line.Length < LineMax)
+        {
+            _line.Append(value);
+            return;
+        }
+
+        outbox.Send(new NodeReport(Printed: _line.ToString().TrimEnd('\r')));
+        _line.Clear();
     }
 }

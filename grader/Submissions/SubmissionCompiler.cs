@@ -80,7 +80,7 @@ internal static class SubmissionCompiler
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {
             Warnings = [.. emitted.Diagnostics.Where(IsWarning)
-                .Select(found => new Violation(PlaceOf(found), found.Id, found.GetMessage()))],
+                .Select(found => new SourceProblem(SourceLocation.Of(found), found.Id, found.GetMessage()))],
         };
     }
 
@@ -107,13 +107,19 @@ internal static class SubmissionCompiler
     }
 
     private static string Describe(Diagnostic error, bool isScenario) =>
-        $"{(error.Location.SourceTree is null ? "" : $"{PlaceOf(error)}: ")}error {error.Id}: {error.GetMessage()}"
+        $"{(error.Location.SourceTree is null ? "" : $"{SourceLocation.Of(error)}: ")}error {error.Id}: {error.GetMessage()}"
         + (CompileHints.For(error, isScenario) is { } hint ? $"\n  {hint}" : "");
+}
 
-    // Uses the real position, because a #line directive could point anywhere.
-    private static SourceLocation PlaceOf(Diagnostic found)
-    {
-        var place = found.Location.GetLineSpan();
-        return new SourceLocation(place.Path, place.StartLinePosition.Line + 1, place.StartLinePosition.Character + 1);
-    }
+/// <summary>A compiled submission in memory.</summary>
+/// <param name="Compilation">The compilation, with the sources.</param>
+/// <param name="Assembly">The assembly's bytes.</param>
+/// <param name="Symbols">The bytes of its portable debug symbols.</param>
+internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] Assembly, byte[] Symbols)
+{
+    /// <summary>The compiler's warnings.</summary>
+    public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
+
+    /// <summary>The assembly and its symbols, without the compilation.</summary>
+    public SubmissionAssembly Image => new(Assembly, Symbols);
 }

@@ -23,6 +23,9 @@ internal static class Screen
         return console;
     }
 
+    /// <summary>Prints a line as it is. The console's own layout would wrap long lines.</summary>
+    public static void Print(this IAnsiConsole console, string line) => console.Profile.Out.Writer.WriteLine(line);
+
     /// <summary>Runs work of unknown length behind a spinner if the output is a terminal.</summary>
     /// <param name="console">The console for the spinner.</param>
     /// <param name="first">The first text beside it.</param>

@@ -32,3 +32,47 @@ internal sealed record UpdatePlan(
     /// <summary>Lists the changes with an outcome.</summary>
     public IEnumerable<FileChange> With(Outcome outcome) => Changes.Where(change => change.Outcome == outcome);
 }
+
+/// <summary>A file that an update changes, or has to tell the student about.</summary>
+/// <param name="Outcome">The effect of the update.</param>
+/// <param name="Path">The path that the file has afterwards, or that it had.</param>
+/// <param name="Owner">The owner; the student, if any of the handouts says so.</param>
+/// <param name="Old">The file in the repository's handout; null if it is new.</param>
+/// <param name="New">The file in the new handout; null if it is gone.</param>
+/// <param name="Local">The file on the disk; null if there is none.</param>
+internal sealed record FileChange(Outcome Outcome, string Path, Owner Owner, ManifestEntry? Old, ManifestEntry? New, LocalFile? Local)
+{
+    /// <summary>Whether the student gets a copy of the file as it was.</summary>
+    public bool KeepsCopy { get; init; }
+
+    /// <summary>Whether the student's file stays, and the student gets its new skeleton in another folder.</summary>
+    public bool OffersSkeleton => Owner == Owner.Student && New is not null && Outcome is not (Outcome.Added or Outcome.Replaced);
+}
+
+/// <summary>The effect of an update on a file.</summary>
+internal enum Outcome
+{
+    /// <summary>The file is written at a free path.</summary>
+    Added,
+
+    /// <summary>The file gets the new handout's content and spelling.</summary>
+    Replaced,
+
+    /// <summary>The file is deleted.</summary>
+    Removed,
+
+    /// <summary>The student has edited the file, so it stays.</summary>
+    KeptEdited,
+
+    /// <summary>The student has deleted or renamed the skeleton's file, so it doesn't come back.</summary>
+    KeptDeleted,
+
+    /// <summary>The skeleton has a new file, but something of the student's has its name.</summary>
+    KeptOwn,
+
+    /// <summary>The skeleton has renamed a file that the student has edited or deleted. A second copy would not compile.</summary>
+    KeptOldName,
+
+    /// <summary>The file is the course's, and something of the student's is in its way. This prevents the update.</summary>
+    Blocked,
+}

@@ -11,21 +11,12 @@ internal sealed class FileTree(string root)
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="InputException">The file can't be read.</exception>
-    public HandoutFile Read(string path)
-    {
-        try
-        {
-            return new HandoutFile(path, File.ReadAllBytes(Path.Combine(root, path)));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{path} can't be handed out: {error.Message}");
-        }
-    }
+    public SourceFile Read(string path) =>
+        new(path, InputException.OnFileError($"{path} can't be handed out", () => File.ReadAllBytes(Path.Combine(root, path))));
 
     /// <summary>Reads the wanted files in a folder and below it, without the output of builds.</summary>
     /// <exception cref="InputException">There are none, or one can't be read.</exception>
-    public IReadOnlyList<HandoutFile> Walk(string folder, Func<string, bool> isWanted)
+    public IReadOnlyList<SourceFile> Walk(string folder, Func<string, bool> isWanted)
     {
         bool exists = Directory.Exists(Path.Combine(root, folder));
         var files = exists ? Paths(folder).Where(isWanted).Order(StringComparer.Ordinal).ToList() : [];
@@ -36,7 +27,7 @@ internal sealed class FileTree(string root)
 
     /// <summary>Reads all files in a folder and below it, with paths that begin at that folder.</summary>
     /// <inheritdoc cref="Walk"/>
-    public IEnumerable<HandoutFile> ContentOf(string folder) =>
+    public IEnumerable<SourceFile> ContentOf(string folder) =>
         Walk(folder, IsNoLitter).Select(file => file with { Path = file.Path[(folder.Length + 1)..] });
 
     /// <summary>Whether a file is not one of those that editors and file managers leave behind.</summary>

@@ -17,15 +17,15 @@ internal static class HandoutFolder
 
     /// <summary>Writes the files into a folder.</summary>
     /// <exception cref="InputException">The folder contains other files, or can't be written.</exception>
-    public static void Write(UserPath folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: true);
+    public static void Write(UserPath folder, IReadOnlyList<SourceFile> files) => Write(folder, files, isAlone: true);
 
     /// <summary>Writes the files into a folder that may contain others.</summary>
     /// <exception cref="InputException">The folder can't be written.</exception>
-    public static void Add(UserPath folder, IReadOnlyList<HandoutFile> files) => Write(folder, files, isAlone: false);
+    public static void Add(UserPath folder, IReadOnlyList<SourceFile> files) => Write(folder, files, isAlone: false);
 
-    private static void Write(UserPath folder, IReadOnlyList<HandoutFile> files, bool isAlone)
+    private static void Write(UserPath folder, IReadOnlyList<SourceFile> files, bool isAlone)
     {
-        try
+        InputException.OnFileError($"{folder} can't be written", () =>
         {
             if (isAlone) RefuseOthers(folder, files);
             foreach (var file in files)
@@ -33,18 +33,14 @@ internal static class HandoutFolder
                 string path = Path.Combine(folder, file.Path);
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 File.WriteAllBytes(path, file.Content);
-                if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, file.IsProgram ? Executable : Readable);
+                if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, file.IsProgram() ? Executable : Readable);
             }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{folder} can't be written: {error.Message}");
-        }
+        });
     }
 
     /// <summary>Writes the files into an archive.</summary>
     /// <remarks>The same files always give the same bytes.</remarks>
-    public static void WriteArchive(Stream stream, IReadOnlyList<HandoutFile> files, DateTimeOffset? date = null)
+    public static void WriteArchive(Stream stream, IReadOnlyList<SourceFile> files, DateTimeOffset? date = null)
     {
         using var archive = new ZipArchive(stream, ZipArchiveMode.Create, leaveOpen: true);
         foreach (var file in files)
@@ -52,13 +48,13 @@ internal static class HandoutFolder
             bool isPacked = file.Path.Contains(".nupkg", StringComparison.Ordinal);
             var entry = archive.CreateEntry(file.Path, isPacked ? CompressionLevel.NoCompression : CompressionLevel.Optimal);
             entry.LastWriteTime = date ?? Date;
-            entry.ExternalAttributes = (int)(file.IsProgram ? Executable : Readable) << 16;
+            entry.ExternalAttributes = (int)(file.IsProgram() ? Executable : Readable) << 16;
             using var content = entry.Open();
             content.Write(file.Content);
         }
     }
 
-    private static void RefuseOthers(UserPath folder, IReadOnlyList<HandoutFile> files)
+    private static void RefuseOthers(UserPath folder, IReadOnlyList<SourceFile> files)
     {
         if (!Directory.Exists(folder)) return;
         var wanted = files.ToDictionary(file => file.Path, file => file.Content, StringComparer.Ordinal);

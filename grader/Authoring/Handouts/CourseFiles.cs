@@ -25,7 +25,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
 
     /// <summary>Lists the files of some labs.</summary>
     /// <exception cref="InputException">A lab is incomplete, or a skeleton contains a solution.</exception>
-    public IReadOnlyList<HandoutFile> Of(IReadOnlyList<string> labs)
+    public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs)
     {
         string[] leftOut =
         [
@@ -43,7 +43,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         [
             .. sources,
             .. labs.Select(lab =>
-                HandoutFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
+                SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
             .. labs.SelectMany(lab => SuiteCopy.Of(catalog, lab)),
             .. labs.Select(lab => SolutionFilter.Of(lab, WithNeeded(lab), paths)),
             SolutionFile.Of(paths),

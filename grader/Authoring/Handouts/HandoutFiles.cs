@@ -12,23 +12,21 @@ internal sealed class HandoutFiles(LabCatalog catalog, Feed feed)
 
     /// <summary>Lists the files of the students' repository, sorted by path.</summary>
     /// <inheritdoc cref="CourseFiles.Of"/>
-    public IReadOnlyList<HandoutFile> ForStudents(IReadOnlyList<string> labs) => Complete(labs, Kit.Files.ContentOf(Kit.Students));
+    public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs) => Complete(labs, Kit.Files.ContentOf(Kit.Students));
 
     /// <summary>Lists the files that Gradescope needs to grade a lab.</summary>
     /// <inheritdoc cref="CourseFiles.Of"/>
-    public IReadOnlyList<HandoutFile> ForGradescope(string lab) =>
-        Complete(_course.WithNeeded(lab), Kit.Files.ContentOf(Kit.Gradescope).Append(HandoutFile.OfText("lab.txt", lab)));
+    public IReadOnlyList<SourceFile> ForGradescope(string lab) =>
+        Complete(_course.WithNeeded(lab), Kit.Files.ContentOf(Kit.Gradescope).Append(SourceFile.OfText("lab.txt", lab)));
 
-    private List<HandoutFile> Complete(IReadOnlyList<string> labs, IEnumerable<HandoutFile> more)
+    private List<SourceFile> Complete(IReadOnlyList<string> labs, IEnumerable<SourceFile> more)
     {
-        List<HandoutFile> files =
+        List<SourceFile> files =
         [
             .. _course.Of(labs).Concat(CourseSetup.Files(feed, catalog.Course)).Concat(more)
                 .Where(file => !Kit.IsForInstructors(file.Path))
                 .Select(file => PageLinks.Without(file, Kit.IsForInstructors)),
         ];
-        var manifest = Manifest.FilesFor([.. files.Select(file => new SourceFile(file.Path, file.Content))]);
-        files.AddRange(manifest.Select(file => new HandoutFile(file.Path, file.Content)));
-        return [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];
+        return [.. files.Concat(Manifest.FilesFor(files)).OrderBy(file => file.Path, StringComparer.Ordinal)];
     }
 }

@@ -8,12 +8,12 @@ internal static partial class PageLinks
     /// <summary>Returns a file in which each such link is plain text.</summary>
     /// <param name="file">The file, which is changed only if it is Markdown.</param>
     /// <param name="isLeftOut">Whether students don't get the file with a path from the repository's root.</param>
-    public static HandoutFile Without(HandoutFile file, Func<string, bool> isLeftOut)
+    public static SourceFile Without(SourceFile file, Func<string, bool> isLeftOut)
     {
         if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
         string text = Link().Replace(
-            file.Text, link => isLeftOut(Resolve(file.Path, link.Groups["path"].Value)) ? link.Groups["text"].Value : link.Value);
-        return text == file.Text ? file : HandoutFile.OfText(file.Path, text);
+            file.Text(), link => isLeftOut(Resolve(file.Path, link.Groups["path"].Value)) ? link.Groups["text"].Value : link.Value);
+        return text == file.Text() ? file : SourceFile.OfText(file.Path, text);
     }
 
     private static string Resolve(string page, string link)

@@ -13,7 +13,7 @@ internal static class SolutionFile
     private static readonly string[] Configurations = ["Debug|Any CPU", "Release|Any CPU"];
 
     /// <summary>Creates the solution file for all projects among some paths.</summary>
-    public static HandoutFile Of(IEnumerable<string> paths)
+    public static SourceFile Of(IEnumerable<string> paths)
     {
         string[] projects = [.. paths.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
         string[] lines =
@@ -33,7 +33,7 @@ internal static class SolutionFile
             .. Section("NestedProjects) = preSolution", projects.Select(path => $"{Id(path)} = {Id(LabOf(path))}")),
             "EndGlobal",
         ];
-        return HandoutFile.OfText(CourseLayout.Solution, string.Join('\n', lines));
+        return SourceFile.OfText(CourseLayout.Solution, string.Join('\n', lines));
     }
 
     private static string LabOf(string project) => project.Split('/')[1];

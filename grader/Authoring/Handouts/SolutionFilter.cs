@@ -11,7 +11,7 @@ internal static class SolutionFilter
     /// <param name="lab">The lab's name.</param>
     /// <param name="needed">The labs that its projects need, including itself.</param>
     /// <param name="paths">The paths of the handout's files.</param>
-    public static HandoutFile Of(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
+    public static SourceFile Of(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
     {
         // Visual Studio doesn't build a project that isn't loaded, even if others refer to it.
         string[] folders = [.. needed.Select(name => $"labs/{name}/")];
@@ -23,6 +23,6 @@ internal static class SolutionFilter
                 .Select(path => path.Replace('/', '\\')),
         ];
         var filter = new { solution = new { path = @"..\..\Labs.sln", projects } };
-        return new HandoutFile($"labs/{lab}/{lab}.slnf", JsonSerializer.SerializeToUtf8Bytes(filter, Indented));
+        return new SourceFile($"labs/{lab}/{lab}.slnf", JsonSerializer.SerializeToUtf8Bytes(filter, Indented));
     }
 }

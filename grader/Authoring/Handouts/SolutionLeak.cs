@@ -11,7 +11,7 @@ internal static class SolutionLeak
     /// <param name="files">The handout.</param>
     /// <param name="solutions">The folder of the solutions, which may be missing.</param>
     /// <exception cref="InputException">A file contains many statements of a solution.</exception>
-    public static void Refuse(IEnumerable<HandoutFile> files, string solutions)
+    public static void Refuse(IEnumerable<SourceFile> files, string solutions)
     {
         if (!Directory.Exists(solutions)) return;
         var secret = Directory.EnumerateFiles(solutions, "*.cs", SearchOption.AllDirectories)
@@ -28,7 +28,7 @@ internal static class SolutionLeak
         }
     }
 
-    private static IEnumerable<string> Lines(HandoutFile file) => file.Text.Split('\n').Select(line => line.Trim());
+    private static IEnumerable<string> Lines(SourceFile file) => file.Text().Split('\n').Select(line => line.Trim());
 
     private static bool IsStatement(string line) =>
         line.Length >= LineMin

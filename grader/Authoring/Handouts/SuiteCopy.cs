@@ -10,13 +10,13 @@ internal static class SuiteCopy
     /// <summary>Lists the assemblies with their symbols, and the hash of their sources.</summary>
     /// <exception cref="InputException">The suite is not built from its present sources.</exception>
     /// <exception cref="Testing.LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>
-    public static IEnumerable<HandoutFile> Of(LabCatalog catalog, string lab)
+    public static IEnumerable<SourceFile> Of(LabCatalog catalog, string lab)
     {
         var suite = catalog.Open(lab);
         if (SuiteBuild.IsInClone(catalog)) RefuseOutdated(lab, suite);
         return suite.Files.Binaries()
-            .Select(path => new HandoutFile(Path.GetFileName(path), File.ReadAllBytes(path)))
-            .Append(HandoutFile.OfText(CourseLayout.SuiteStamp, SuiteInputs.HashOf(catalog.LabsFolder, lab)))
+            .Select(path => new SourceFile(Path.GetFileName(path), File.ReadAllBytes(path)))
+            .Append(SourceFile.OfText(CourseLayout.SuiteStamp, SuiteInputs.HashOf(catalog.LabsFolder, lab)))
             .Select(file => file.In($"{CourseLayout.Suites}/{lab}"));
     }
 

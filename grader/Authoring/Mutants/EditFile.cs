@@ -53,8 +53,7 @@ internal sealed class EditFile
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)
     {
-        var texts = solution.ToDictionary(
-            source => source.Path, source => Encoding.UTF8.GetString(source.Content).ReplaceLineEndings("\n"));
+        var texts = solution.ToDictionary(source => source.Path, source => source.Text().ReplaceLineEndings("\n"));
         foreach (var edit in _edits)
         {
             if (edit.Search is not null)

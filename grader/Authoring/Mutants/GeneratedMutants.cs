@@ -15,7 +15,7 @@ internal static class GeneratedMutants
         var mutants = new List<Mutant>();
         foreach (var source in solution)
         {
-            string text = Encoding.UTF8.GetString(source.Content).ReplaceLineEndings("\n");
+            string text = source.Text().ReplaceLineEndings("\n");
             foreach (var mutation in MutationWalker.Find(CSharpSyntaxTree.ParseText(text)))
             {
                 string changed = text[..mutation.Span.Start] + mutation.Replacement + text[mutation.Span.End..];

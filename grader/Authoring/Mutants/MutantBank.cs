@@ -1,4 +1,7 @@
+using System.Security.Cryptography;
+using System.Text;
 using Labs.Grader.Submissions;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -6,7 +9,10 @@ namespace Labs.Grader.Authoring;
 /// <summary>The mutants of a lab, as edits of its reference solution.</summary>
 internal sealed class MutantBank
 {
+    private const string Extension = ".mutant";
     private const string VariantExtension = ".variant";
+
+    private static readonly string[] Kinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.Word)];
 
     private readonly LabCatalog _catalog;
     private readonly Lab _lab;
@@ -38,10 +44,10 @@ internal sealed class MutantBank
     /// <exception cref="InputException">The bank is empty, or a mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> All()
     {
-        string[] paths = Files(Folder, MutantFile.Extension);
+        string[] paths = Files(Folder, Extension);
         return paths.Length > 0
             ? [.. paths.Select(path => Load(path))]
-            : throw new InputException($"{Folder} contains no *{MutantFile.Extension} file");
+            : throw new InputException($"{Folder} contains no *{Extension} file");
     }
 
     /// <summary>Reads the mutants that name a rule. Those of rules that only give advice keep their points, so they are not in the bank,
@@ -49,7 +55,7 @@ internal sealed class MutantBank
     /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> OfRules() =>
     [
-        .. Files(Folder, MutantFile.Extension).Concat(Files(Path.Combine(_solution, "advice"), MutantFile.Extension))
+        .. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension))
             .Select(path => Load(path)).Where(mutant => mutant.Breaks.Count > 0),
     ];
 
@@ -85,7 +91,7 @@ internal sealed class MutantBank
     /// <exception cref="InputException">There is no such mutant, or it is malformed or does not match the reference.</exception>
     public Mutant Find(UserPath nameOrFile)
     {
-        string inBank = Path.Combine(Folder, nameOrFile.Shown + MutantFile.Extension);
+        string inBank = Path.Combine(Folder, nameOrFile.Shown + Extension);
         if (!nameOrFile.Shown.Contains('/') && File.Exists(inBank)) return Load(inBank);
         if (IsSubmission(nameOrFile))
         {
@@ -95,7 +101,7 @@ internal sealed class MutantBank
 
         if (File.Exists(nameOrFile)) return Load(nameOrFile);
         string hint = Nearest.Hint(
-            nameOrFile.Shown, Files(Folder, MutantFile.Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
+            nameOrFile.Shown, Files(Folder, Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
         throw new InputException($"there is no mutant or file '{nameOrFile}'; {hint}");
     }
 
@@ -118,12 +124,31 @@ internal sealed class MutantBank
 
     private Mutant Load(UserPath path)
     {
-        var file = MutantFile.Read(path);
-        var files = file.Edits.Change(Reference, _lab.Name);
-        return new Mutant(Path.GetFileNameWithoutExtension(path), file.Title, file.Rule, file.Expect, files)
+        var file = EditFile.Read(path, "title", "rule", "expect");
+        var header = file.Header;
+        if (List("expect").FirstOrDefault(kind => !Kinds.Contains(kind)) is { } unknown)
+            throw new InputException($"{path}: 'expect' names an unknown kind '{unknown}'; kinds are {string.Join(", ", Kinds)}");
+        var files = file.Change(Reference, _lab.Name);
+        return new Mutant(Path.GetFileNameWithoutExtension(path), header["title"], header["rule"], List("expect"), files)
         {
-            ShownIn = file.ShownIn,
-            Breaks = file.Breaks,
+            Breaks = List("breaks"),
+            ShownIn = header.GetValueOrDefault("shows")?.Split(':', ' ', ',')[0],
         };
+
+        string[] List(string key) =>
+            header.GetValueOrDefault(key, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    }
+}
+
+/// <summary>Picks some mutants of a bank, by a key such as a commit's hash.</summary>
+internal static class MutantSample
+{
+    /// <summary>Picks the same mutants for the same key on every machine, and keeps their order.</summary>
+    public static IReadOnlyList<Mutant> Of(IReadOnlyList<Mutant> mutants, int count, string key)
+    {
+        var picked = mutants.OrderBy(Rank, StringComparer.Ordinal).Take(count).ToHashSet();
+        return [.. mutants.Where(picked.Contains)];
+
+        string Rank(Mutant mutant) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{key}\n{mutant.Name}")));
     }
 }

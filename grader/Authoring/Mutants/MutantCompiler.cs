@@ -24,6 +24,12 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     public CompiledMutant[] Some(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. Try(mutants, cancel).Select(one => one.Compiled).OfType<CompiledMutant>()];
 
+    /// <summary>Compiles a mutant, and loads it into this process.</summary>
+    /// <exception cref="InputException">It does not compile, or breaks a rule.</exception>
+    public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images);
+
+    private LoadedSubmission Compile(Mutant mutant) => LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules);
+
     private (string Name, CompiledMutant? Compiled, string Error)[] Try(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. mutants.AsParallel().AsOrdered().WithCancellation(cancel).Select(Try)];
 
@@ -31,7 +37,7 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     {
         try
         {
-            var submission = LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules);
+            var submission = Compile(mutant);
             return (mutant.Name, new CompiledMutant(mutant, submission, mutant.ShownIn is { } name ? suite.Suite.Find(name) : null), "");
         }
         catch (InputException error)

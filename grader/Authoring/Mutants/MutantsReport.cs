@@ -19,7 +19,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     /// <summary>Prints a line, unless only the summary is wanted.</summary>
     public void PrintDetail(string line)
     {
-        if (!isQuiet) Print(line);
+        if (!isQuiet) console.Print(line);
     }
 
     /// <summary>Updates the progress when a trial ends.</summary>
@@ -69,12 +69,12 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         }
 
         int width = matrix.Results.Max(result => result.Mutant.Name.Length);
-        Print("");
-        Print("Failed trials by scenario: '.' none, '1' to '9' up to that many tenths, '#' all. The digits above count scenarios by tens.");
-        Print($"{new string(' ', width)}  {string.Concat(matrix.Scenarios.Select((_, i) => (i + 1) % 10 == 0 ? $"{(i + 1) / 10 % 10}" : " "))}");
+        console.Print("");
+        console.Print("Failed trials by scenario: '.' none, '1' to '9' up to that many tenths, '#' all. The digits above count scenarios by tens.");
+        console.Print($"{new string(' ', width)}  {string.Concat(matrix.Scenarios.Select((_, i) => (i + 1) % 10 == 0 ? $"{(i + 1) / 10 % 10}" : " "))}");
         foreach (var result in matrix.Results)
-            Print($"{result.Mutant.Name.PadRight(width)}  {string.Concat(result.Tests.Select(Sign))}");
-        Print("");
+            console.Print($"{result.Mutant.Name.PadRight(width)}  {string.Concat(result.Tests.Select(Sign))}");
+        console.Print("");
         for (int i = 0; i < matrix.Scenarios.Count; i++) PrintScenario(matrix, i);
         console.Write(Table(matrix));
     }
@@ -97,7 +97,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
         int dead = matrix.Results.Count - matrix.Survivors.Count;
         string mutants = Count(matrix.Results.Count, "mutant");
-        Print($"{lab}: {dead:N0} of {mutants} die{(matrix.Results.Count == 1 ? "s" : "")}, in {time.TotalSeconds:0.0} s.");
+        console.Print($"{lab}: {dead:N0} of {mutants} die{(matrix.Results.Count == 1 ? "s" : "")}, in {time.TotalSeconds:0.0} s.");
     }
 
     /// <summary>Prints the scenarios that judge a variant or a vacuous solution wrongly, and the summary.</summary>
@@ -106,13 +106,13 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         foreach (var result in matrix.Results.Where(result => result.Unexpected.Count > 0))
         {
-            Print($"{result.Mutant.Name} {(result.Mutant.IsVacuous ? "does nothing useful, but passes" : "is correct, but fails")}:");
+            console.Print($"{result.Mutant.Name} {(result.Mutant.IsVacuous ? "does nothing useful, but passes" : "is correct, but fails")}:");
             PrintFailures(result.Unexpected);
         }
 
         var vacuous = matrix.Results.Where(result => result.Mutant.IsVacuous).ToList();
         var variants = matrix.Results.Except(vacuous).ToList();
-        Print(
+        console.Print(
             $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} pass all trials, "
             + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, in {time.TotalSeconds:0.0} s.");
 
@@ -125,7 +125,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         int kills = matrix.Results.Count(result => result.Killers.Any(test => test.Name == name));
         int best = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
         int needed = matrix.TrialsNeeded(matrix.Scenarios[index]);
-        Print($"{index + 1,4}  {matrix.Scenarios[index].Part}  kills {kills,3}, best for {best,2}, needs {needed,3} trials  {name}");
+        console.Print($"{index + 1,4}  {matrix.Scenarios[index].Part}  kills {kills,3}, best for {best,2}, needs {needed,3} trials  {name}");
     }
 
     private void PrintFailures(IEnumerable<TestResult> tests)
@@ -134,10 +134,10 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         {
             // An undecided trial detects no bug, but a variant must pass it.
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
-            Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
+            console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
             // A trial that failed says more than an inconclusive one.
             if (test.Failures.OrderBy(failure => failure.Kind == "inconclusive").FirstOrDefault() is not { } failure) continue;
-            Print($"               {failure.Kind}, seed {Testing.Seeds.Format(failure.Seed)}: {failure.Reason}");
+            console.Print($"               {failure.Kind}, seed {Testing.Seeds.Format(failure.Seed)}: {failure.Reason}");
         }
     }
 
@@ -182,7 +182,4 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         : "SURVIVES";
 
     private static string Colon(string title) => title.Length == 0 ? "" : $": {title}";
-
-    // The console's own layout would wrap long lines.
-    private void Print(string line) => console.Profile.Out.Writer.WriteLine(line);
 }

@@ -12,7 +12,7 @@ internal static class CourseSetup
     /// <summary>Lists the files.</summary>
     /// <param name="feed">The feed with the packages.</param>
     /// <param name="course">The instructor's repository, whose license and settings replace those of Labs.</param>
-    public static IEnumerable<HandoutFile> Files(Feed feed, string course)
+    public static IEnumerable<SourceFile> Files(Feed feed, string course)
     {
         var own = new FileTree(course);
         // The build files of a clone are in Labs.Sdk.
@@ -26,16 +26,16 @@ internal static class CourseSetup
             .. feed.Files,
             feed.Configuration(),
             GlobalJson(feed.Version),
-            HandoutFile.OfText(CourseLayout.Version, feed.Version),
+            SourceFile.OfText(CourseLayout.Version, feed.Version),
         ];
 
-        HandoutFile OwnOr(HandoutFile file) => own.Has(file.Path) ? own.Read(file.Path) : file;
+        SourceFile OwnOr(SourceFile file) => own.Has(file.Path) ? own.Read(file.Path) : file;
     }
 
-    private static HandoutFile GlobalJson(string version)
+    private static SourceFile GlobalJson(string version)
     {
         var settings = JsonNode.Parse(Kit.Files.Read(Kit.GlobalJson).Content)!;
         settings["msbuild-sdks"] = new JsonObject { [PackageSet.SdkId] = version };
-        return HandoutFile.OfText(Kit.GlobalJson, settings.ToJsonString(Indented));
+        return SourceFile.OfText(Kit.GlobalJson, settings.ToJsonString(Indented));
     }
 }

@@ -8,7 +8,7 @@ namespace Labs.Grader.Authoring;
 /// <param name="Source">Its address, or its folder.</param>
 /// <param name="Version">The version of the packages.</param>
 /// <param name="Files">The packages, if the feed is a folder of the repository.</param>
-internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFile> Files)
+internal sealed record Feed(string Source, string Version, IEnumerable<SourceFile> Files)
 {
     private const string Name = "labs";
 
@@ -60,7 +60,7 @@ internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFi
 
     /// <summary>Creates <c>nuget.config</c>.</summary>
     /// <remarks>No other feed is asked for a package of Labs, so no stranger's package can replace one.</remarks>
-    public HandoutFile Configuration()
+    public SourceFile Configuration()
     {
         bool isPlain = Source.StartsWith("http:", StringComparison.OrdinalIgnoreCase);
         var insecure = isPlain ? new XAttribute("allowInsecureConnections", true) : null;
@@ -68,15 +68,15 @@ internal sealed record Feed(string Source, string Version, IEnumerable<HandoutFi
             "configuration",
             new XElement("packageSources", new XElement("add", new XAttribute("key", Name), new XAttribute("value", Source), insecure)),
             new XElement("packageSourceMapping", Mapping(Name, "Labs.*"), Mapping("nuget.org", "*")));
-        return HandoutFile.OfText("nuget.config", configuration.ToString());
+        return SourceFile.OfText("nuget.config", configuration.ToString());
 
         static XElement Mapping(string source, string pattern) =>
             new("packageSource", new XAttribute("key", source), new XElement("package", new XAttribute("pattern", pattern)));
     }
 
-    private static IEnumerable<HandoutFile> InPieces(HandoutFile tool) => tool.Content.Chunk(PieceBytesMax)
-        .Select((piece, index) => new HandoutFile($"{PackageSet.ToolId}.nupkg.{index + 1}", piece))
-        .Append(HandoutFile.OfText("pieces.config", PiecesConfiguration));
+    private static IEnumerable<SourceFile> InPieces(SourceFile tool) => tool.Content.Chunk(PieceBytesMax)
+        .Select((piece, index) => new SourceFile($"{PackageSet.ToolId}.nupkg.{index + 1}", piece))
+        .Append(SourceFile.OfText("pieces.config", PiecesConfiguration));
 
     // A folder feed has its packages at the top, or in a folder for each name and version.
     private static bool Contains(string folder, string package) => Directory.Exists(folder) && Directory.EnumerateFiles(

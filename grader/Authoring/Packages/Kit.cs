@@ -48,15 +48,15 @@ internal static class Kit
     public static FileTree Files => new(Installation.Folder);
 
     /// <summary>Reads all files.</summary>
-    public static IEnumerable<HandoutFile> All() => Folders.SelectMany(folder => Files.Walk(folder, FileTree.IsNoLitter))
+    public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, FileTree.IsNoLitter))
         .Concat([Files.Read(Readme), Files.Read(AuthorsGuide), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
         .DistinctBy(file => file.Path);
 
     /// <summary>Reads the license, and the settings for Git and editors.</summary>
-    public static IEnumerable<HandoutFile> RootFiles() => Settings.Select(Files.Read);
+    public static IEnumerable<SourceFile> RootFiles() => Settings.Select(Files.Read);
 
     /// <summary>Reads the students' API, and the pages to which messages refer.</summary>
-    public static IEnumerable<HandoutFile> Documents() =>
+    public static IEnumerable<SourceFile> Documents() =>
     [
         .. Files.Walk(Api, path => IsShown(path, ".cs", ".txt")),
         .. Files.Walk("grader/reference", path => IsShown(path, ".md", ".json")),
@@ -68,7 +68,7 @@ internal static class Kit
         path.Split('/') is ["grader", "reference", var name] && !StudentsReference.Contains(name);
 
     /// <summary>Reads the files with which labs are built.</summary>
-    public static IEnumerable<HandoutFile> BuildFiles() => BuildFilesOutsideLabs
+    public static IEnumerable<SourceFile> BuildFiles() => BuildFilesOutsideLabs
         .Concat(Directory.GetFiles(Path.Combine(Installation.Folder, "labs"))
             .Select(path => $"labs/{Path.GetFileName(path)}")
             .Where(IsBuildFile))

@@ -9,7 +9,7 @@ namespace Labs.Grader.Authoring;
 /// <param name="Id">The package's name.</param>
 /// <param name="Description">One sentence about it.</param>
 /// <param name="Files">Its content.</param>
-internal sealed record Package(string Id, string Description, IReadOnlyList<HandoutFile> Files)
+internal sealed record Package(string Id, string Description, IReadOnlyList<SourceFile> Files)
 {
     /// <summary>The target framework of all packages.</summary>
     public const string Framework = "net10.0";
@@ -27,25 +27,25 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Hand
     public IReadOnlyList<(string Id, string? Version)> Dependencies { get; init; } = [];
 
     /// <summary>Lists all files of the archive, sorted by path.</summary>
-    public IReadOnlyList<HandoutFile> Entries(string version)
+    public IReadOnlyList<SourceFile> Entries(string version)
     {
-        List<HandoutFile> files =
+        List<SourceFile> files =
         [
             .. Files,
             Kit.Files.Read(Kit.Readme) with { Path = Readme },
             Kit.Files.Read(Kit.License) with { Path = License },
-            HandoutFile.OfText($"{Id}.nuspec", Manifest(version).ToString()),
+            SourceFile.OfText($"{Id}.nuspec", Manifest(version).ToString()),
         ];
         files.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
-        return [.. files, HandoutFile.OfText("[Content_Types].xml", TypesOf(files).ToString())];
+        return [.. files, SourceFile.OfText("[Content_Types].xml", TypesOf(files).ToString())];
     }
 
     /// <summary>Creates the package's file. The same content always gives the same bytes.</summary>
-    public HandoutFile Write(string version)
+    public SourceFile Write(string version)
     {
         using var archive = new MemoryStream();
         HandoutFolder.WriteArchive(archive, Entries(version), DateOf(version));
-        return new HandoutFile($"{Id}.{version}.nupkg", archive.ToArray());
+        return new SourceFile($"{Id}.{version}.nupkg", archive.ToArray());
     }
 
     // NuGet gives an unpacked file its date in the package, and MSBuild doesn't copy a file whose size and date are unchanged. So each
@@ -77,7 +77,7 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Hand
     private static XElement Element(string name, params object[] content) => new(Nuspec + name, content);
 
     // NuGet doesn't read this list, but some feeds do.
-    private static XElement TypesOf(IEnumerable<HandoutFile> files) => new(
+    private static XElement TypesOf(IEnumerable<SourceFile> files) => new(
         ContentTypes + "Types",
         files.Select(file => Path.GetExtension(file.Path) is ['.', .. var extension]
                 ? (Kind: "Default", Key: "Extension", Value: extension)

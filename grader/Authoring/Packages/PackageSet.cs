@@ -38,9 +38,9 @@ internal sealed class PackageSet
     ];
 
     private readonly ProgramFiles _program = new();
-    private readonly IReadOnlyList<HandoutFile> _course;
+    private readonly IReadOnlyList<SourceFile> _course;
 
-    private PackageSet(IReadOnlyList<HandoutFile> course, string? version)
+    private PackageSet(IReadOnlyList<SourceFile> course, string? version)
     {
         _course = course;
         // NuGet never fetches a version again, so other content must have another version.
@@ -54,11 +54,11 @@ internal sealed class PackageSet
     public string Version { get; }
 
     /// <summary>The packages' files.</summary>
-    public IReadOnlyList<HandoutFile> Files => field ??= [.. Packages(Version).Select(package => package.Write(Version))];
+    public IReadOnlyList<SourceFile> Files => field ??= [.. Packages(Version).Select(package => package.Write(Version))];
 
     /// <summary>Creates the packages of this release.</summary>
     /// <param name="course">The files of the labs that the tool uses outside any repository.</param>
-    public static PackageSet ForRelease(IReadOnlyList<HandoutFile> course) => new(course, Release.Current);
+    public static PackageSet ForRelease(IReadOnlyList<SourceFile> course) => new(course, Release.Current);
 
     /// <summary>Creates the packages for a repository. They contain no lab, so they stay the same when a lab changes.</summary>
     public static PackageSet ForRepository() => new([], version: null);
@@ -83,7 +83,7 @@ internal sealed class PackageSet
 
     private Package Sdk(string version)
     {
-        var properties = HandoutFile.OfText("Version.props", $"""
+        var properties = SourceFile.OfText("Version.props", $"""
             <Project>
               <PropertyGroup>
                 <LabsVersion>{version}</LabsVersion>
@@ -102,7 +102,7 @@ internal sealed class PackageSet
     private Package Tool()
     {
         var files = _program.All()
-            .Append(HandoutFile.OfText("DotnetToolSettings.xml", ToolSettings))
+            .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
             .Concat(Kit.All().Concat(_course).Select(file => file.In(Installation.KitName)))
             .Select(file => file.In($"tools/{Package.Framework}/any"));
         return new Package(ToolId, "The labs command: hands out, grades and runs labs in distributed systems.", [.. files])

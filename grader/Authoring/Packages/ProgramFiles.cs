@@ -22,7 +22,7 @@ internal sealed class ProgramFiles
     }
 
     /// <summary>Reads all files that the grader needs to run, on any system.</summary>
-    public IEnumerable<HandoutFile> All() => _libraries
+    public IEnumerable<SourceFile> All() => _libraries
         .SelectMany(library => Keys(library.Value, "runtime").Select(path => Path.GetFileName(path))
             .Concat(Keys(library.Value, "runtimeTargets")))
         .SelectMany(path => path switch
@@ -36,10 +36,10 @@ internal sealed class ProgramFiles
         .Select(_folder.Read);
 
     /// <summary>Reads one of the framework's assemblies, with its symbols and documentation.</summary>
-    public IEnumerable<HandoutFile> Of(string assembly) => PathsOf(assembly).Select(_folder.Read);
+    public IEnumerable<SourceFile> Of(string assembly) => PathsOf(assembly).Select(_folder.Read);
 
     /// <summary>Reads the analyzers that find forbidden code.</summary>
-    public IEnumerable<HandoutFile> Analyzers() => [.. Of("Labs.Analyzers"), .. BanAnalyzers.Select(_folder.Read)];
+    public IEnumerable<SourceFile> Analyzers() => [.. Of("Labs.Analyzers"), .. BanAnalyzers.Select(_folder.Read)];
 
     /// <summary>Lists the packages that one of the framework's assemblies needs. The framework's own ones have no version.</summary>
     public IEnumerable<(string Id, string? Version)> DependenciesOf(string assembly) =>

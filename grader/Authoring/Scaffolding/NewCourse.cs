@@ -21,7 +21,7 @@ internal static class NewCourse
         if (Projects.SelectMany(pattern => Directory.EnumerateFiles(folder, pattern, nearby)).FirstOrDefault() is { } project)
             throw new InputException($"a course can't be created here, because it would change the build of {project}; {Fix}");
 
-        HandoutFile[] files =
+        SourceFile[] files =
             [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), Kit.Files.Read(Kit.AuthorsGuide)];
         var present = new FileTree(folder);
         var other = files.FirstOrDefault(file => present.Has(file.Path) && !present.Read(file.Path).Content.SequenceEqual(file.Content));

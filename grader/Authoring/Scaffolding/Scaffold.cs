@@ -28,7 +28,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             if (Path.Exists(FullPath(folder))) throw new InputException($"{folder} already exists; choose another name, or delete it first");
         }
 
-        try
+        return InputException.OnFileError<IReadOnlyList<string>>("the lab can't be written", () =>
         {
             List<string> students = [.. Fill("lab", lab, name)], own = [.. Fill("solution", solution, name)];
             AddToReadme(name);
@@ -36,11 +36,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             AddToSolution(lab, students);
             AddToSolution(solution, own);
             return [.. students, .. own];
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"the lab can't be written: {error.Message}");
-        }
+        });
     }
 
     private string Solutions => Path.GetFileName(catalog.SolutionsFolder);
@@ -54,7 +50,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             string path = Path.Combine(target, name.FillIn(file.Path[..^Extension.Length]).Replace('/', Path.DirectorySeparatorChar));
             if (File.Exists(FullPath(path))) continue;
             Directory.CreateDirectory(Path.GetDirectoryName(FullPath(path))!);
-            File.WriteAllText(FullPath(path), name.FillIn(file.Text).Replace("$solutions$", Solutions, StringComparison.Ordinal));
+            File.WriteAllText(FullPath(path), name.FillIn(file.Text()).Replace("$solutions$", Solutions, StringComparison.Ordinal));
             yield return path;
         }
     }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -7,29 +6,17 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Shrinks a failing run of each mutant of a lab, and repeats the smallest run on the reference solution.</summary>
 /// <remarks>If that fails too, the run is a phantom: it blames a submission for a bug that it doesn't have.</remarks>
-internal sealed class PhantomSearch
+/// <param name="catalog">The repository.</param>
+/// <param name="suite">The lab's suite.</param>
+/// <param name="attemptsMax">The largest number of smaller runs to try for each mutant.</param>
+internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int attemptsMax)
 {
     private const int TrialsMax = 5;
 
-    private readonly BuiltSuite _suite;
-    private readonly MutantBank _bank;
-    private readonly Func<Mutant, Subject> _load;
-    private readonly int _attempts;
+    private readonly MutantBank _bank = MutantBank.Open(catalog, suite.Suite.Lab);
+    private readonly MutantCompiler _compiler = new(suite, catalog, hasRules: false);
     private readonly ConcurrentDictionary<int, string> _phantoms = [];
     private int _shrunk;
-
-    /// <summary>Prepares the search.</summary>
-    /// <param name="catalog">The repository.</param>
-    /// <param name="suite">The lab's suite.</param>
-    /// <param name="attempts">The largest number of smaller runs to try for each mutant.</param>
-    public PhantomSearch(LabCatalog catalog, BuiltSuite suite, int attempts)
-    {
-        _suite = suite;
-        _bank = MutantBank.Open(catalog, suite.Suite.Lab);
-        var below = LoadedSubmission.CompileBelow(suite, catalog);
-        _load = mutant => Subject.Load(LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, below).Job.Images);
-        _attempts = attempts;
-    }
 
     /// <summary>Searches, and prints each phantom, even if the search is canceled.</summary>
     /// <param name="every">Selects only every n-th mutant; 1 selects all.</param>
@@ -38,10 +25,10 @@ internal sealed class PhantomSearch
     public bool Run(int every, TrialThreads threads)
     {
         Mutant[] mutants = [.. _bank.All().Where((_, index) => index % every == 0)];
-        var reference = _load(new Mutant("reference", "", "", [], _bank.Reference));
+        var reference = _compiler.Load(new Mutant("reference", "", "", [], _bank.Reference));
         try
         {
-            threads.Run("Mutants", mutants.Length, index => Check(index, mutants[index].Name, _load(mutants[index]), reference));
+            threads.Run("Mutants", mutants.Length, index => Check(index, mutants[index].Name, _compiler.Load(mutants[index]), reference));
         }
         finally
         {
@@ -49,7 +36,7 @@ internal sealed class PhantomSearch
         }
 
         threads.Output.WriteLine(
-            $"{_suite.Suite.Lab.Name}: {_shrunk} runs of {mutants.Length} mutants were shrunk; {_phantoms.Count} of them fail on the reference.");
+            $"{suite.Suite.Lab.Name}: {_shrunk} runs of {mutants.Length} mutants were shrunk; {_phantoms.Count} of them fail on the reference.");
         return _phantoms.IsEmpty;
     }
 
@@ -57,7 +44,7 @@ internal sealed class PhantomSearch
     {
         if (FindFailure(index, mutant) is not var (scenario, seed))
             return;
-        var shrinker = new Shrinker(attempts => attempts.Select(attempt => Run(scenario, mutant, attempt)), _attempts);
+        var shrinker = new Shrinker(attempts => attempts.Select(attempt => Run(scenario, mutant, attempt)), attemptsMax);
         shrinker.Run(seed, scenario.ServersOf(seed));
         if (shrinker.Original is null)
             return;
@@ -74,7 +61,7 @@ internal sealed class PhantomSearch
     // Each mutant begins with another scenario, so that most scenarios are shrunk once.
     private (Scenario Scenario, ulong Seed)? FindFailure(int index, Subject mutant)
     {
-        var scenarios = _suite.Suite.Scenarios;
+        var scenarios = suite.Suite.Scenarios;
         for (int trial = 0; trial < TrialsMax; trial++)
         {
             for (int place = 0; place < scenarios.Count; place++)

@@ -23,7 +23,7 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
         var runs = suite.Scenarios.SelectMany(scenario =>
             Enumerable.Range(0, trials).Select(trial => (scenario.Name, scenario, Seeds.Derive(Seed, scenario.SeedName, trial))));
         string[] lines = Run([.. runs]);
-        OutputFile.Write(file, stream => stream.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n")))));
+        OutputFile.Write(file, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
         threads.Output.WriteLine(
             $"{Quantity.Count(lines.Length, "trial")} of {Quantity.Count(suite.Scenarios.Count, "scenario")} of {suite.Lab.Name} recorded in {file}");
     }
@@ -52,14 +52,7 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
             throw new InputException($"{place}: expected a scenario, a seed, a verdict and a hash; write the file with labs record");
         var scenario = suite.Find(name) ?? throw new InputException(
             $"{place}: {suite.Lab.Name} has no scenario '{PlainText.Line(name, most: 100)}'; name the lab that was recorded, or remove the scenario's lines");
-        try
-        {
-            return (name, scenario, Seeds.Parse(seed));
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{place}: {error.Message}");
-        }
+        return (name, scenario, InputException.OnFormatError($"{place}: ", () => Seeds.Parse(seed)));
     }
 
     // A line keeps the name that it was recorded with, because the scenario may have been renamed.

@@ -98,7 +98,7 @@ internal sealed class ResultsFolder(UserPath path)
         var file = path.Combine(name);
         try
         {
-            OutputFile.Replace(file, content, ending);
+            OutputFile.Replace(file, stream => stream.Write(content), ending);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -15,7 +15,7 @@ internal static class WarningLines
     /// <summary>Returns a line for each warning up to a limit, and then one that counts the others.</summary>
     public static IEnumerable<string> Of(LoadedSubmission submission, int most)
     {
-        Violation[] all =
+        SourceProblem[] all =
         [
             .. submission.Warnings.OrderBy(Rank).ThenBy(warning => warning.Location)
                 .DistinctBy(warning => (warning.Location.Path, warning.Location.Line, warning.Message)),
@@ -27,7 +27,7 @@ internal static class WarningLines
     }
 
     // The analyzers warn of code that will fail, and the compiler's warnings from CS8600 to CS8799 are about null.
-    private static int Rank(Violation warning) => warning.Rule switch
+    private static int Rank(SourceProblem warning) => warning.Rule switch
     {
         ['L', ..] => 0,
         ['C', 'S', '8', '6' or '7', _, _] => 1,

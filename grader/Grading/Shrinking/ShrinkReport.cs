@@ -1,3 +1,4 @@
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 using Spectre.Console;
@@ -12,31 +13,15 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
 {
     private const int LineMax = 2000;
 
-    private StatusContext? _status;
-
-    /// <summary>Shows the progress of the search.</summary>
-    public void Watch(Scenario scenario, ulong seed, Action run)
+    /// <summary>Runs a search, and shows its progress.</summary>
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="seed">The failing trial's seed.</param>
+    /// <param name="run">The search, which gets the action to call for each smaller run.</param>
+    public Shrinker Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, Shrinker> run)
     {
         Print($"Shrinking {scenario.Name}, seed {Seeds.Format(seed)}.");
-        if (!console.Profile.Capabilities.Interactive)
-        {
-            run();
-            return;
-        }
-
-        console.Status().Start("Starting workers", status =>
-        {
-            _status = status;
-            run();
-            _status = null;
-        });
-    }
-
-    /// <summary>Prints that a smaller run was found.</summary>
-    public void Progressed(Finding best, int attempts)
-    {
-        if (_status is not null)
-            _status.Status = $"{Faults(best)}{(best.Operations > 0 ? $", {Count(best.Operations, "operation")}" : "")} after {Count(attempts, "run")}";
+        return console.Spin("Starting workers", show => run((best, attempts) =>
+            show($"{Faults(best)}{(best.Operations > 0 ? $", {Count(best.Operations, "operation")}" : "")} after {Count(attempts, "run")}")));
     }
 
     /// <summary>Prints the smallest run.</summary>

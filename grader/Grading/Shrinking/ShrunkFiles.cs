@@ -44,7 +44,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
             "You can remove, change and add steps; see labs/README.md#the-search. To run it:",
             $"  {command}");
-        OutputFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+        OutputFile.Write(path, Encoding.UTF8.GetBytes(text));
         return command;
     }
 

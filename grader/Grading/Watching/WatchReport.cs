@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 using Spectre.Console;
@@ -47,12 +48,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public void AddMine(LoadedSubmission submission, string problem)
     {
         _mine = [$"Your own tests: {problem}; see {submission.Replay.Watch()} --mine"];
-        Print(_mine[0]);
+        console.Print(_mine[0]);
     }
 
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
     /// <param name="failure">The first failure; null if there is none.</param>
-    public void AddLab(FailureReport? failure) => Print(failure is null
+    public void AddLab(FailureReport? failure) => console.Print(failure is null
         ? "The lab's scenarios: one trial of each passes."
         : PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}"));
 
@@ -91,23 +92,20 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     private void ShowLine(string line)
     {
         console.Clear();
-        Print($"{lab}: {line}");
+        console.Print($"{lab}: {line}");
     }
-
-    // The console's own layout would wrap long lines.
-    private void Print(string line) => console.Profile.Out.Writer.WriteLine(line);
 
     // Writes the whole screen at once, because writing it line by line would flicker.
     private void Show(IEnumerable<string> lines, string end)
     {
         if (_isTerminal) console.Clear();
-        Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
-        Print("");
+        console.Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
+        console.Print("");
         foreach (string[] block in (string[][])[[.. lines], _warnings, _mine])
         {
-            if (block.Length > 0) Print(string.Join(Environment.NewLine, block.Append("")));
+            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
         }
 
-        if (end.Length > 0) Print(end);
+        if (end.Length > 0) console.Print(end);
     }
 }

@@ -37,27 +37,29 @@ internal sealed class ClassQuiz
     /// <param name="cancel">Cancels the work; finished sheets are kept.</param>
     public void Write(QuizFolder folder, int jobs, Action<Sheet?> finished, CancellationToken cancel)
     {
-        var waiting = new ConcurrentQueue<Examinee>(Students);
-        Threads.Run(Math.Min(jobs, Students.Count), Work, cancel);
-        folder.WritePrint(Students.Select(student => student.FileName));
-
-        void Work(int place, CancellationToken stop)
+        Compiler[] compilers = [.. Enumerable.Range(0, jobs).Select(_ => new Compiler(CompilerLimits.Default))];
+        try
         {
-            using var compiler = new Compiler(CompilerLimits.Default);
-            while (!stop.IsCancellationRequested && waiting.TryDequeue(out var next))
-            {
-                Sheet? sheet = null;
-                try
-                {
-                    sheet = Make(compiler, folder, next, stop);
-                }
-                catch (Exception error) when (error is not OperationCanceledException)
-                {
-                    Failed[next.Label] = error is GraderException or InputException ? error.Message : error.ToString();
-                }
+            Threads.ForEach(Students, jobs, (student, place, stop) => finished(TryMake(compilers[place], folder, student, stop)), cancel);
+        }
+        finally
+        {
+            foreach (var compiler in compilers) compiler.Dispose();
+        }
 
-                finished(sheet);
-            }
+        folder.WritePrint(Students.Select(student => student.FileName));
+    }
+
+    private Sheet? TryMake(Compiler compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
+    {
+        try
+        {
+            return Make(compiler, folder, student, cancel);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            Failed[student.Label] = error is GraderException or InputException ? error.Message : error.ToString();
+            return null;
         }
     }
 

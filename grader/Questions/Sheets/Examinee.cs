@@ -1,4 +1,5 @@
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 
 namespace Labs.Grader.Questions;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Testing;
 
@@ -84,12 +85,10 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         }
     }
 
-    private static void Write(string file, string text) => Write(file, Encoding.UTF8.GetBytes(text));
-
-    private static void Write(string file, byte[] content)
+    private static void Write(string file, string text)
     {
         OutputFile.CreateFolder(Path.GetDirectoryName(file)!);
-        OutputFile.Write(file, stream => stream.Write(content));
+        OutputFile.Write(file, Encoding.UTF8.GetBytes(text));
     }
 
     private string FileOf(string name) => Path.Combine(Sheets, $"{name}.html");
@@ -97,8 +96,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
     private string WriteReplay(UserPath folder, StudentCode code, Question question, int number)
     {
         var sources = folder.Combine(question.Change is null ? "code" : $"code-{number}");
-        foreach (var file in Directory.Exists(sources) ? [] : question.Change?.Apply(code.Files) ?? code.Files)
-            Write(Path.Combine([sources, .. file.Path.Split('/').Select(SafeName.OfSource)]), file.Content);
+        var files = Directory.Exists(sources) ? [] : question.Change?.Apply(code.Files) ?? code.Files;
+        OutputFile.WriteAll(sources, files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
         var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
         return new ReplayLine(lab.Name, sources.Shown, code.WithReference).Plan(plan.Shown);

@@ -73,6 +73,10 @@ internal sealed class HistoryLine
             $"{name} is {PlainText.Line(text, ShownMax)}, which is not a 64-bit whole number; write it without a decimal point or exponent"),
     };
 
+    /// <summary>Returns a whole number that the line must have.</summary>
+    /// <exception cref="FormatException">The field is missing, or is not a whole number.</exception>
+    public long Required(string name) => Number(name) ?? throw new FormatException($"{name} is missing");
+
     private static int Index(string name) => Array.FindIndex(Known, field => field.Name == name);
 
     private void Take(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)

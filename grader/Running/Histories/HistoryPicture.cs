@@ -5,15 +5,17 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>Draws a recorded history with a column for each client, and highlights the evidence against it.</summary>
-/// <param name="check">The history with its verdict.</param>
-internal sealed class HistoryPicture(HistoryCheck check)
+/// <param name="history">The history.</param>
+/// <param name="model">The model against which it was checked.</param>
+/// <param name="result">The result of the check.</param>
+internal sealed class HistoryPicture(History history, SequentialModel model, CheckResult result)
 {
     private const int PlacesMax = 50;
 
     // 'labs run' records nanoseconds. With another unit, the picture's times are only in proportion.
     private const int UnitsPerTick = 100;
 
-    private readonly long _start = check.File.History.Operations.Select(operation => operation.Call).DefaultIfEmpty().Min();
+    private readonly long _start = history.Operations.Select(operation => operation.Call).DefaultIfEmpty().Min();
     private readonly List<TraceEvent> _events = [];
     private readonly Dictionary<Operation, int> _begun = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Operation, int> _ended = new(ReferenceEqualityComparer.Instance);
@@ -22,9 +24,9 @@ internal sealed class HistoryPicture(HistoryCheck check)
     /// <remarks>If some keys have no legal order, it shows only the operations on these keys.</remarks>
     public RunPage Draw()
     {
-        var contradictions = check.Result.Contradictions;
+        var contradictions = result.Contradictions;
         var keys = contradictions.Select(found => found.Key).ToHashSet(StringComparer.Ordinal);
-        Operation[] operations = [.. check.File.History.Operations.Where(operation => keys.Count == 0 || keys.Contains(operation.Key))];
+        Operation[] operations = [.. history.Operations.Where(operation => keys.Count == 0 || keys.Contains(operation.Key))];
         var calls = operations.Select(operation => (Time: operation.Call, IsReturn: false, Operation: operation));
         var returns = operations.Where(operation => operation.Return is not null)
             .Select(operation => (Time: operation.Return!.Value, IsReturn: true, Operation: operation));
@@ -38,7 +40,7 @@ internal sealed class HistoryPicture(HistoryCheck check)
 
         // The title is about the first contradiction, and the page opens at the last evidence.
         foreach (var found in contradictions.Reverse()) AddEvidence(found);
-        return new RunPage($"Recorded history as {check.Model.Name}", Result(contradictions));
+        return new RunPage($"Recorded history as {model.Name}", Result(contradictions));
     }
 
     private TrialResult Result(IReadOnlyList<Contradiction> contradictions)
@@ -53,7 +55,7 @@ internal sealed class HistoryPicture(HistoryCheck check)
             _events.Add(failed with { Id = _events.Count + 1, Cause = _events.Count });
         }
 
-        string? undecided = check.Result.Verdict == CheckVerdict.Unknown ? "The check is undecided." : null;
+        string? undecided = result.Verdict == CheckVerdict.Unknown ? "The check is undecided." : null;
         var run = new RunResult(failure, undecided, end, TraceHash: 0, _events.Count, Calls: 0, Bytes: 0, [], _events);
         var verdict = failure is not null ? Verdict.Failed : undecided is not null ? Verdict.Inconclusive : Verdict.Passed;
         return new TrialResult(Seed: 0, verdict, run);

@@ -24,7 +24,7 @@ internal sealed class ListAppendHistory : HistoryModel
         Transaction[] transactions = [.. lines.Keys];
         long start = Stopwatch.GetTimestamp();
         var anomaly = Find(text.Path, transactions, lines);
-        string count = transactions.Length == 1 ? "1 transaction" : $"{transactions.Length:N0} transactions";
+        string count = Quantity.Count(transactions.Length, "transaction");
         string time = $"{Stopwatch.GetElapsedTime(start).TotalSeconds:N3} s";
         context.Print(anomaly is null
             ? $"OK: {count}, strictly serializable; {time}."

@@ -28,7 +28,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         var kind = Kind();
         var result = Result(kind);
         if (!HasReturned) result = OperationResult.Ok;
-        return new Operation(Required("client"), kind, Key(), Required("call"), line.Number("return"))
+        return new Operation(line.Required("client"), kind, Key(), line.Required("call"), line.Number("return"))
         {
             Value = Value(kind, result),
             Expected = Expected(kind),
@@ -77,7 +77,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     {
         bool isRequired = (HasVersions && kind == OperationKind.Put)
             || ((HasVersions || HasStamps) && HasReturned && result == OperationResult.Ok);
-        return isRequired ? Required("version") : 0;
+        return isRequired ? line.Required("version") : 0;
     }
 
     private OperationResult Result(OperationKind kind)
@@ -103,6 +103,4 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
             ? result
             : throw new FormatException($"{model.Name} has no result '{shown}', only 'ok'");
     }
-
-    private long Required(string name) => line.Number(name) ?? throw new FormatException($"{name} is missing");
 }

@@ -15,7 +15,7 @@ internal static class TransactionReader
         long? returned = line.Number("return");
         string steps = line.Text("txn") ?? throw new FormatException("txn is missing");
         ListStep[] read = Steps(steps, returned is not null);
-        return new Transaction(Required(line, "client"), read, Required(line, "call"), returned)
+        return new Transaction(line.Required( "client"), read, line.Required( "call"), returned)
         {
             IsAborted = line.Text("ok") is "false",
         };
@@ -48,8 +48,6 @@ internal static class TransactionReader
         }
     }
 
-    private static long Required(HistoryLine line, string name) => line.Number(name) ?? throw new FormatException($"{name} is missing");
-
     private static ListStep Step(JsonElement step, int i, bool hasReturned)
     {
         if (step.ValueKind == JsonValueKind.Array && step.GetArrayLength() is 2 or 3 && Key(step[1]) is { } key)
@@ -77,16 +75,8 @@ internal static class TransactionReader
     private static long? Number(JsonElement value) =>
         value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out long number) ? number : null;
 
-    private static long[]? List(JsonElement list)
-    {
-        if (list.ValueKind != JsonValueKind.Array) return null;
-        var values = new List<long>();
-        foreach (var value in list.EnumerateArray())
-        {
-            if (Number(value) is not { } number) return null;
-            values.Add(number);
-        }
-
-        return [.. values];
-    }
+    private static long[]? List(JsonElement list) =>
+        list.ValueKind == JsonValueKind.Array && list.EnumerateArray().All(value => Number(value) is not null)
+            ? [.. list.EnumerateArray().Select(value => value.GetInt64())]
+            : null;
 }

@@ -9,7 +9,7 @@ namespace Labs.Grader.Submissions;
 /// <param name="Images">The lab's assembly, then those of the labs that it builds on.</param>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
 internal sealed record CheckedSubmission(
-    int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<Violation> Violations)
+    int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<SourceProblem> Violations)
 {
     /// <summary>The name of its folder.</summary>
     public string Name { get; init; } = "";
@@ -18,7 +18,7 @@ internal sealed record CheckedSubmission(
     public string? Root { get; init; }
 
     /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
-    public IReadOnlyList<Violation> Warnings { get; init; } = [];
+    public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
     /// <summary>The submitted files as they were compiled, in UTF-8: a list for the lab, then one for each lower lab.</summary>
     public IReadOnlyList<IReadOnlyList<SourceFile>> Sources { get; init; } = [];

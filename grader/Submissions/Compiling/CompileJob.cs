@@ -6,3 +6,38 @@ namespace Labs.Grader.Submissions;
 /// <param name="Labs">The sources of the lab, then those of the labs that it builds on.</param>
 /// <param name="Libraries">The assemblies of the course that the sources may use, such as the contracts.</param>
 internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Libraries);
+
+/// <summary>The kind of the sources in a <see cref="CompileJob"/>.</summary>
+internal enum CompileKind
+{
+    /// <summary>A submission for the simulation, which needs the step budget.</summary>
+    Simulated,
+
+    /// <summary>A submission for real processes.</summary>
+    Real,
+
+    /// <summary>A copy of a checked submission, with a planted bug.</summary>
+    ChangedCopy,
+
+    /// <summary>A student's own tests.</summary>
+    MyTests,
+}
+
+/// <summary>The sources of one assembly.</summary>
+/// <param name="Lab">The lab's name.</param>
+/// <param name="Assembly">The assembly's name.</param>
+/// <param name="Files">The files.</param>
+internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
+{
+    /// <summary>Whether they are the reference solution, and not the student's.</summary>
+    public bool IsReference { get; init; }
+
+    /// <summary>The files of the skeleton that the submission lacks. One is added if the code doesn't compile without it.</summary>
+    public IReadOnlyList<SourceFile> Spares { get; init; } = [];
+
+    /// <inheritdoc cref="SubmissionSources.Note"/>
+    public string? Note { get; init; }
+
+    /// <inheritdoc cref="SubmissionSources.Links"/>
+    public IReadOnlyList<string> Links { get; init; } = [];
+}

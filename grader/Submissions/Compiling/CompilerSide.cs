@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Labs.Grader.Processes;
 using Labs.Reporting;
 using Labs.Testing;
@@ -43,3 +44,26 @@ internal static class CompilerSide
         }
     }
 }
+
+/// <summary>A message to a <see cref="CompilerProcess"/>, in which exactly one value is set.</summary>
+/// <param name="Job">The sources to compile and check.</param>
+/// <param name="Read">The submission to read.</param>
+internal sealed record CompilerRequest(CompileJob? Job = null, ReadOrder? Read = null);
+
+/// <summary>The answer to a <see cref="CompilerRequest"/>, in which exactly one value is set.</summary>
+/// <param name="Submission">The compiled submission.</param>
+/// <param name="Refused">The student's mistake: the submission is missing, invalid, or does not compile.</param>
+/// <param name="Exhausted">The limit that the process has reached, which counts as the student's mistake, too.</param>
+/// <param name="Broken">The error in the grader or the lab.</param>
+/// <param name="Read">The sources, if only these were requested.</param>
+internal sealed record CompileReport(
+    CheckedSubmission? Submission = null,
+    string? Refused = null,
+    string? Exhausted = null,
+    string? Broken = null,
+    ReadSubmission? Read = null);
+
+/// <summary>JSON types of the messages between the grader and the compiler process.</summary>
+[JsonSerializable(typeof(CompilerRequest))]
+[JsonSerializable(typeof(CompileReport))]
+internal sealed partial class CompilerJson : JsonSerializerContext;

@@ -86,7 +86,7 @@ internal static class SubmissionCheck
         var compiled = Compile(job, lab, lab.Files);
         var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
         return new CheckedSubmission(
-            lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(one => one.Violation)]);
+            lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(one => one.Problem)]);
     }
 
     private static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>

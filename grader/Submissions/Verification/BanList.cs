@@ -69,16 +69,17 @@ internal sealed class BanList : AdditionalText
         }
     }
 
-    /// <summary>Returns the build's error message for a banned symbol.</summary>
+    /// <summary>Describes the use of a banned symbol, with the build's error message.</summary>
+    /// <param name="from">The place of the use.</param>
     /// <param name="id">The symbol's documentation id.</param>
     /// <param name="compilation">The compilation that uses the symbol.</param>
-    public string Message(string id, Compilation compilation)
+    public AssemblyProblem Problem(SourceSpan from, string id, Compilation compilation)
     {
         var symbol = DocumentationCommentId.GetFirstSymbolForDeclarationId(id, compilation);
         string name = symbol is null or INamespaceSymbol
             ? id[2..]
             : symbol.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat);
-        return string.Format(CultureInfo.InvariantCulture, Format, name, ": " + _fixes[id]);
+        return new AssemblyProblem(from, Rule, string.Format(CultureInfo.InvariantCulture, Format, name, ": " + _fixes[id]));
     }
 
     private string? FindNamespace(string name)

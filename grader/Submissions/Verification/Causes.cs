@@ -9,13 +9,13 @@ internal static class Causes
 
     /// <summary>Keeps the first violation of each cause, and adds the lines of the others to its message.</summary>
     /// <param name="violations">The violations, sorted by file and line.</param>
-    public static IReadOnlyList<Violation> Of(IEnumerable<Violation> violations) =>
+    public static IReadOnlyList<SourceProblem> Of(IEnumerable<SourceProblem> violations) =>
         [.. violations.GroupBy(found => (found.Message, IsOfApiOrFeature(found) ? null : found.Location)).Select(Merge)];
 
     // Other rules are about one place: two tasks that aren't awaited are two mistakes.
-    private static bool IsOfApiOrFeature(Violation found) => found.Rule == BanList.Rule || found.Rule == Rules.ForbiddenConstruct.Id;
+    private static bool IsOfApiOrFeature(SourceProblem found) => found.Rule == BanList.Rule || found.Rule == Rules.ForbiddenConstruct.Id;
 
-    private static Violation Merge(IEnumerable<Violation> same)
+    private static SourceProblem Merge(IEnumerable<SourceProblem> same)
     {
         var first = same.First();
         var others = same.Select(found => (found.Location.Path, found.Location.Line)).Distinct().Skip(1).ToList();

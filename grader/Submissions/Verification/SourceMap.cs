@@ -15,6 +15,8 @@ internal sealed class SourceMap(CSharpCompilation compilation)
     private readonly Lazy<HashSet<string>> _reliable =
         new(() => [.. compilation.SyntaxTrees.Where(tree => !HasLineDirective(tree)).Select(tree => tree.FilePath)]);
 
+    public CSharpCompilation Compilation => compilation;
+
     /// <summary>Finds the statement of an instruction.</summary>
     public SourceSpan Find(IMemberDefinition within, Instruction? at)
     {
@@ -43,9 +45,6 @@ internal sealed class SourceMap(CSharpCompilation compilation)
         return attribute?.ApplicationSyntaxReference is { } syntax ? Of(syntax.SyntaxTree.GetLineSpan(syntax.Span)) : Anywhere();
     }
 
-    /// <summary>Finds the symbol of a field.</summary>
-    public ISymbol? FindField(FieldDefinition field) => FindSymbol(field);
-
     /// <summary>Finds the declaration of a member, or of the type around it if the compiler generated the member.</summary>
     private SourceSpan FindDeclaration(IMemberDefinition member)
     {
@@ -66,7 +65,8 @@ internal sealed class SourceMap(CSharpCompilation compilation)
     private static bool HasLineDirective(SyntaxTree tree) => tree.GetRoot() is { ContainsDirectives: true } root
         && root.DescendantTrivia().Any(trivia => trivia.GetStructure() is LineOrSpanDirectiveTriviaSyntax);
 
-    private ISymbol? FindSymbol(IMemberDefinition member)
+    /// <summary>Finds the symbol of a type or member; null if the compiler has generated it.</summary>
+    public ISymbol? FindSymbol(IMemberDefinition member)
     {
         if (member is TypeDefinition definition)
         {

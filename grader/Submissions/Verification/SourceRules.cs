@@ -30,9 +30,9 @@ internal static class SourceRules
     /// <param name="compilation">The submission's compilation.</param>
     /// <param name="bans">The list of banned symbols.</param>
     /// <param name="cancel">Cancels the check.</param>
-    public static IEnumerable<Violation> Check(CSharpCompilation compilation, BanList bans, CancellationToken cancel)
+    public static IEnumerable<SourceProblem> Check(CSharpCompilation compilation, BanList bans, CancellationToken cancel)
     {
-        var faults = new ConcurrentQueue<Violation>();
+        var faults = new ConcurrentQueue<SourceProblem>();
         var options = new CompilationWithAnalyzersOptions(
             new AnalyzerOptions([bans]),
             (fault, analyzer, _) => faults.Enqueue(WarningOf(fault, analyzer, compilation)),
@@ -42,21 +42,14 @@ internal static class SourceRules
         return compilation.WithAnalyzers(Analyzers, options).GetAnalyzerDiagnosticsAsync(cancel).GetAwaiter().GetResult()
             .Where(found => found.Id == BanList.Rule || found.Id.StartsWith("LABS", StringComparison.Ordinal))
             .Where(found => !(found.IsSuppressed && Rules.IsWarning(found.Id)))
-            .Select(found => new Violation(PlaceOf(found.Location), found.Id, found.GetMessage()))
+            .Select(found => new SourceProblem(SourceLocation.Of(found), found.Id, found.GetMessage()))
             .Concat(faults.Take(1));
     }
 
-    // Uses the real position, because a #line directive could point anywhere.
-    private static SourceLocation PlaceOf(Location location)
-    {
-        var at = location.GetLineSpan();
-        return new SourceLocation(at.Path, at.StartLinePosition.Line + 1, at.StartLinePosition.Character + 1);
-    }
-
     // A check that only warns must not stop a grade, even if it has a bug.
-    private static Violation WarningOf(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>
+    private static SourceProblem WarningOf(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>
         analyzer.SupportedDiagnostics[0] is var rule && Rules.IsWarning(rule.Id)
-            ? new Violation(
+            ? new SourceProblem(
                 new SourceLocation(compilation.SyntaxTrees.Last().FilePath, 1, 1),
                 rule.Id,
                 $"The check for this warning failed, which is not your fault: {fault.Message}")

@@ -1,5 +1,4 @@
 using Labs.Analyzers;
-using Microsoft.CodeAnalysis;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 
@@ -7,57 +6,41 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Finds unsafe and native code in a submission's assembly.</summary>
 /// <remarks>The compiler doesn't allow unsafe code, so <c>localloc</c> can only belong to a span.</remarks>
-internal sealed class UnverifiableCode
+internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, SourceMap map)
 {
     private const string Interop = "N:System.Runtime.InteropServices";
     private const string Initializer = "T:System.Runtime.CompilerServices.ModuleInitializerAttribute";
 
-    private readonly ModuleDefinition _module;
-    private readonly BanList _bans;
-    private readonly SourceMap _map;
-    private readonly Compilation _compilation;
-
-    private UnverifiableCode(ModuleDefinition module, BanList bans, SourceMap map, Compilation compilation) =>
-        (_module, _bans, _map, _compilation) = (module, bans, map, compilation);
-
-    /// <summary>Lists the violations.</summary>
-    public static IEnumerable<AssemblyViolation> Check(ModuleDefinition module, BanList bans, SourceMap map, Compilation compilation) =>
-        new UnverifiableCode(module, bans, map, compilation).Check();
-
-    private IEnumerable<AssemblyViolation> Check()
+    /// <summary>Lists the problems.</summary>
+    public IEnumerable<AssemblyProblem> Check()
     {
-        var types = _module.GetTypes().Where(type => !Synthesized.IsData(type)).ToList();
+        var types = module.GetTypes().Where(type => !Synthesized.IsData(type)).ToList();
         return Attributes().Concat(types.SelectMany(Check)).Concat(types.SelectMany(type => type.Methods).SelectMany(Check));
     }
 
-    private IEnumerable<AssemblyViolation> Attributes()
+    private IEnumerable<AssemblyProblem> Attributes()
     {
-        bool isUnsafe = _module.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "UnverifiableCodeAttribute")
-            || _module.Assembly.HasSecurityDeclarations;
-        if (isUnsafe) yield return Forbidden(_module.Types[0], null, ForbiddenConstructs.UnsafeCode);
-        foreach (var attribute in _module.Assembly.CustomAttributes.Select(attribute => attribute.AttributeType))
+        bool isUnsafe = module.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "UnverifiableCodeAttribute")
+            || module.Assembly.HasSecurityDeclarations;
+        if (isUnsafe) yield return Forbidden(module.Types[0], null, ForbiddenConstructs.UnsafeCode);
+        foreach (var attribute in module.Assembly.CustomAttributes.Select(attribute => attribute.AttributeType))
         {
-            var from = _map.FindAttribute(attribute);
+            var from = map.FindAttribute(attribute);
             // The runtime recognizes the attribute by its name, wherever it is declared.
             if (attribute.Name == "IgnoresAccessChecksToAttribute")
-            {
-                var violation = new Violation(from.Name, Rules.ForbiddenConstruct.Id, ForbiddenConstructs.ForeignInternals);
-                yield return new AssemblyViolation(violation, from);
-            }
-
-            if (_bans.Find(attribute) is { } banned)
-                yield return new AssemblyViolation(new Violation(from.Name, BanList.Rule, _bans.Message(banned, _compilation)), from);
+                yield return AssemblyProblem.Forbidden(from, ForbiddenConstructs.ForeignInternals);
+            if (bans.Find(attribute) is { } banned) yield return bans.Problem(from, banned, map.Compilation);
         }
     }
 
-    private IEnumerable<AssemblyViolation> Check(TypeDefinition type)
+    private IEnumerable<AssemblyProblem> Check(TypeDefinition type)
     {
-        if (type.IsExplicitLayout && type.HasFields) yield return Banned(type, null, Interop);
+        if (type.IsExplicitLayout && type.HasFields) yield return Banned(type, Interop);
         foreach (var field in type.Fields.Where(field => IsUnsafe(field.FieldType)))
             yield return Forbidden(field, null, ForbiddenConstructs.UnsafeCode);
     }
 
-    private IEnumerable<AssemblyViolation> Check(MethodDefinition method)
+    private IEnumerable<AssemblyProblem> Check(MethodDefinition method)
     {
         if (IsExternal(method)) yield return Forbidden(method, null, ForbiddenConstructs.ExternalCode);
         if (IsFinalizer(method)) yield return Forbidden(method, null, ForbiddenConstructs.Finalizer);
@@ -66,7 +49,7 @@ internal sealed class UnverifiableCode
         if (method.DeclaringType.Name == "<Module>")
         {
             foreach (var called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodDefinition>())
-                yield return Banned(called, null, Initializer);
+                yield return Banned(called, Initializer);
         }
 
         foreach (var instruction in method.Body.Instructions)
@@ -105,15 +88,8 @@ internal sealed class UnverifiableCode
     private static bool IsUnsafe(Instruction instruction) =>
         instruction.OpCode.Code is Code.Calli or Code.Jmp or Code.Arglist or Code.Mkrefany or Code.Refanyval or Code.Refanytype;
 
-    private AssemblyViolation Forbidden(IMemberDefinition within, Instruction? at, string text)
-    {
-        var from = _map.Find(within, at);
-        return new AssemblyViolation(new Violation(from.Name, Rules.ForbiddenConstruct.Id, text), from);
-    }
+    private AssemblyProblem Forbidden(IMemberDefinition within, Instruction? at, string text) =>
+        AssemblyProblem.Forbidden(map.Find(within, at), text);
 
-    private AssemblyViolation Banned(IMemberDefinition within, Instruction? at, string id)
-    {
-        var from = _map.Find(within, at);
-        return new AssemblyViolation(new Violation(from.Name, BanList.Rule, _bans.Message(id, _compilation)), from);
-    }
+    private AssemblyProblem Banned(IMemberDefinition within, string id) => bans.Problem(map.Find(within, null), id, map.Compilation);
 }

@@ -1,4 +1,5 @@
 using Labs.Analyzers;
+using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
@@ -17,7 +18,7 @@ internal static class Verifier
     /// <summary>Lists every place that breaks a rule, sorted by file and line.</summary>
     /// <param name="submission">The submission.</param>
     /// <param name="cancel">Cancels the check.</param>
-    public static IReadOnlyList<Violation> Verify(CompiledSubmission submission, CancellationToken cancel) =>
+    public static IReadOnlyList<SourceProblem> Verify(CompiledSubmission submission, CancellationToken cancel) =>
         Find(submission, cancel).Violations;
 
     private static Findings Find(CompiledSubmission submission, CancellationToken cancel)
@@ -32,11 +33,11 @@ internal static class Verifier
     }
 
     // Violations in the sources have better positions. One statement may cause several references with the same replacement.
-    private static List<Violation> Merge(List<Violation> inSources, IEnumerable<AssemblyViolation> inAssembly)
+    private static List<SourceProblem> Merge(List<SourceProblem> inSources, IEnumerable<AssemblyProblem> inAssembly)
     {
         var more = inAssembly
-            .Where(found => !inSources.Exists(known => known.Fix == found.Violation.Fix && found.From.Contains(known.Location)))
-            .Select(found => found.Violation)
+            .Where(found => !inSources.Exists(known => known.Fix == found.Problem.Fix && found.From.Contains(known.Location)))
+            .Select(found => found.Problem)
             .DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Fix));
         return
         [
@@ -52,9 +53,23 @@ internal static class Verifier
 /// <summary>The result of checking a submission. Both lists are sorted by file and line.</summary>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
 /// <param name="Warnings">Code that fails or loses data if it runs. Warnings change no points.</param>
-internal sealed record Findings(IReadOnlyList<Violation> Violations, IReadOnlyList<Violation> Warnings);
+internal sealed record Findings(IReadOnlyList<SourceProblem> Violations, IReadOnlyList<SourceProblem> Warnings);
 
-/// <summary>A violation in the assembly, with the statement or declaration that caused it.</summary>
-/// <param name="Violation">The violation.</param>
-/// <param name="From">The range in the sources.</param>
-internal sealed record AssemblyViolation(Violation Violation, SourceSpan From);
+/// <summary>Formats the violations of a submission.</summary>
+internal static class BrokenRules
+{
+    private const int ViolationsMax = 50;
+    private const int LineMax = 1000;
+
+    /// <summary>Formats one line for each violation, up to a limit.</summary>
+    public static IEnumerable<string> Lines(IReadOnlyList<SourceProblem> violations)
+    {
+        var shown = violations.Take(ViolationsMax).Select(violation => PlainText.Line($"{violation}", LineMax));
+        int more = violations.Count - ViolationsMax;
+        return more > 0 ? shown.Append($"... and {more} more") : shown;
+    }
+
+    /// <summary>Creates the error for a submission that must not run.</summary>
+    public static InputException Refusal(IReadOnlyList<SourceProblem> violations, string what = "the submission") =>
+        new(string.Join('\n', Lines(violations).Prepend($"{what} breaks the rules, so no trial is run:")));
+}

@@ -64,7 +64,7 @@ public sealed class HandoutTests
     [Test]
     public void The_files_of_another_version_of_a_package_have_another_date()
     {
-        var package = new Package("Any", "Any.", [new HandoutFile("lib/Any.dll", [1])]);
+        var package = new Package("Any", "Any.", [new SourceFile("lib/Any.dll", [1])]);
 
         var dates = ((string[])["1.3.0-h0123456789", "1.3.0-h012345678a", "1.3.0"]).Select(version =>
         {
@@ -193,7 +193,7 @@ public sealed class HandoutTests
         theirs.Write(source, "// my work");
 
         Assert.That(
-            () => HandoutFolder.Write(theirs.Path, [.. _files.Select(file => new HandoutFile(file.Key, file.Value))]),
+            () => HandoutFolder.Write(theirs.Path, [.. _files.Select(file => new SourceFile(file.Key, file.Value))]),
             Throws.TypeOf<InputException>().With.Message.Contains($"contains {source}, which is not part of this handout"));
         Assert.That(Read(theirs.Path).Keys, Is.EqualTo([source]));
         Assert.That(theirs.Read(source), Is.EqualTo("// my work"));
@@ -206,7 +206,7 @@ public sealed class HandoutTests
         var course = Copy("leak");
         string skeleton = _files.Keys.First(path => Regex.IsMatch(path, @"^labs/kv-server/src/.+\.cs$"));
         string solved = string.Join('\n', Enumerable.Range(0, 6).Select(i => $"        var secret{i} = ComputeTheSolution(number: {i});"));
-        HandoutFolder.Add(course.Root, [HandoutFile.OfText("solutions-any/Solved.cs", solved)]);
+        HandoutFolder.Add(course.Root, [SourceFile.OfText("solutions-any/Solved.cs", solved)]);
 
         Assert.That(new CourseFiles(course).Of(["kv-server"]), Is.Not.Empty);
         File.AppendAllText(Path.Combine(course.Root, skeleton), solved);
@@ -325,7 +325,7 @@ public sealed class HandoutTests
     {
         string root = Path.Combine(_folder.Path, "bin", name);
         var files = _files.Where(file => file.Key == CourseLayout.Version || file.Key.Contains("/kv-server/", StringComparison.Ordinal));
-        HandoutFolder.Write(root, [.. files.Select(file => new HandoutFile(file.Key, file.Value))]);
+        HandoutFolder.Write(root, [.. files.Select(file => new SourceFile(file.Key, file.Value))]);
         return new LabCatalog(root);
     }
 

@@ -42,7 +42,7 @@ internal sealed class ScaffoldTests
     public void The_guide_links_only_to_files_that_a_new_course_has()
     {
         var guide = Kit.Files.Read(Kit.AuthorsGuide);
-        var linked = Regex.Matches(guide.Text, @"\]\(([^)#]+)[^)]*\)")
+        var linked = Regex.Matches(guide.Text(), @"\]\(([^)#]+)[^)]*\)")
             .Select(link => Path.GetRelativePath("/course", Path.Combine("/course/framework", link.Groups[1].Value)).Replace('\\', '/'));
 
         Assert.That(linked.Distinct(), Is.Not.Empty.And.SubsetOf(Kit.Documents().Select(file => file.Path)));

@@ -1,5 +1,6 @@
 using CsCheck;
 using Labs.Checking;
+using Labs.Grader.Files;
 using Labs.Grader.Questions;
 using Labs.Simulation;
 using Labs.Testing;

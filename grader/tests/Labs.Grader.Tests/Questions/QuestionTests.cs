@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Questions;
 using Labs.Grader.Submissions;
@@ -162,10 +163,11 @@ public sealed class QuestionTests : IDisposable
     [TestCase("..", "_")]
     public void A_login_gives_a_name_that_every_disk_allows(string login, string name) => Assert.That(SafeName.Of(login), Is.EqualTo(name));
 
-    [TestCase("a b.cs", "a b.cs")]
+    [TestCase("src/a b.cs", "src/a b.cs")]
+    [TestCase("/src/../a:b.cs", "src/_/a_b.cs")]
     [TestCase("..", "_")]
     public void A_source_file_keeps_its_name_unless_it_leads_out_of_the_folder(string given, string name) =>
-        Assert.That(SafeName.OfSource(given), Is.EqualTo(name));
+        Assert.That(SafeName.OfPath(given), Is.EqualTo(name));
 
     public void Dispose()
     {

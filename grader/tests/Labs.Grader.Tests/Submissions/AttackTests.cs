@@ -114,7 +114,7 @@ public sealed class AttackTests
         }
     }
 
-    private static string Lines(IReadOnlyList<Violation> found) => string.Join('\n', found);
+    private static string Lines(IReadOnlyList<SourceProblem> found) => string.Join('\n', found);
 
     private static IEnumerable<TestCaseData> Cases(string outcome) =>
         Attack.All.Where(attack => attack.Outcome == outcome).Select(attack => new TestCaseData(attack).SetArgDisplayNames($"{attack}"));

@@ -62,7 +62,7 @@ public sealed partial class BadSubjectTests
         Assert.That(result.Run.Failure.Reason, Does.Contain(expected["words"].Value));
     }
 
-    private static string Name(Violation violation) =>
+    private static string Name(SourceProblem violation) =>
         violation.Rule is BanList.Rule or "LABS002" ? $"{violation.Rule} {violation.Message.Split('\'')[1]}" : violation.Rule;
 
     [GeneratedRegex(@"^// (?<scenario>\w+) fails \((?<kind>[a-z-]+)\): (?<words>.+)$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -154,7 +154,7 @@ public sealed class CheckAcceptedTests
 
         Assert.That(lines, Has.Member(line));
         Assert.That(
-            findings.Select(found => found.Violation.ToString()),
+            findings.Select(found => found.Problem.ToString()),
             Is.EqualTo([$"C.cs:1:23: {member} is not on the list of allowed APIs (LABS005): remove it"]));
     }
 

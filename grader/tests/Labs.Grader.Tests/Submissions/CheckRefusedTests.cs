@@ -96,14 +96,14 @@ public sealed class CheckRefusedTests
     private static readonly Lazy<CompiledSubmission> Compiled = new(() =>
         Checked.Compile(Snippets.Select((snippet, index) => ($"{index}.cs", snippet.InNamespace(index)))));
 
-    private static readonly Lazy<ILookup<string, Violation>> Merged =
+    private static readonly Lazy<ILookup<string, SourceProblem>> Merged =
         new(() => ByFile(Verifier.Verify(Compiled.Value, CancellationToken.None)));
 
-    private static readonly Lazy<ILookup<string, Violation>> InSources =
+    private static readonly Lazy<ILookup<string, SourceProblem>> InSources =
         new(() => ByFile(SourceRules.Check(Compiled.Value.Compilation, BanList.Read(), CancellationToken.None)));
 
-    private static readonly Lazy<ILookup<string, Violation>> InAssembly =
-        new(() => ByFile(AssemblyRules.Check(Compiled.Value, BanList.Read(), AllowList.Read()).Select(found => found.Violation)));
+    private static readonly Lazy<ILookup<string, SourceProblem>> InAssembly =
+        new(() => ByFile(AssemblyRules.Check(Compiled.Value, BanList.Read(), AllowList.Read()).Select(found => found.Problem)));
 
     private static IEnumerable<TestCaseData> Cases =>
         Snippets.Select((snippet, index) => new TestCaseData($"{index}.cs", snippet).SetArgDisplayNames($"{snippet}"));
@@ -182,6 +182,6 @@ public sealed class CheckRefusedTests
 
     private static RefusedSnippet Of(string rule, string says, Seen seen, string code) => new(rule, says, seen, code);
 
-    private static ILookup<string, Violation> ByFile(IEnumerable<Violation> violations) =>
+    private static ILookup<string, SourceProblem> ByFile(IEnumerable<SourceProblem> violations) =>
         violations.ToLookup(found => found.Location.Path);
 }

@@ -15,6 +15,6 @@ internal static class Checked
             [typeof(INode).Assembly.Location, .. contracts]);
 
     /// <summary>Returns the rules that some sources break.</summary>
-    public static IReadOnlyList<Violation> Violations(params IEnumerable<(string Path, string Text)> files) =>
+    public static IReadOnlyList<SourceProblem> Violations(params IEnumerable<(string Path, string Text)> files) =>
         Verifier.Verify(Compile(files), CancellationToken.None);
 }

@@ -18,7 +18,7 @@ internal sealed record RefusedSnippet(string Rule, string Says, Seen Seen, strin
         .Select(line => line.Line);
 
     /// <summary>Whether a violation is the expected one.</summary>
-    public bool Is(Violation violation) =>
+    public bool Is(SourceProblem violation) =>
         violation.Rule == Rule && violation.Message.Contains(Says, StringComparison.Ordinal) && Lines.Contains(violation.Location.Line);
 
     /// <summary>Returns the file's text, with the namespace before the first line.</summary>

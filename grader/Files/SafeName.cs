@@ -1,4 +1,4 @@
-namespace Labs.Grader.Questions;
+namespace Labs.Grader.Files;
 
 /// <summary>Makes names of files from a login or a student's path.</summary>
 internal static class SafeName
@@ -13,9 +13,12 @@ internal static class SafeName
         return safe.Trim('.') == safe && !IsInvalid(safe) ? safe : $"_{safe.TrimEnd('.')}";
     }
 
-    /// <summary>Returns a part of a source's path unchanged if this disk allows it, so that files stay apart and in order.</summary>
-    public static string OfSource(string name) =>
-        name.Trim('.').Length == 0 || name.IndexOfAny(Path.GetInvalidFileNameChars()) >= 0 ? Of(name) : name;
+    /// <summary>Returns a path from an archive that is valid on every disk, and doesn't lead out of its folder. Other paths stay the same,
+    /// so that files stay apart and in order.</summary>
+    public static string OfPath(string path) => string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries)
+        .Select(name => name is "." or ".." ? "_" : string.Concat(name.Select(letter => IsPortable(letter) ? letter : '_'))));
+
+    private static bool IsPortable(char letter) => !char.IsControl(letter) && !"<>:\"|?*\\".Contains(letter, StringComparison.Ordinal);
 
     // Windows reserves these names for devices.
     private static bool IsInvalid(string name) => name.Split('.')[0].ToUpperInvariant()

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Labs.Grader.Submissions;
+using Labs.Grader.Terminal;
+
+namespace Labs.Grader.Commands;
+
+/// <summary>A command of <c>labs</c>, with the inputs that most commands share. An object runs at most once.</summary>
+/// <param name="context">The command's context.</param>
+/// <param name="name">The command's name.</param>
+/// <param name="description">The sentence for the help.</param>
+internal abstract class LabsCommand(CommandContext context, string name, string description)
+{
+    protected CommandContext Context => context;
+
+    protected LabCatalog Catalog => field ??= LabCatalog.Find(context);
+
+    protected Argument<string> LabArgument { get; } = Inputs.Lab();
+
+    protected Option<string?> SubmissionOption { get; } = Inputs.Value(
+        "--submission", "PATH", "A repository, a folder of it or an archive; see grader/SUBMISSIONS.md (default: this repository)");
+
+    protected Option<string[]> ReferenceOption { get; } = Inputs.Values(
+        "--with-reference",
+        "LAB",
+        "Use the reference solution of this lab instead of the submission's own; for a lab that the graded lab builds on");
+
+    /// <summary>The command's arguments and options, in the order of its help.</summary>
+    protected abstract Symbol[] Symbols { get; }
+
+    /// <summary>Creates the command for the parser.</summary>
+    public Command Make()
+    {
+        var command = new Command(name, description) { Validators = { Validate } };
+        foreach (var argument in Symbols.OfType<Argument>()) command.Add(argument);
+        foreach (var option in Symbols.OfType<Option>()) command.Add(option);
+        command.SetAction(Run);
+        return command;
+    }
+
+    /// <summary>Does the command's work, and returns the exit status.</summary>
+    protected abstract int Run(ParseResult parsed);
+
+    /// <summary>Reports errors of the command line that involve several options.</summary>
+    protected virtual void Validate(CommandResult result)
+    {
+    }
+
+    /// <summary>Loads the suite of the lab that the user has named.</summary>
+    protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.Open(parsed.GetRequiredValue(LabArgument));
+
+    /// <summary>Returns the submission that the user has chosen.</summary>
+    protected SubmissionChoice ChoiceOf(ParseResult parsed) =>
+        new(Catalog, PathOf(parsed, SubmissionOption), parsed.GetValue(ReferenceOption) ?? []);
+
+    /// <summary>Returns the path after an option; null if the option is not given.</summary>
+    protected UserPath? PathOf(ParseResult parsed, Option<string?> option) => context.PathOf(parsed.GetValue(option));
+
+    /// <summary>Returns the path of a file to write, and checks before any work begins that it can be written.</summary>
+    protected UserPath? OutputOf(ParseResult parsed, Option<string?> option)
+    {
+        var path = PathOf(parsed, option);
+        if (path is not null) OutputFile.Check(path);
+        return path;
+    }
+}

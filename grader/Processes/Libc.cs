@@ -1,0 +1,18 @@
+using System.Runtime.InteropServices;
+
+[assembly: DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+
+namespace Labs.Grader.Processes;
+
+/// <summary>The functions of the C library of Linux and macOS that several classes need.</summary>
+internal static class Libc
+{
+    [DllImport("libc", EntryPoint = "close")]
+    public static extern int Close(int file);
+
+    [DllImport("libc", EntryPoint = "setsid")]
+    public static extern int StartSession();
+
+    [DllImport("libc", EntryPoint = "prctl")]
+    public static extern int SetProcess(int option, nuint a, nuint b, nuint c, nuint d);
+}
