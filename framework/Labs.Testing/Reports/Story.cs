@@ -19,18 +19,25 @@ public static partial class Story
         [EventKind.Drift] = ["drift"],
     };
 
-    /// <summary>Returns the numbered sentences with their virtual times.</summary>
+    /// <summary>Returns the numbered sentences with their virtual times. Those after a client's wrong answer are only counted.</summary>
     /// <param name="run">A run with a schedule and events.</param>
     public static IReadOnlyList<string> Of(RunResult run)
     {
         var sentences = Sentences(run);
-        int left = sentences.Count - SentencesMax;
-        return
-        [
-            .. sentences.Select((sentence, i) => $"{i + 1,3}. {TraceText.Time(sentence.At)}  {TraceText.Plain(sentence.Text)}")
-                .Where((_, i) => left <= 0 || i < SentencesFirst || i >= SentencesFirst + left)
-                .SelectMany((line, i) => left > 0 && i == SentencesFirst ? [$"     ... {left} more", line] : new[] { line }),
-        ];
+        List<string> lines = [.. sentences.Select((one, i) => $"{i + 1,3}. {TraceText.Time(one.At)}  {TraceText.Plain(one.Text)}")];
+        int wrong = WrongAnswer(run);
+        int later = sentences.SkipLast(1).Count(sentence => sentence.Event > wrong);
+        if (later > 1)
+            Replace(lines.Count - 1 - later, later, " after the wrong answer; the scenario checks the answers only at its end");
+        if (lines.Count > SentencesMax)
+            Replace(SentencesFirst, lines.Count - SentencesMax, "");
+        return lines;
+
+        void Replace(int first, int count, string remark)
+        {
+            lines.RemoveRange(first, count);
+            lines.Insert(first, $"     ... {count} more{remark}");
+        }
     }
 
     /// <summary>Returns all sentences, without numbers.</summary>
@@ -59,6 +66,12 @@ public static partial class Story
                 .Select(deviation => WithNames(deviation.Text, group)),
         ];
     }
+
+    // Returns the number of the return that fits into no legal order; a number after all events if there is none.
+    private static int WrongAnswer(RunResult run) => run.Failure?.Violation.Topic == ViolationTopic.Order
+        && RunIndex.Of(run) is var index && index.Last(EventKind.Conflict) is { } conflict && index.OperationOf(conflict)?.End is { } end
+            ? end.Id
+            : int.MaxValue;
 
     // Returns the name of the only group of servers; null if there are several.
     private static string? OnlyGroup(RunResult run) =>

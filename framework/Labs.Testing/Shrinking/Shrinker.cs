@@ -22,6 +22,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     private const int DeviationsExtraMax = 2;
 
     private FailureMark? _mark;
+    private Violation? _cutAfter;
     private int _variations;
     private Finding? _best;
 
@@ -62,9 +63,7 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             return first;
         _mark = FailureMark.Of(failure);
         Original = _best = Finding.Of(given, first);
-        // A scenario may need its last faults to get as far as its check, so these go separately.
-        CutEnd(key => DeviationKinds.IsNoise(key) || DeviationKinds.IsOperation(key));
-        CutEnd(key => !DeviationKinds.IsNoise(key) && !DeviationKinds.IsOperation(key));
+        CutEnd();
         if (Best.Keys.Any(DeviationKinds.IsStep))
         {
             ShrinkPlan(isDrawn: given.Schedule.Keys is null);
@@ -75,6 +74,14 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
         Vary();
         TryOtherSeeds();
         return first;
+    }
+
+    // A scenario may need its last faults to get as far as its check, so these go separately.
+    private void CutEnd()
+    {
+        CutEnd(key => DeviationKinds.IsNoise(key) || DeviationKinds.IsOperation(key));
+        CutEnd(key => !DeviationKinds.IsNoise(key) && !DeviationKinds.IsOperation(key));
+        _cutAfter = Best.Failure.Violation;
     }
 
     // A suite often checks the answers long after the wrong one. Leaving out what came later can't change that answer, whereas leaving out
@@ -125,7 +132,13 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
     private void Thin(Func<string, bool> isInScope)
     {
         for (int length = (Best.Keys.Count(isInScope) + 1) / 2; length > 1 && !IsSpent; length = (length + 1) / 2)
+        {
+            // A smaller run may have another wrong answer, and an earlier one.
+            if (Best.Failure.Kind == FailureKind.Safety && Best.Failure.Violation != _cutAfter)
+                CutEnd();
             DropRanges(isInScope, length);
+        }
+
         DropOneByOne(isInScope);
     }
 

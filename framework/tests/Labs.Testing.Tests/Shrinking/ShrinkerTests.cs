@@ -48,6 +48,19 @@ public sealed class ShrinkerTests
     }
 
     [Test]
+    public void If_a_smaller_run_has_an_earlier_wrong_answer_everything_after_that_one_is_cut()
+    {
+        // Without the delays, the third operation goes wrong instead of the last. The many needed faults would use up all attempts.
+        var shrinker = Shrink(
+            run => !All[40..75].All(run.Contains) ? null
+                : !All[..40].Any(run.Contains) ? "operation 3 is wrong"
+                : All[75..].All(run.Contains) ? "operation 30 is wrong" : null,
+            attemptsMax: 40);
+
+        Assert.That(shrinker.Best.Keys.Where(DeviationKinds.IsOperation), Is.EqualTo(All[72..75]));
+    }
+
+    [Test]
     public void A_shrunk_run_keeps_only_one_of_several_causes()
     {
         var shrinker = Shrink(run => run.Contains(All[3]) || (run.Contains(All[50]) && run.Contains(All[70])) ? "broken" : null);

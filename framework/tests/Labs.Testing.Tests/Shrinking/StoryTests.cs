@@ -126,6 +126,25 @@ public sealed class StoryTests
     }
 
     [Test]
+    public void A_story_only_counts_what_happens_between_a_wrong_answer_and_the_check()
+    {
+        (string Node, string Kind, string Text)[] events =
+        [
+            ("tester", "story", "before"), ("client/0", "invoke", ""), ("client/0", "return", ""), ("tester", "story", "after"),
+            ("tester", "story", "much later"), ("client/0", "conflict", ""),
+        ];
+        var failure = new Failure(FailureKind.Safety, "", 9.Seconds()) { Violation = new("no order") { Topic = ViolationTopic.Order } };
+        var trace = events.Select((one, i) => new TraceEvent(i.Seconds(), one.Node, one.Kind, one.Text) { Id = i + 1, Call = 2 });
+
+        Assert.That(Story.Of(new RunResult(failure, null, default, 0, 0, 0, 0, [], [.. trace])), Is.EqualTo(new[]
+        {
+            "  1. 0.000 000 s  before",
+            "     ... 2 more after the wrong answer; the scenario checks the answers only at its end",
+            "  4. 9.000 000 s  no order",
+        }));
+    }
+
+    [Test]
     public void Deviations_whose_events_were_dropped_come_first()
     {
         var run = Run([Event("tester", "story", "late", 5)], "end") with { Deviations = [new("pause n/0 #1", "n/0 stops", 1.Seconds())] };
