@@ -31,7 +31,7 @@ internal sealed class StateClues
         var names = last.Keys.Select(key => (Group: TracedEvents.GroupOf(key.Node), key.Name)).Distinct();
         foreach (var (group, name) in names.Where(key => servers.Contains(key.Group)))
         {
-            // A server that is down or cut off has a right to differ.
+            // A server that is down or cut off is expected to differ.
             string[] all = [.. run.Nodes.Where(node => TracedEvents.GroupOf(node) == group)];
             var reachable = all.Where(node => all.Count(other => run.AreConnected(node, other)) * 2 > all.Length);
             Value[] values = [.. reachable.Select(node => last.GetValueOrDefault((node, name)) ?? new Value(node, name, "", null))];
@@ -61,7 +61,7 @@ internal sealed class StateClues
         (happened.State ?? []).Where(value => value.Role is StateRole.Plain or StateRole.Epoch or StateRole.Log or StateRole.Commit)
             .Concat(happened.Event == EventKind.Call ? [new StateValue(LastCall, happened.Value ?? "")] : []);
 
-    // A server that still changes its state may just be on its way.
+    // A server that still changes its state may yet catch up, so only those whose whole state is old count.
     private Value[] Stragglers(Value[] part) =>
         [.. Minority(part).Where(odd => _parts.SelectMany(other => other).Where(value => value.Node == odd.Node).All(IsOld))];
 
@@ -79,11 +79,11 @@ internal sealed class StateClues
         // If the others have moved on without the server, its own last change was right. Then Kept says more.
         if (odd.Set is null || (odd.Set.Id < usual.Set?.Id && Kept(part) is not null))
             return null;
-        string text = $"{odd.Node} differs since its change at {When(odd.Set)}: its {odd.Name} is {odd}, but that of most servers is {usual}";
+        string text = $"since {When(odd.Set)}, the {odd.Name} of {odd.Node} has been {odd}, but most servers have {usual}";
         return new StallClue(text, odd.Set) { Weight = ClueWeight.DifferingState, Source = _run.LineOf(odd.Set) };
     }
 
-    // Finds the first message from a server with the newer value to one that keeps the older value.
+    // Finds a message from a server with the newer value to one that keeps the older value afterwards.
     private StallClue? Kept(Value[] part)
     {
         var newest = part.GroupBy(value => value.Text).MaxBy(equal => equal.Min(value => value.Set?.Id ?? 0))!;
@@ -92,7 +92,7 @@ internal sealed class StateClues
         var arrivals = _run.Events.Where(happened => happened.Event is EventKind.Receive or EventKind.Answer
             && older.TryGetValue(happened.Node, out var kept) && happened.Id > (kept.Set?.Id ?? 0)
             && newer.TryGetValue(happened.Peer!, out var sender) && happened.Cause > sender.Set?.Id);
-        // The first messages may only ask for the news. The largest one has them.
+        // A small message may only ask what is missing, so the largest message is the most likely to carry the newer value.
         if (arrivals.MaxBy(arrival => _run.Index.CauseOf(arrival)?.Size) is not { } first)
             return null;
         var news = newer[first.Peer!];
@@ -103,7 +103,7 @@ internal sealed class StateClues
         return new StallClue(text, first) { Weight = weight, Source = _run.LineOf(first) };
     }
 
-    // Without a value that most servers share, no single one is the odd one. The last change is where they should have met.
+    // If no majority shares a value, no single server can be blamed. So the clue is the last change, which should have made them agree.
     private StallClue? Scattered(List<Value[]> parts)
     {
         var part = parts.Find(part => part.Length > 1 && part.All(IsOld)

@@ -78,7 +78,7 @@ public sealed class StallTests
     private readonly Subject _toy = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [Source]));
 
     [TestCase("refuses", "refuses", "from 0.570 s on, toy/0 sends Push 38 times to toy/2, and always gets Pushed(Success=false)")]
-    [TestCase("doubles", "accepts", "toy/2 differs since its change at 0.571 s: its number is 14, but that of most servers is 7")]
+    [TestCase("doubles", "accepts", "since 0.571 s, the number of toy/2 has been 14, but most servers have 7")]
     [TestCase("ignores", "accepts", "at 0.571 s, toy/2 hears from toy/0, whose number is 7, but its own stays 0")]
     [TestCase("blocks", "blocks", "toy/2 never replies to the Push that it got from toy/0 at 0.051 s: its handler waits for a task")]
     [TestCase("forgets", "push", "after its Push at 0.102 s, toy/0 sends nothing more to toy/2, although it keeps calling toy/1")]
