@@ -5,4 +5,8 @@ namespace Labs.Simulation;
 /// <c>crash</c>.</param>
 /// <param name="Text">A description; empty if events are not kept.</param>
 /// <param name="At">The virtual time at which it happened first.</param>
-public sealed record Deviation(string Key, string Text, TimeSpan At);
+public sealed record Deviation(string Key, string Text, TimeSpan At)
+{
+    /// <summary>The role of a plan's step; <see langword="null"/> for other deviations.</summary>
+    public StepRole? Role { get; init; }
+}

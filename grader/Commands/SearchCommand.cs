@@ -101,7 +101,7 @@ internal sealed class SearchCommand(CommandContext context)
         {
             Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],
         };
-        var page = new RunPage(scenario.Title, run.Traced!) { Replays = failure.Commands, PathFor = submission.FromHere };
+        var page = run.Page(shrinker, failure.Commands, submission.FromHere, Context.Cancel);
         return failure with { Picture = files.Show(shrinker, run.Traced!, page) };
     }
 }

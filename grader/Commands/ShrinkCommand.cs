@@ -58,8 +58,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
 
         report.Print(scenario, shrinker, run);
         string replay = files.Save(run.Smallest(shrinker), path);
-        var passing = run.FindPassing(shrinker.Best.Attempt, Context.Cancel);
-        var page = new RunPage(scenario.Title, run.Traced!) { Replays = [replay], Passing = passing, PathFor = submission.FromHere };
+        var page = run.Page(shrinker, [replay], submission.FromHere, Context.Cancel);
         if (files.Show(shrinker, run.Traced!, page, html) is { } picture) report.PrintPicture(picture);
         report.PrintSaved(path.Shown, replay);
 

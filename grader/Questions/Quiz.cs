@@ -45,10 +45,10 @@ internal sealed class Quiz
         if (questions.Count > 0) return questions;
         throw new InputException(failed.Count == scenarios.Count && failed[0].Result.Run.Failure is { } failure
             ? $"the code fails before there is anything to ask: {Wording.Reason(failure)}"
-            : "the runs of this code have nothing that a question could ask in 20 events");
+            : "no run of this code has a moment that a question can show in 20 events or fewer");
     }
 
-    /// <summary>Sorts the questions about runs by kind, but each stays on the page for which it was made.</summary>
+    /// <summary>Sorts the questions of each page by kind. No question moves to another page, where it might not fit.</summary>
     public static IEnumerable<Question> InOrder(IEnumerable<Question> questions) =>
         questions.Chunk(ShortOnes).SelectMany(page => page.OrderBy(question => question.Kind));
 
@@ -69,7 +69,7 @@ internal sealed class Quiz
         return failed;
     }
 
-    // The two questions need different bugs, because that about a fault names its change.
+    // The question about a fault states its change, which would answer the question about a change. So each gets a different bug.
     private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<Run> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
@@ -100,7 +100,7 @@ internal sealed class Quiz
 
     private Bug Shrunk(Bug bug) => bug with { Failing = _runner.Shrink(bug.Job, bug.Failing) };
 
-    // They fill the first page, and the places of missing questions about bugs. A kind is repeated only if the lab lacks another.
+    // These questions fill the first page, and replace missing questions about bugs. The kinds take turns.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
         var nodes = new NodeQuestions(_runner, _runs, _random) { IsWorthAReply = history => !history.IsLookUp };

@@ -53,7 +53,7 @@ public abstract class KvSearch : PlanSearch
                 Faults.Crash(one.Node, TimeSpan.Zero);
                 Append(one, value, key);
             }));
-        Await = Steps.Define("wait for the answer to {}, at most {}", client, StepWord.Time, (one, time) =>
+        Await = Steps.Passive.Define("wait for the answer to {}, at most {}", client, StepWord.Time, (one, time) =>
             Time.WaitUntil(time, () => IsReady(one)));
     }
 

@@ -20,17 +20,18 @@ public sealed class SearchFaults
     {
         (_world, _gate, _time) = (world, gate, time);
         var (node, duration) = (StepWord.OneOf(world.Nodes), StepWord.Duration);
-        Crash = steps.Define("crash {} {}", node, duration, DoCrash);
-        Pause = steps.Define("pause {} {}", node, duration, DoPause);
-        CutOff = steps.Define("cut off {} {}", node, duration, (one, span) => Cut([one], world.Nodes, span, "from and to all others"));
-        CutLink = steps.Define("cut the link from {} to {} {}", node, node, duration, DoCutLink);
-        Separate = steps.Define(
+        Crash = steps.As(StepRole.Crash).Define("crash {} {}", node, duration, DoCrash);
+        Pause = steps.As(StepRole.Pause).Define("pause {} {}", node, duration, DoPause);
+        CutOff = steps.As(StepRole.Cut).Define(
+            "cut off {} {}", node, duration, (one, span) => Cut([one], world.Nodes, span, "from and to all others"));
+        CutLink = steps.As(StepRole.Cut).Define("cut the link from {} to {} {}", node, node, duration, DoCutLink);
+        Separate = steps.As(StepRole.Cut).Define(
             "separate {} from {} {}",
             StepWord.ListOf(node),
             StepWord.ListOf(node),
             duration,
             (some, others, span) => Cut(some, others, span, "between the two sides"));
-        Recover = steps.Define("recover {}", node, one => _ongoing.FindAll(fault => fault.Node == one).ForEach(End));
+        Recover = steps.Passive.Define("recover {}", node, one => _ongoing.FindAll(fault => fault.Node == one).ForEach(End));
         Drift = steps.Define("let the clock of {} drift by {} %", node, StepWord.Number(-DriftPercentMax, DriftPercentMax), DoDrift);
         Jump = steps.Define("move the time of day of {} by {} s", node, StepWord.Number(-JumpSecondsMax, JumpSecondsMax), DoJump);
     }

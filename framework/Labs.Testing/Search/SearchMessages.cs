@@ -30,16 +30,17 @@ public sealed class SearchMessages
     {
         (_world, _run, _gate, _faults, _time) = (world, run, gate, faults, time);
         gate.Passes = Passes;
-        Lose = steps.Define("lose it", DoLose);
-        Hold = steps.Define("hold it {}", StepWord.Duration, duration => DoHold(Harm.Hold, duration));
-        Duplicate = steps.Define("duplicate it and hold the copy {}", StepWord.Duration, duration => DoHold(Harm.Duplicate, duration));
-        HoldAll = steps.Define("hold all further messages", () => Narrow(_ => false));
-        HoldReplies = steps.Define("hold all further replies", () => Narrow(message => !message.IsReply));
-        DeliverReplies = steps.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
+        Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
+        Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, duration => DoHold(Harm.Hold, duration));
+        Duplicate = steps.As(StepRole.Duplicate).Define(
+            "duplicate it and hold the copy {}", StepWord.Duration, duration => DoHold(Harm.Duplicate, duration));
+        HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Narrow(_ => false));
+        HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Narrow(message => !message.IsReply));
+        DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
             DeliverAll([], message => message.IsReply && message.To == node));
-        DeliverAmong = steps.Define("deliver the held messages among {}", StepWord.ListOf(StepWord.OneOf(world.Nodes)), group =>
+        DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.ListOf(StepWord.OneOf(world.Nodes)), group =>
             DeliverAll(group, message => group.Contains(message.From) && group.Contains(message.To)));
-        _deliver = steps.Define(
+        _deliver = steps.Passive.Define(
             "deliver {}",
             new StepWord<(PointName Name, int Step)>(
                 "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")

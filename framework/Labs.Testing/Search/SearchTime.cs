@@ -31,7 +31,7 @@ public sealed class SearchTime
     internal SearchTime(World world, PlanRun run, SearchGate gate, StepKinds steps)
     {
         (_world, _run, _gate, _steps) = (world, run, gate, steps);
-        _wait = steps.Define("wait {}", StepWord.Time, time => Pass(time, null));
+        _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, null));
     }
 
     /// <summary>Whether the nodes' clocks stand still.</summary>
@@ -103,7 +103,7 @@ public sealed class SearchTime
     internal void StopClocks()
     {
         AreClocksStopped = _gate.IsEveryMessageNew = true;
-        _stall = _steps.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _stalledUntil[node] = _run.Steps + 1);
+        _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _stalledUntil[node] = _run.Steps + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
         foreach (var node in _world.Nodes)
             node.Clock.Stop();

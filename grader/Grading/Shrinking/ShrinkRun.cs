@@ -71,15 +71,15 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <summary>Returns the smallest failing run, with its events if it has failed again.</summary>
     public Finding Smallest(Shrinker shrinker) => Traced!.Run.Failure is null ? shrinker.Best : shrinker.Best with { Result = Traced };
 
-    /// <summary>Finds the most similar run that passes, by removing the last fault or delay from <see cref="Traced"/>.</summary>
-    /// <param name="smallest">The attempt that led to <see cref="Traced"/>.</param>
-    /// <param name="cancel">Cancels the search.</param>
-    /// <returns>The run; null if no attempt passed, or if the search was canceled.</returns>
-    public PassingRun? FindPassing(Attempt smallest, CancellationToken cancel)
+    /// <summary>Returns the picture of the smallest run, with the most similar run that passes.</summary>
+    public RunPage Page(Shrinker shrinker, IReadOnlyList<string> replays, Func<string, string> pathFor, CancellationToken cancel) =>
+        new(scenario.Title, Traced!) { Replays = replays, Passing = FindPassing(shrinker.Best.Attempt, cancel), PathFor = pathFor };
+
+    private PassingRun? FindPassing(Attempt smallest, CancellationToken cancel)
     {
         using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
         var schedule = smallest.Schedule;
-        foreach (var omitted in Traced!.Run.Deviations.Reverse().Where(one => !DeviationKinds.IsOperation(one.Key)).Take(PassingTriesMax))
+        foreach (var omitted in PassingRun.Candidates(Traced!.Run).Take(PassingTriesMax))
         {
             var attempt = smallest with { Schedule = schedule with { Keys = [.. schedule.Keys!.Where(key => key != omitted.Key)] } };
             var order = TrialOrder.For(scenario, attempt, keepTrace: true);

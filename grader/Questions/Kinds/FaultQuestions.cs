@@ -21,8 +21,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private const int Variations = 2;
 
     /// <summary>Whether a bug's run no longer fails in its way without all faults. Otherwise it is not worth shrinking.</summary>
-    public bool MayNeedFault(Bug bug) =>
-        !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.Keys.Where(key => !Steps.IsFault(key)))).FailsLike(bug.Failing);
+    public bool MayNeedFault(Bug bug) => !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
 
     /// <summary>Makes a question; returns null if the bug needs no fault, or too long a run.</summary>
     /// <param name="bug">A planted bug, or the student's own, with a shrunk run.</param>
@@ -32,16 +31,15 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         long start = runner.Events;
         var run = bug.Failing;
         if (!run.BreaksRule || run.Keys.Count > StepsMax || run.Keys.Any(key => LatePoint().IsMatch(key))) return null;
-        string? needed = run.Keys.Where(Steps.IsFault).OrderBy(_ => random.Next()).FirstOrDefault(key => Without(bug, run, key).Passes);
+        var needed = run.Faults.OrderBy(_ => random.Next()).FirstOrDefault(fault => Without(bug, run, fault).Passes);
         if (needed is null) return null;
 
-        List<string> faults = [needed];
-        foreach (string text in Borrowed(run, PlanStep.Of(needed)!))
+        List<FaultStep> faults = [needed];
+        foreach (var borrowed in Borrowed(run, needed.Step))
         {
             if (faults.Count == OptionsMax || runner.Events - start > EventsMax) break;
-            var (longer, added) = Insert(run, text);
-            if (run.Keys.Where(Steps.IsFault).Any(fault => Steps.AreAlike(fault, added))) continue;
-            if (Steps.LosesMessages(added) && Concerns(run, needed, added)) continue;
+            var (longer, added) = Insert(run, borrowed);
+            if (run.Faults.Any(added.IsLike) || (added.LosesMessages && Concerns(run, needed.Key, added.Key))) continue;
             var result = runner.Repeat(bug.Job, longer);
             if (!result.FailsLike(run) || !result.Keys.ToHashSet().SetEquals(longer.Keys)) continue;
             if (result.Result.Run.TraceHash == run.Result.Run.TraceHash || !Holds(bug, result, [.. faults, added])) continue;
@@ -57,15 +55,14 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     }
 
     // A fault that the search doesn't allow, such as a pause of a crashed server, leaves no event. Nor does holding a message.
-    private static bool Happens(Run run, string fault)
+    private static bool Happens(Run run, FaultStep fault)
     {
-        var step = PlanStep.Of(fault)!;
-        var next = run.Trace.SkipWhile(one => Steps.At(one) != step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
-        return step.Action.Split(' ')[0] switch
+        var next = run.Trace.SkipWhile(one => Steps.At(one) != fault.Step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
+        return fault.Role switch
         {
-            "crash" => next?.Event == EventKind.Crash,
-            "pause" => next?.Event == EventKind.Pause,
-            "cut" or "separate" => run.Trace.Any(happened => happened.Cause == next?.Id && happened.CutOff is not null),
+            StepRole.Crash => next?.Event == EventKind.Crash,
+            StepRole.Pause => next?.Event == EventKind.Pause,
+            StepRole.Cut => run.Trace.Any(happened => happened.Cause == next?.Id && happened.CutOff is not null),
             _ => true,
         };
     }
@@ -85,37 +82,37 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
     private static IEnumerable<string> Callers(Run run) => run.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
         .Where(happened => happened.Event is EventKind.Send or EventKind.Reply).Select(happened => happened.Node).Distinct();
 
-    private Run Without(Bug bug, Run run, string fault) => runner.Repeat(bug.Job, run.With(run.Keys.Except([fault])));
+    private Run Without(Bug bug, Run run, FaultStep fault) => runner.Repeat(bug.Job, run.With(run.Keys.Except([fault.Key])));
 
     // The first fault is the answer.
-    private bool Holds(Bug bug, Run run, List<string> faults) =>
+    private bool Holds(Bug bug, Run run, List<FaultStep> faults) =>
         Without(bug, run, faults[0]).Passes && faults.Skip(1).All(fault => Without(bug, run, fault).FailsLike(run));
 
     // The sheet doesn't show the nodes' random numbers. With others the run may pass, but it must not have another answer.
-    private bool IsStable(Bug bug, Run run, List<string> faults) => Enumerable.Range(1, Variations).Select(run.Varied)
+    private bool IsStable(Bug bug, Run run, List<FaultStep> faults) => Enumerable.Range(1, Variations).Select(run.Varied)
         .All(varied => runner.Repeat(bug.Job, varied).FailsLike(run) ? Holds(bug, varied, faults) : Without(bug, varied, faults[0]).Passes);
 
     // Faults that have the answer's form or its nodes come first, so that neither gives it away. Those of idle nodes come last.
-    private IEnumerable<string> Borrowed(Run failing, PlanStep answer) => runs.Where(run => run.Scenario == failing.Scenario)
-        .SelectMany(run => run.Keys.Where(Steps.IsFault)).Select(key => PlanStep.Of(key)!).DistinctBy(step => step.Text)
-        .Where(step => !step.IsAtPoint || step.Text.Contains(" the 1st ", StringComparison.Ordinal))
-        .Where(step => Wording.NodesIn(step.Action).CountBy(node => node).All(node => node.Value == 1))
-        .OrderBy(step => random.Next(100) + (Hits(step, [answer.Text]) ? 0 : 40) + (Hits(step, Callers(failing)) ? 0 : 100))
-        .GroupBy(step => step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
-        .SelectMany(form => form.Take(BorrowedMax / 2), (_, step) => step.Text);
+    private IEnumerable<FaultStep> Borrowed(Run failing, PlanStep answer) => runs.Where(run => run.Scenario == failing.Scenario)
+        .SelectMany(run => run.Faults).DistinctBy(fault => fault.Step.Text)
+        .Where(fault => !fault.Step.IsAtPoint || fault.Step.Text.Contains(" the 1st ", StringComparison.Ordinal))
+        .Where(fault => Wording.NodesIn(fault.Step.Action).CountBy(node => node).All(node => node.Value == 1))
+        .OrderBy(fault => random.Next(100) + (Hits(fault.Step, [answer.Text]) ? 0 : 40) + (Hits(fault.Step, Callers(failing)) ? 0 : 100))
+        .GroupBy(fault => fault.Step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
+        .SelectMany(form => form.Take(BorrowedMax / 2));
 
     // A step goes before another step or at the end, and a point's step after one.
-    private (Run Run, string Key) Insert(Run run, string text)
+    private (Run Run, FaultStep Added) Insert(Run run, FaultStep fault)
     {
-        var step = new PlanStep(PlanStep.In(run.Keys).Max(other => other.Number) + 1, text);
+        var step = fault.Step with { Number = PlanStep.In(run.Keys).Max(other => other.Number) + 1 };
         int[] places = [.. run.Keys.Index().Where(key => PlanStep.Of(key.Item) is { IsAtPoint: false }).Select(key => key.Index)];
         int at = step.IsAtPoint
             ? places[random.Next(places.Length)] + 1
             : places.Append(run.Keys.Count).ElementAt(random.Next(places.Length + 1));
-        return (run.With([.. run.Keys.Take(at), step.Key, .. run.Keys.Skip(at)]), step.Key);
+        return (run.With([.. run.Keys.Take(at), step.Key, .. run.Keys.Skip(at)]), fault with { Step = step });
     }
 
-    private Question Ask(Bug bug, Run run, List<string> faults)
+    private Question Ask(Bug bug, Run run, List<FaultStep> faults)
     {
         var wording = new Wording(run);
         var told = Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
@@ -125,7 +122,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             && run.Index.Find(one.Event.Cause) is { } cause && cause.At == one.Event.At && Steps.At(cause) is not null);
         int repair = told.FindIndex(one => Steps.IsRepair(one.Event));
         Row[] rows = [.. told.Take(repair < 0 ? told.Count : repair + 1).Select(one => new Row(TextOf(one.Event, one.Text), [one.Event]))];
-        int[] options = [.. faults.Select(fault => RowOf($"{PlanStep.Of(fault)!.Number}"))];
+        int[] options = [.. faults.Select(fault => RowOf($"{fault.Step.Number}"))];
         int right = options[0];
         random.Shuffle(options);
         var first = bug.Change is null ? null : Divergence.Between(runner.Repeat(runner.Code.Job, run, keepTrace: true), run);
@@ -146,7 +143,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             Right = [Array.IndexOf(options, right)],
             Explanation = $"Without row {right}, the run passes. Without any of the others, it fails in the same way."
                 + (first?.IsShown(runner.Code) == true ? $" This is where the change first shows: {first.Tell(wording)}" : ""),
-            PlanNote = $"To see the run pass, delete step {PlanStep.Of(faults[0])!.Number} (row {right}) from the plan that is named below.",
+            PlanNote = $"To see the run pass, delete step {faults[0].Step.Number} (row {right}) from the plan that is named below.",
             Lines = bug.Change is { } change ? [CodeLines.Of(change.Member, change.Line)] : [],
             Run = run,
             Change = bug.Change,

@@ -25,8 +25,7 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
     /// <summary>Whether a bug's run fails only with a fault.</summary>
     public bool NeedsFault(Bug bug)
     {
-        var harmless = bug.Failing.Keys
-            .Where(key => DeviationKinds.IsOperation(key) || (DeviationKinds.IsStep(key) && !Steps.IsFault(key)));
+        var harmless = bug.Failing.KeysWithoutFaults.Where(key => DeviationKinds.IsOperation(key) || DeviationKinds.IsStep(key));
         var run = runner.Repeat(bug.Job, bug.Failing.With(harmless), keepTrace: true);
         // A lab's own steps can be faults, too.
         return run.Result.Verdict != Verdict.Failed || run.Trace.Any(happened => happened.Event

@@ -32,7 +32,7 @@ internal sealed class NodeHistory
         shown.RemoveAll(one => one.Event == EventKind.Return
             && shown.Exists(later => later.Event == EventKind.Return && later.Call == one.Call && later.Id > one.Id));
         _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
-        var inputs = Inputs(before, own, start);
+        var inputs = Inputs(run, before, own, start);
         _events = [.. WithoutRepeats([.. shown.Where(one => IsShown(one, code)).Concat(inputs).OrderBy(one => one.Id)])];
         // No event shows what a snapshot contains, or when the service asked for it.
         IsComplete = start.Event == EventKind.Start
@@ -108,14 +108,14 @@ internal sealed class NodeHistory
         : _wording.Action(happened);
 
     // What the suite has set up, and the steps that call the node. A client's operation has its own event.
-    private List<TraceEvent> Inputs(List<TraceEvent> before, List<TraceEvent> own, TraceEvent start)
+    private List<TraceEvent> Inputs(Run run, List<TraceEvent> before, List<TraceEvent> own, TraceEvent start)
     {
         var inputs = before.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
             .Where(happened => happened.Event == EventKind.Story).ToList();
         var caused = own.Where(happened => happened.Id > start.Id).ToLookup(happened => happened.Cause);
         foreach (var noted in before)
         {
-            if (Steps.At(noted) is not { } step || !Steps.IsInput(step)) continue;
+            if (Steps.At(noted) is not { } step || !run.IsInput(step)) continue;
             if (caused[noted.Id].Any(one => one.Event == EventKind.Invoke)) continue;
             bool isShown = Wording.IsAbout(step.Action, Node) is not { } isAbout
                 || (noted.Id > start.Id && (isAbout || caused[noted.Id].Any(one => one.Is(EventRoles.Output))));

@@ -17,10 +17,20 @@ internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Resul
     /// <summary>The keys of the deviations.</summary>
     public IReadOnlyList<string> Keys => Attempt.Schedule.Keys!;
 
+    /// <summary>The steps that were faults.</summary>
+    public IEnumerable<FaultStep> Faults => Result.Run.Deviations.Where(one => one.Role is not (null or StepRole.Input or StepRole.Passive))
+        .Select(one => new FaultStep(PlanStep.Of(one.Key)!, one.Role!.Value));
+
+    /// <summary>The keys of the deviations, without those of <see cref="Faults"/>.</summary>
+    public IEnumerable<string> KeysWithoutFaults => Keys.Except(Faults.Select(fault => fault.Key));
+
     public bool Passes => Result.Verdict == Verdict.Passed;
 
     /// <summary>Whether it breaks a rule of the lab, and does not merely throw or spin.</summary>
     public bool BreaksRule => Result.Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
+
+    /// <summary>Whether a step can call a node or move its clock. The others show in the node's own events.</summary>
+    public bool IsInput(PlanStep step) => Result.Run.Deviations.Any(one => one.Role == StepRole.Input && one.Key == step.Key);
 
     /// <summary>Whether another run fails in the same way.</summary>
     public bool FailsLike(Run other) =>

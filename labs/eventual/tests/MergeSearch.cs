@@ -27,7 +27,7 @@ internal sealed class MergeSearch : ReplicaSearch
         _count = Steps.Define("{} counts {}", servers, StepWord.Number(-int.MaxValue, int.MaxValue), (server, change) =>
             Operate(server, () => cluster.CountAsync(server, change)));
         // Saved plans can have this step. The search draws an ending in its place.
-        Steps.Define("after the repair, the others must first agree without {}", servers, server => _absent = server);
+        Steps.Passive.Define("after the repair, the others must first agree without {}", servers, server => _absent = server);
         DefineStart("two servers change the total, and exchange their changes", () =>
         {
             _count(cluster.Servers[0], 5);

@@ -30,11 +30,12 @@ internal abstract class GroupSearch : PlanSearch
         (_cluster, Servers, Connected) = (cluster, cluster.Servers, cluster.Servers);
         Faults.Allow(Harm.All, World.Nodes);
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
-        _slowDown = Steps.Define(
+        _slowDown = Steps.Passive.Define(
             "from now on, messages from the servers to {} take up to {}", StepWord.OneOf(World.Nodes), StepWord.Time, SlowDown);
         // Only saved plans have this step.
         Steps.Define("all nodes sleep for {}", StepWord.Time, Sleep);
-        _waitForAnswers = Steps.Define("wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
+        _waitForAnswers = Steps.Passive.Define(
+            "wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
         _restartAll = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
         Endings.WithoutMinority(

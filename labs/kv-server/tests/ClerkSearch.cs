@@ -28,7 +28,7 @@ internal sealed class ClerkSearch : ClientSearch
         NameSituations();
         if (!isReliable)
         {
-            _checkResends = Steps.Define(
+            _checkResends = Steps.Passive.Define(
                 "after the repair, {} loses some messages, and then all", StepWord.OneOf(cluster.Clients), client => _resender = client);
         }
 

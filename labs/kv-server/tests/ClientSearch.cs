@@ -36,11 +36,11 @@ internal abstract class ClientSearch : PlanSearch
             Harm.Duplicate => !Messages.All.Any(message => message.Caller == node && message.IsAwaited),
             _ => true,
         };
-        _noticeLosses = Steps.Define(
+        _noticeLosses = Steps.Passive.Define(
             "from now on, callers notice a loss {}",
             StepWord.Choice("WHEN", Losses, loss => loss.Name),
             loss => cluster.Profile = loss.Profile);
-        _slowDown = Steps.Define(
+        _slowDown = Steps.Passive.Define(
             "from now on, messages of {} take up to {} each way", StepWord.OneOf(cluster.Clients), StepWord.Time, SlowDown);
         // Only saved plans have this step.
         Steps.Define("all clients sleep for {}", StepWord.Time, Sleep);

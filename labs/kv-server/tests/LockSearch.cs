@@ -37,7 +37,7 @@ internal sealed class LockSearch : ClientSearch
         var (number, client) = (StepWord.Number(0, HoldersOfAClient - 1), StepWord.OneOf(cluster.Clients));
         _acquire = Steps.Define("holder {} of {} acquires the lock {}", number, client, StepWord.Text, Acquire);
         _release = Steps.Define("holder {} of {} releases the lock {}", number, client, StepWord.Text, Release);
-        _race = Steps.Define("after the repair, all clients race for a new lock", () => _endsWithRace = true);
+        _race = Steps.Passive.Define("after the repair, all clients race for a new lock", () => _endsWithRace = true);
         Faults.Changed += (harm, node, begins) =>
         {
             if (harm == Harm.Crash && begins)

@@ -52,7 +52,7 @@ internal sealed class JobSearch : PlanSearch
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
         (Faults.Permits, Faults.Changed) = (LeavesAWorker, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
-        _run = Steps.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
+        _run = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
         _slowFolder = Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)

@@ -52,8 +52,8 @@ internal sealed partial class PaxosSearch : PlanSearch
                 instance,
                 group,
                 ProposeMany);
-            _lengthenValues = Steps.Define("from now on, proposed values are long", () => _hasLongValues = true);
-            _checkTimesAtEnd = Steps.Define("at the end, the limits for slow and lossy links must hold", () => _checksTimes = true);
+            _lengthenValues = Steps.Passive.Define("from now on, proposed values are long", () => _hasLongValues = true);
+            _checkTimesAtEnd = Steps.Passive.Define("at the end, the limits for slow and lossy links must hold", () => _checksTimes = true);
         }
         else
         {
@@ -61,7 +61,7 @@ internal sealed partial class PaxosSearch : PlanSearch
                 "{} proposes {}, and reaches {}", server, StepWord.Text, group, (one, value, others) => Propose(one, value, 0, others));
             _propose = (one, value, _, others) => propose(one, value, others);
             // Saved plans have this step. New ones have the ending without a minority.
-            _ = Steps.Define("after the repair, the others must first decide without {}", group, absent => _absent = absent);
+            _ = Steps.Passive.Define("after the repair, the others must first decide without {}", group, absent => _absent = absent);
         }
 
         DefineStarts();

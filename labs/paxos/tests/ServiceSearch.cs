@@ -16,7 +16,7 @@ internal sealed class ServiceSearch : KvSearch
         RandomFaults.Timeout = 500.Milliseconds();
         Faults.Allow(Harm.All, World.Nodes);
         cluster.DecisionLog.DemandSaves(cluster.Servers);
-        _checkMinorityAtEnd = Steps.Define(
+        _checkMinorityAtEnd = Steps.Passive.Define(
             "at the end, the limits with a slow or missing minority must hold", () => _checksMinority = true);
 
         DefineStart("two clients append to the same key", () =>

@@ -37,7 +37,7 @@ internal sealed partial class ServiceSearch : KvSearch
         }
 
         _views = new ViewObserver(service, _asynchronous);
-        _awaitView = Steps.Define("wait for the next view, at most {}", StepWord.Time, time =>
+        _awaitView = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
             var before = _views.Newest;
             Time.WaitUntil(time, () => _views.Newest != before);
@@ -62,7 +62,7 @@ internal sealed partial class ServiceSearch : KvSearch
         _endings = new ServiceEndings(service, _views, _asynchronous, () => Operations, ReadAllAsync);
         _endings.Define(Endings);
         if (_asynchronous is null)
-            _checkFaultsAtEnd = Steps.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
+            _checkFaultsAtEnd = Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
         Scale.Allow(Dimensions.All, ServiceOdds.Large);
     }
 

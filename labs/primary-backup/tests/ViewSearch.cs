@@ -32,7 +32,7 @@ internal sealed class ViewSearch : PlanSearch
         _stop = Steps.Define("{} stops pinging", server, one => one.IsPinging = false);
         _freeze = Steps.Define("{} stops acknowledging new views", server, one => one.Freeze(Newest.Number));
         _thaw = Steps.Define("{} acknowledges views again", server, one => one.Thaw());
-        _awaitView = Steps.Define("wait for the next view, at most {}", StepWord.Time, time =>
+        _awaitView = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
             var number = Newest.Number;
             Time.WaitUntil(time, () => Newest.Number > number);

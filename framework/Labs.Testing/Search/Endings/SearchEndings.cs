@@ -26,7 +26,7 @@ public sealed class SearchEndings
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
     /// forgotten is freed. It must not begin an operation.</param>
     public void Quiet(int percent, Func<Task> check) =>
-        _choices.Add((percent, _search.Steps.Define("at the end, no new operation begins", () => _first = check)));
+        _choices.Add((percent, _search.Steps.Passive.Define("at the end, no new operation begins", () => _first = check)));
 
     /// <summary>Defines the ending in which some nodes stay cut off, down or paused, as far as the fault model allows.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
@@ -39,7 +39,7 @@ public sealed class SearchEndings
         Func<IReadOnlyList<SimulatedNode>, bool> canSpare,
         Func<IReadOnlyList<SimulatedNode>, Task> check)
     {
-        var step = _search.Steps.Define(
+        var step = _search.Steps.Passive.Define(
             "at the end, these nodes stay {}: {}",
             StepWord.Choice("HOW", Absences, absence => absence.Text),
             StepWord.ListOf(StepWord.OneOf(nodes)),
@@ -63,10 +63,10 @@ public sealed class SearchEndings
     /// <param name="check">Demands progress. It gets the node whose links are bad.</param>
     public void OverBadLinks(int percent, IReadOnlyList<SimulatedNode> nodes, TimeSpan delayMax, Func<SimulatedNode, Task> check)
     {
-        var slow = _search.Steps.Define(
+        var slow = _search.Steps.Passive.Define(
             "at the end, messages from and to {} keep taking {}", StepWord.OneOf(nodes), StepWord.Time, (node, time) =>
                 _first = () => SlowAsync(node, time < delayMax ? time : delayMax, check));
-        var lossy = _search.Steps.Define(
+        var lossy = _search.Steps.Passive.Define(
             "at the end, the links of {} keep losing {} % of their messages",
             StepWord.OneOf(nodes),
             StepWord.Number(1, LossPercentMax),
@@ -86,7 +86,8 @@ public sealed class SearchEndings
     /// <param name="percent">The share of the trials that end in this way. It can follow any other ending.</param>
     /// <param name="check">Checks the handout's limits for time, messages and bytes.</param>
     public void HealthyAgain(int percent, Func<Task> check) =>
-        _healthy = (percent, _search.Steps.Define("at the very end, the limits without faults must hold again", () => _last = check));
+        _healthy = (percent, _search.Steps.Passive.Define(
+            "at the very end, the limits without faults must hold again", () => _last = check));
 
     internal void Draw()
     {

@@ -202,7 +202,7 @@ internal sealed class PlanRun(World world)
 
     private void Do(StepCall call, int number, string? text)
     {
-        Record(number, text);
+        Record(number, text, call.Form.Role);
         _occurred.Add(call.Form);
         if (Point is null && !Unrepeated.Contains(call.Form))
         {
@@ -221,7 +221,7 @@ internal sealed class PlanRun(World world)
 
     private string WithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
 
-    private void Record(int number, string? text)
+    private void Record(int number, string? text, StepRole role)
     {
         if (Point is null)
         {
@@ -239,7 +239,7 @@ internal sealed class PlanRun(World world)
             return;
         }
 
-        deviations.Note(new Deviation(new PlanStep(number, text).Key, told, world.Now));
+        deviations.Note(new Deviation(new PlanStep(number, text).Key, told, world.Now) { Role = role });
         if (Point is null)
             _kernel.Trace.BeginPart(deviations.Noted);
     }

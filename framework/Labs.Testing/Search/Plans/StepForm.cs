@@ -1,3 +1,5 @@
+using Labs.Simulation;
+
 namespace Labs.Testing;
 
 /// <summary>One kind of step: a sentence with holes for values.</summary>
@@ -7,6 +9,8 @@ namespace Labs.Testing;
 internal sealed record StepForm(string Sentence, IStepWord[] Words, Action<object?[]> Perform)
 {
     private const string Hole = "{}";
+
+    public StepRole Role { get; init; }
 
     /// <summary>The sentence's parts before, between and after the values.</summary>
     public string[] Parts => field ??= Sentence.Split(Hole);

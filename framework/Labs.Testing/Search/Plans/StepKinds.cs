@@ -1,3 +1,5 @@
+using Labs.Simulation;
+
 namespace Labs.Testing;
 
 /// <summary>The kinds of step that a search has.</summary>
@@ -10,8 +12,16 @@ namespace Labs.Testing;
 public sealed class StepKinds
 {
     private readonly PlanRun _run;
+    private readonly StepRole _role;
 
-    internal StepKinds(PlanRun run) => _run = run;
+    internal StepKinds(PlanRun run, StepRole role = StepRole.Input) => (_run, _role) = (run, role);
+
+    /// <summary>The same kinds of step, to define one that calls no node, such as a wait or a setting.</summary>
+    public StepKinds Passive => As(StepRole.Passive);
+
+    /// <summary>Returns the same kinds of step, to define one with a role. Quizzes and pictures use the role; it doesn't affect a
+    /// run.</summary>
+    public StepKinds As(StepRole role) => new(_run, role);
 
     /// <summary>Defines a step without values.</summary>
     public Action Define(string sentence, Action perform)
@@ -53,7 +63,7 @@ public sealed class StepKinds
 
     private StepForm Add(string sentence, IStepWord[] words, Action<object?[]> perform)
     {
-        var form = new StepForm(sentence, words, perform);
+        var form = new StepForm(sentence, words, perform) { Role = _role };
         _run.Forms.Add(form);
         return form;
     }

@@ -35,8 +35,8 @@ internal sealed class LargeSteps
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
             (count, times, change) => Unwatched(() => DoRepeat(count, Math.Min(times, scale.RepetitionsMax), change)));
-        Lose = steps.Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
-        AwaitLosses = steps.Define("wait until these messages are lost", () => Unwatched(DoAwaitLosses));
+        Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
+        AwaitLosses = steps.Passive.Define("wait until these messages are lost", () => Unwatched(DoAwaitLosses));
         Lengthen = steps.Define(
             "in the next step, {} has {} letters",
             StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),

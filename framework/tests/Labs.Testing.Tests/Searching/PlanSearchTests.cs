@@ -39,6 +39,16 @@ public sealed class PlanSearchTests
     }
 
     [Test]
+    public void A_run_lists_each_step_with_its_role()
+    {
+        var run = Run(Plan("add", AtAdd + "lose it", "crash server/0 for 1 s", "wait 2 s"));
+
+        Assert.That(
+            run.Deviations.Select(deviation => deviation.Role).OfType<StepRole>(),
+            Is.EqualTo([StepRole.Input, StepRole.Loss, StepRole.Crash, StepRole.Passive]));
+    }
+
+    [Test]
     public void A_stopped_clock_moves_only_by_a_timeout()
     {
         var run = Run(Plan("wait 5 s", "time out client/0", "wait 5 s", "time out client/0"), areClocksStopped: true);

@@ -35,13 +35,14 @@ internal sealed class LeaseSearch : PlanSearch
         var server = StepWord.OneOf(_all);
         _overtake = Steps.Define(
             "a leader after term {} commits a command, if one is elected within {}", StepWord.Number(0, 100_000), StepWord.Time, Overtake);
-        _untilElected = Steps.Define(
+        _untilElected = Steps.Passive.Define(
             "wait for a leader after term {}",
             StepWord.Number(0, 100_000),
             term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
         _read = Steps.Define("{} is asked for a read index", server, Read);
-        _untilCall = Steps.Define("wait until {} sends a request", server, WaitForCall);
-        _slowDown = Steps.Define("from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
+        _untilCall = Steps.Passive.Define("wait until {} sends a request", server, WaitForCall);
+        _slowDown = Steps.Passive.Define(
+            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
         _transfer = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
             _cluster.Leaders is [var old, .., var newest] && newest.LastApplied > old.LastApplied);

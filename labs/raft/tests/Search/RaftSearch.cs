@@ -16,7 +16,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         cluster.DemandCopies(onDisk: _steps.HasCrashes);
         var server = StepWord.OneOf(_all);
         // Saved plans may have this step. New ones have the ending without a minority instead.
-        Steps.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
+        Steps.Passive.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
         _drawing = new Drawing(cluster, _steps, Dice, Messages, Time, Faults, RandomFaults, Scale)
         {
             ProposeLong = Steps.Define(

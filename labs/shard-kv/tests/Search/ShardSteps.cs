@@ -47,8 +47,8 @@ internal abstract class ShardSteps : PlanSearch
         QueryStep = Steps.Define("an operator reads the configuration", Query);
         RestartStep = Steps.Define("restart {}", group, RestartServers);
         ShutDownStep = Steps.Define("shut down {}", group, ShutDown);
-        AwaitLeadersStep = Steps.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
-        AwaitStep = Steps.Define(
+        AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
+        AwaitStep = Steps.Passive.Define(
             "wait up to {} for {}",
             StepWord.Time,
             StepWord.OneOf<NodeHandle>([.. Clients, .. Controllers]),
