@@ -17,4 +17,8 @@ public sealed record CheckFinding
     /// <inheritdoc cref="TrialFailure.Rule"/>
     [Description("The id of the lab's rule that was broken.")]
     public string? Rule { get; init; }
+
+    /// <summary>The number of the trial in which it was found; <see langword="null"/> for the cause of a failure.</summary>
+    [Description("The trial's number in its scenario, from 0. The cause of a failure lacks it.")]
+    public int? Trial { get; init; }
 }

@@ -14,6 +14,9 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <summary>The first wrong state that a probe showed before; <see langword="null"/> if there was none.</summary>
     public Violation? Cause { get; init; }
 
+    /// <summary>The sentence in which the handout states the rule, with its limit; <see langword="null"/> if it is not known.</summary>
+    public string? Demand { get; init; }
+
     /// <summary>The topic of the check, which decides how the failure is shown.</summary>
     public ViolationTopic Topic { get; init; }
 
@@ -44,6 +47,9 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>Returns the section to read first: that of the cause, or else the check's own.</summary>
     public string? FirstSection() => Cause?.See ?? See;
+
+    /// <summary>Returns the id of the rule, followed by its sentence; empty if the check names no rule.</summary>
+    public string RuleText() => Demand is null ? Rule ?? "" : $"{Rule}: {Demand}";
 
     /// <summary>Returns a copy in which the texts are converted, for example to change their paths.</summary>
     public Violation WithTexts(Func<string, string> convert)

@@ -38,9 +38,9 @@ internal static class Scoring
             ],
             Advice = state is null ? null : PlainText.Line($"{state}"),
             AdvisedState = state is null ? null : new CheckFinding { Text = Line(state.Text), See = state.See, Rule = state.Rule },
-            AdvisedRule = trials.Select(trial => trial.Result.Run.Advice).OfType<Simulation.Violation>()
-                .Select(advice => new CheckFinding { Text = Line(advice.Text), See = advice.See, Rule = advice.Rule })
-                .FirstOrDefault(),
+            AdvisedRule = trials.FirstOrDefault(trial => trial.Result.Run.Advice is not null) is (var number, { Run.Advice: { } advice })
+                ? new CheckFinding { Text = Line(advice.Text), See = advice.See, Rule = advice.Rule, Trial = number }
+                : null,
             VirtualTime = TimeSpan.FromTicks(counted.Sum(result => result.Run.VirtualTime.Ticks)),
             Rpcs = counted.Sum(result => result.Run.Calls),
             Events = counted.Sum(result => result.Run.Events),

@@ -131,7 +131,8 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         dialogue.Say($"{(isFound ? "Right. " : "")}The change was in {Change.Place}:\n  - {Change.Before}");
         dialogue.Say(Change.After.Length == 0 ? "  The line was removed." : $"  + {Change.After}");
         if (Divergence.Between(Original, Failing) is { } first) dialogue.Say(first.Tell(new Wording(Failing)));
-        dialogue.Say($"The rule that it broke: {PlainText.Line(Failing.Result.Run.Failure!.Reason, most: 1000)}");
+        var broken = Failing.Result.Run.Failure!.Violation;
+        dialogue.Say($"The rule that it broke: {PlainText.Line(broken.Demand ?? broken.Text, most: 1000)}");
         return isFound;
     }
 

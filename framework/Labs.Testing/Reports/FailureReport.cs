@@ -143,7 +143,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         Add(after, "seen at", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line} (the bug may be elsewhere)" : "");
         Add(after, "code", Frame());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
-        Add(after, "rule", Violation.Rule ?? "");
+        Add(after, "rule", Violation.RuleText());
         Add(after, "read", Violation.FirstSection() ?? Explanation());
         Add(after, "picture", Picture ?? "");
         Add(after, "console", HasPrinted && Picture is not null ? "the lines that your code has printed are in the picture" : "");

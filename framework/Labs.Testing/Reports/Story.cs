@@ -69,9 +69,7 @@ public static partial class Story
 
     // Returns the number of the return that fits into no legal order; a number after all events if there is none.
     private static int WrongAnswer(RunResult run) => run.Failure?.Violation.Topic == ViolationTopic.Order
-        && RunIndex.Of(run) is var index && index.Last(EventKind.Conflict) is { } conflict && index.OperationOf(conflict)?.End is { } end
-            ? end.Id
-            : int.MaxValue;
+        && RunIndex.Of(run).Last(EventKind.Conflict) is { Cause: > 0 and int answer } ? answer : int.MaxValue;
 
     // Returns the name of the only group of servers; null if there are several.
     private static string? OnlyGroup(RunResult run) =>

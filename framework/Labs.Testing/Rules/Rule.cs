@@ -112,7 +112,7 @@ public record Rule
     }
 
     /// <summary>Returns what was seen, together with the rule and its hints.</summary>
-    public Violation Describe(string seen) => new(seen, See, Id);
+    public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence };
 
     private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)
         ? sentence.Replace("{}", limit, StringComparison.Ordinal)

@@ -49,13 +49,14 @@ internal sealed class RunData(RunPage page)
 
     private JsonObject Head()
     {
-        var violation = (Run.Failure?.Violation ?? new Violation(Run.Inconclusive ?? "")).WithTexts(_code.WithPaths);
+        var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? "")).WithTexts(_code.WithPaths);
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject
         {
             ["title"] = page.Title,
             ["verdict"] = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{page.Result.Verdict}".ToLowerInvariant(),
-            ["reason"] = (violation.Cause ?? violation).Text,
+            ["reason"] = (Run.Advice is null ? "" : "Advice (no points lost): ") + (violation.Cause ?? violation).Text,
+            ["rule"] = violation.RuleText(),
             ["after"] = violation.Cause is null ? "" : violation.Text,
             ["see"] = violation.FirstSection() ?? "",
             ["details"] = _code.WithPaths(Run.Failure?.Details ?? ""),

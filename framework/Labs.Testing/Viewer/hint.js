@@ -1,5 +1,5 @@
 // The section of the handout that a failure links to, with its hints unfolded.
-/* exported hintLink */
+/* exported hintLink, styled */
 
 /**
  * Returns the place in the handout, as a link that opens its section if the picture has the text.

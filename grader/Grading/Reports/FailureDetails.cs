@@ -23,6 +23,13 @@ internal static class FailureDetails
         };
     }
 
+    /// <summary>Returns the lines that follow the failure of a single run: the rule that it broke, and the clues of a stall.</summary>
+    public static IEnumerable<string> After(RunResult run)
+    {
+        var clues = Stall.In(run)?.Lines() ?? [];
+        return run.Failure is { Rule: not null } failure ? clues.Prepend($"The rule {failure.Violation.RuleText()}") : clues;
+    }
+
     /// <summary>Creates the order for the trial that a picture shows; null if the trial has no useful events.</summary>
     public static TrialOrder? OrderForPicture(this FailureReport report) => !report.IsUnwritten && FailureReport.IsRepeatable(report.Kind)
         ? new TrialOrder(report.Scenario, 0, report.Seed, KeepTrace: true) { Schedule = Schedule.Everything }

@@ -17,6 +17,7 @@ namespace Labs.Grader.Grading;
 internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, GradeRequest request, bool isQuiet)
 {
     private const int WarningsMax = 5;
+    private const int FewTrials = 10;
 
     // A student's own tests give no points, and are not optional parts.
     private readonly bool _isMine = request.Scenarios is [{ IsMine: true }, ..];
@@ -78,7 +79,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintWarnings();
             PrintEdits();
             PrintFailures(result, traced);
-            foreach (string line in Advice.Lines(result)) Print(line);
+            foreach (string line in Advice.Lines(result, DemandOf, ReplayOf)) Print(line);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
         }
@@ -182,7 +183,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private FailureReport Report(TestResult test) => test.Failures
         .Select(failure => new FailureReport(test.Part, test.Name, failure.Kind, "")
         {
-            Violation = FailureCause.ViolationOf(failure),
+            Violation = FailureCause.ViolationOf(failure) with { Demand = DemandOf(failure.Rule) },
             Seed = failure.Seed,
             Details = failure.Details,
             At = failure.At,
@@ -191,6 +192,11 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         })
         .MinBy(report => (!report.HasLine, report.At ?? TimeSpan.MaxValue))!
         .With(request.Submission);
+
+    private string? DemandOf(string? rule) => request.Suite.Suite.Rules.FirstOrDefault(one => one.Id == rule)?.Sentence;
+
+    private string ReplayOf(TestResult test, int trial) => (request.Submission.Replay with { NamesRelease = false })
+        .For(test.Name, request.SeedOf(request.Scenarios.First(one => one.Name == test.Name), trial));
 
     // The console's own layout would wrap long lines.
     private void Print(string line) => console.Profile.Out.Writer.WriteLine(line);
@@ -205,10 +211,12 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         return left == 0 ? rate : $"{rate}; the other {left:N0} were not run";
     }
 
-    // With so few trials, the bound is above 25 %, which would sound like bad news.
-    private static string Meaning(int trials) => trials <= 10
-        ? "too few trials to find rare failures"
-        : $"every scenario {FailureRate.Describe(0, trials)}, with 95 % confidence";
+    // With so few trials, the bound is above 25 %, which would sound like bad news. A lab may give only some scenarios so few.
+    private static string Meaning(IReadOnlyList<TestResult> tests) => tests.Min(test => test.Trials) switch
+    {
+        > FewTrials and var least => $" (every scenario {FailureRate.Describe(0, least)}, with 95 % confidence)",
+        _ => tests.All(test => test.Trials <= FewTrials) ? " (too few trials to find rare failures)" : "",
+    };
 
     private string Summary(LabResult result)
     {
@@ -217,7 +225,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         int inconclusive = result.Tests.Sum(test => test.Inconclusive);
         string failures = failed == 0 ? $"no failure in {Count(trials, "trial")}" : $"{failed:N0} of {Count(trials, "trial")} failed";
         if (failed == 0 && inconclusive == 0 && trials > 0)
-            failures += $" ({Meaning(result.Tests.Min(test => test.Trials))})";
+            failures += Meaning(result.Tests);
         if (inconclusive > 0) failures += $", {inconclusive:N0} inconclusive";
         if (!_isMine && failed + inconclusive > 0 && result.Tests.All(test => test.Points == 0 || test.Passed == test.Trials))
             failures += " (only in optional parts, which cost no points)";

@@ -29,7 +29,8 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
         PrintBlock("Details:", graded.Run.Failure?.Details ?? "");
         output.WriteLine();
         output.WriteLine(fromHere(Verdict(graded)));
-        foreach (string line in Stall.In(traced.Run)?.Lines() ?? []) output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in FailureDetails.After(traced.Run).Concat(Advice.Lines(traced.Run)))
+            output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
         if (HostEnded.Is(graded)) return;
         output.WriteLine($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         if (graded.Run.TraceHash == traced.Run.TraceHash && graded.Verdict == traced.Verdict) return;

@@ -37,7 +37,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
         Print($"{scenario.Title}:");
         foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
         foreach (string line in Story.Of(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
-        foreach (string line in Stall.In(smallest.Run)?.Lines() ?? []) Print(fromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in FailureDetails.After(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
         Print("");
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }

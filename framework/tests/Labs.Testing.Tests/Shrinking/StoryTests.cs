@@ -134,7 +134,7 @@ public sealed class StoryTests
             ("tester", "story", "much later"), ("client/0", "conflict", ""),
         ];
         var failure = new Failure(FailureKind.Safety, "", 9.Seconds()) { Violation = new("no order") { Topic = ViolationTopic.Order } };
-        var trace = events.Select((one, i) => new TraceEvent(i.Seconds(), one.Node, one.Kind, one.Text) { Id = i + 1, Call = 2 });
+        var trace = events.Select((one, i) => new TraceEvent(i.Seconds(), one.Node, one.Kind, one.Text) { Id = i + 1, Cause = 3 });
 
         Assert.That(Story.Of(new RunResult(failure, null, default, 0, 0, 0, 0, [], [.. trace])), Is.EqualTo(new[]
         {

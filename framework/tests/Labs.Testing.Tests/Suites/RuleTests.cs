@@ -60,7 +60,15 @@ public sealed class RuleTests
     {
         var violation = Run(Lenient, "Lost").Run.Failure!.Violation;
 
-        Assert.That(violation, Is.EqualTo(new Violation("2 is lost", "labs/toy/FAILURES.md#disk", "kept")));
+        Assert.That(violation, Is.EqualTo(new Violation("2 is lost", "labs/toy/FAILURES.md#disk", "kept") { Demand = "A value is kept." }));
+    }
+
+    [Test]
+    public void A_report_states_the_broken_rule_with_its_limit()
+    {
+        var report = FailureReport.Of(Lenient.Find("Search_usual")!, Run(Lenient, "Search_usual"));
+
+        Assert.That(report.Lines(), Has.Member("  rule     calls: At most 10."));
     }
 
     [Test]

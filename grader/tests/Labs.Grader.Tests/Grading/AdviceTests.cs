@@ -17,7 +17,27 @@ public sealed class AdviceTests
         Assert.That(LinesOf(Passed(WentBack), Passed(VotedTwice), Passed(WentBackFurther)), Is.EqualTo((string[])
         [
             $"Advice (no points lost): your probe shows that {WentBack} (also in 1 other scenario)",
+            "  run      replay Terms_rise 0",
             $"Advice (no points lost): your probe shows that {VotedTwice}",
+            "  run      replay Terms_rise 0",
+        ]));
+    }
+
+    [Test]
+    public void A_broken_rule_is_stated_once_with_the_command_that_shows_its_run()
+    {
+        var late = Passed("") with
+        {
+            AdvisedState = null,
+            AdvisedRule = new() { Text = "no answer", See = "labs/toy/FAILURES.md#slow", Rule = "soon", Trial = 7 },
+        };
+
+        Assert.That(LinesOf(late, late), Is.EqualTo((string[])
+        [
+            "Advice (no points lost): no answer",
+            "  rule     soon: The sentence of soon.",
+            "  read     labs/toy/FAILURES.md#slow",
+            "  run      replay Terms_rise 7",
         ]));
     }
 
@@ -27,7 +47,7 @@ public sealed class AdviceTests
         var failed = Failed($"{WentBackFurther}. After that: term 1 has two leaders; see labs/toy/README.md#two-leaders");
 
         Assert.That(LinesOf(Passed(WentBack), failed), Is.Empty);
-        Assert.That(LinesOf(Passed(VotedTwice), failed), Has.Exactly(1).Items);
+        Assert.That(LinesOf(Passed(VotedTwice), failed), Has.Exactly(2).Items);
     }
 
     [Test]
@@ -39,19 +59,19 @@ public sealed class AdviceTests
     }
 
     private static string[] LinesOf(params TestResult[] tests) =>
-    [
-        .. Advice.Lines(new LabResult
-        {
-            Lab = "toy",
-            Submission = "theirs",
-            SubmissionHash = "",
-            BaseSeed = 1,
-            Tests = tests,
-            WallTime = TimeSpan.Zero,
-            Framework = "",
-            SuiteHash = "",
-        }),
-    ];
+        [.. Advice.Lines(ResultOf(tests), rule => $"The sentence of {rule}.", (test, trial) => $"replay {test.Name} {trial}")];
+
+    private static LabResult ResultOf(TestResult[] tests) => new()
+    {
+        Lab = "toy",
+        Submission = "theirs",
+        SubmissionHash = "",
+        BaseSeed = 1,
+        Tests = tests,
+        WallTime = TimeSpan.Zero,
+        Framework = "",
+        SuiteHash = "",
+    };
 
     private static TestResult Passed(string advice) => new()
     {

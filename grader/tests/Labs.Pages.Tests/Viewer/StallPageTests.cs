@@ -96,11 +96,14 @@ public sealed class StallPageTests
         var before = _page.ViewportSize!;
         await _page.SetViewportSizeAsync(1366, 650);
         var result = Failing(string.Concat(Enumerable.Repeat("timed out, and a server is in a long state; ", 30)), "");
+        var violation = result.Run.Failure!.Violation with { Rule = "soon", Demand = "A `Rumor` spreads within 2 s." };
+        result = result with { Run = result.Run with { Failure = result.Run.Failure with { Violation = violation } } };
         await Open(result, _folder);
         var events = await _page.Locator(".events").BoundingBoxAsync();
         await _page.SetViewportSizeAsync(before.Width, before.Height);
 
         Assert.That(events!.Y, Is.LessThanOrEqualTo(650 / 5));
+        await Expect(_page.Locator("header .rule")).ToHaveTextAsync("The rule soon: A Rumor spreads within 2 s.");
         await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.In(result.Run)!.Clues[0].Event.Id}");
     }
 
