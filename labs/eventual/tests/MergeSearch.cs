@@ -40,6 +40,10 @@ internal sealed class MergeSearch : ReplicaSearch
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 
+    protected override int CrowdPercent => ReplicaOdds.CrowdOfElementsPercent;
+
+    protected override void DrawGrowth() => _add(Dice.Pick(_cluster.Servers), DrawValue());
+
     protected override void DrawOperation()
     {
         var server = Dice.Pick(_cluster.Servers);

@@ -7,7 +7,7 @@ namespace Labs.EventualLab.Tests;
 internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
 {
     /// <summary>That a trial is large. Nothing may be forgotten or refused because it is old or long.</summary>
-    public const int LargePercent = 10;
+    public const int LargePercent = 6;
 
     /// <summary>That the keys are texts which are easily confused.</summary>
     public const int UnusualKeysPercent = 20;
@@ -18,8 +18,14 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That the split cuts an exchange in two: some changes have got through, and others haven't.</summary>
     public const int SplitInExchangePercent = 50;
 
-    /// <summary>That all nodes sleep during the split, after which a server may give up on the other.</summary>
-    public const int SleepInSplitPercent = 30;
+    /// <summary>That the split lasts for seconds, after which a server may give up on the other.</summary>
+    public const int LongSplitPercent = 40;
+
+    /// <summary>That all nodes sleep during the split, after which a server may forget old changes.</summary>
+    public const int SleepInSplitPercent = 20;
+
+    /// <summary>That a server misses very many changes during the split. Additions to the set cost least.</summary>
+    public const int CrowdPercent = 3, CrowdOfElementsPercent = 25;
 
     /// <summary>That a fault is an old message which arrives again.</summary>
     public const int OldMessagePercent = 20;
@@ -30,7 +36,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That a fault cuts only some links of a server, so that changes must travel through others.</summary>
     public const int SomeLinksPercent = 25;
 
-    public const int OperationsMin = 4, ExchangeMillisecondsMax = 150, SleepSecondsMax = 7200;
+    public const int OperationsMin = 4, ExchangeMillisecondsMax = 150, AwakeSecondsMax = 25, SleepSecondsMax = 7200, CrowdMax = 300;
 
     // One value is drawn from each list.
     public static readonly int[] OperationsMax = [8, 30, 30];

@@ -22,6 +22,9 @@ internal abstract class ReplicaSearch : PlanSearch
             && _servers.Any(third => World.Network.IsConnected(one, third) && World.Network.IsConnected(third, other)))));
     }
 
+    /// <summary>The share of the splits in which a server misses more changes than fit into a small message.</summary>
+    protected virtual int CrowdPercent => ReplicaOdds.CrowdPercent;
+
     protected sealed override void Draw()
     {
         _keys = Dice.Chance(ReplicaOdds.UnusualKeysPercent) ? Dice.Pick(UnusualTexts.Groups) : Dice.OneOf<string[]>(["k"], ["k", "l"]);
@@ -52,6 +55,9 @@ internal abstract class ReplicaSearch : PlanSearch
     /// <summary>Draws a client's operation.</summary>
     protected abstract void DrawOperation();
 
+    /// <summary>Draws an operation that makes the data grow if it is repeated with new texts. By default, it draws any.</summary>
+    protected virtual void DrawGrowth() => DrawOperation();
+
     protected string DrawKey() => Dice.Pick(_keys);
 
     protected string DrawValue() => Dice.Chance(_odds.Equal) ? Dice.OneOf("x", "x", "X", "") : $"v{++_values}";
@@ -80,10 +86,15 @@ internal abstract class ReplicaSearch : PlanSearch
 
         Faults.Separate([apart], _servers, SearchFaults.Forever);
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
+        if (Dice.Chance(ReplicaOdds.LongSplitPercent))
+            Scale.DrawSleep([], ReplicaOdds.AwakeSecondsMax.Seconds());
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
-        DrawOperation();
-        Scale.DrawNow();
+        DrawGrowth();
+        if (Dice.Chance(CrowdPercent))
+            Scale.DrawRepetitions(ReplicaOdds.CrowdMax);
+        else
+            Scale.DrawNow();
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         Faults.Recover(apart);
     }

@@ -42,12 +42,11 @@ internal sealed class LargeTrial
         _left = dimension == Dimensions.Lengths ? 3 : 1;
     }
 
-    /// <summary>Draws a time of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
-    public static TimeSpan DrawTime(Dice dice, TimeSpan most)
-    {
-        int max = Math.Max(100, (int)(most.Ticks / TimeSpan.TicksPerMillisecond));
-        return CheapSize(dice, max / 100, max).Milliseconds();
-    }
+    /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
+    public static int DrawSize(Dice dice, int most) => CheapSize(dice, Math.Max(1, most / 100), Math.Max(4, most));
+
+    public static TimeSpan DrawTime(Dice dice, TimeSpan most) =>
+        DrawSize(dice, (int)(most.Ticks / TimeSpan.TicksPerMillisecond)).Milliseconds();
 
     /// <summary>Does a step that the lab has drawn, and perhaps a large one before or after it.</summary>
     public void Around(StepCall call, Action perform)

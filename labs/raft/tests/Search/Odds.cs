@@ -33,7 +33,7 @@ internal static class Odds
     /// <summary>The kind of a round. Each chance applies if none before it was taken.</summary>
     public static class Round
     {
-        public const int Unsteered = 12;
+        public const int LargeLag = 50, Unsteered = 12;
         public const int Ballots = 10, BallotsWithSnapshots = 15;
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
 
@@ -126,11 +126,11 @@ internal static class Odds
     {
         public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60, LastTypeIsLost = 15;
         public const int Command = 85, Heartbeat = 35, Disturb = 15, Restart = 25, LastLeaderIsChallenged = 30, Compact = 15;
-        public const int Backlog = 1, BacklogInTheLastRound = 10, WitnessMissesCommand = 85, RepeatedCommand = 40;
+        public const int Backlog = 8, BacklogMin = 12, BacklogMax = 200, WitnessMissesCommand = 85;
+        public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
 
         public static readonly int[] Moves = [0, 1, 1, 2];
-        public static readonly int[] BacklogCommands = [40, 40, 40, 70, 110];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];
         public static readonly int[] MissedSnapshots = [0, 1, 1, 1, 2];
     }

@@ -16,7 +16,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
-            if (Dice.Chance(Odds.Round.Unsteered))
+            if (left == 1 && Steps.HasCommands && Drawing.Scale.Drawn == Dimensions.Repetitions && Dice.Chance(Odds.Round.LargeLag))
+                LaggingWitness(isLast: true);
+            else if (Dice.Chance(Odds.Round.Unsteered))
                 new UnsteeredRound(Drawing, disturbances).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 Ballots();
@@ -120,13 +122,13 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var (first, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
         // The backlog may be too long for one request.
-        if (Dice.Chance(isLast ? Odds.Lagging.BacklogInTheLastRound : Odds.Lagging.Backlog))
-            ProposeToNobody(leader, Dice.Pick(Odds.Lagging.BacklogCommands));
+        if (isLast && Drawing.AllowsBulk && Dice.Chance(Odds.Lagging.Backlog))
+            ProposeToNobody(leader, Dice.Magnitude(Odds.Lagging.BacklogMin, Odds.Lagging.BacklogMax));
         // A leader that gives up on a silent follower shows that only if it is still in office at the end.
         if (isLast && Drawing.Scale.Drawn == Dimensions.Repetitions)
         {
             if (Dice.Chance(Odds.Lagging.RepeatedCommand))
-                Propose(leader, others);
+                Propose(leader, Dice.Chance(Odds.Lagging.RepeatedCommandReachesNobody) ? [] : others);
             else
                 Steps.TimeOut(leader, others);
             Drawing.Scale.DrawNow();
