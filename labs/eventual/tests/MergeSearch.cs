@@ -42,7 +42,7 @@ internal sealed class MergeSearch : ReplicaSearch
 
     protected override int CrowdPercent => ReplicaOdds.CrowdOfElementsPercent;
 
-    protected override void DrawGrowth() => _add(Dice.Pick(_cluster.Servers), DrawValue());
+    protected override void DrawGrowth(SimulatedNode server) => _add(_cluster.Servers[server.Id], DrawValue());
 
     protected override void DrawOperation()
     {

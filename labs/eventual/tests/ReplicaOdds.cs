@@ -18,11 +18,14 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That the split cuts an exchange in two: some changes have got through, and others haven't.</summary>
     public const int SplitInExchangePercent = 50;
 
+    /// <summary>That the requests of the server are lost in this exchange, and not the requests to it.</summary>
+    public const int OwnRequestsAreLostPercent = 50;
+
     /// <summary>That the split lasts for seconds, after which a server may give up on the other.</summary>
     public const int LongSplitPercent = 40;
 
     /// <summary>That all nodes sleep during the split, after which a server may forget old changes.</summary>
-    public const int SleepInSplitPercent = 20;
+    public const int SleepInSplitPercent = 60;
 
     /// <summary>That a server misses very many changes during the split. Additions to the set cost least.</summary>
     public const int CrowdPercent = 3, CrowdOfElementsPercent = 25;
@@ -36,11 +39,10 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That a fault cuts only some links of a server, so that changes must travel through others.</summary>
     public const int SomeLinksPercent = 25;
 
-    public const int OperationsMin = 4, ExchangeMillisecondsMax = 150, AwakeSecondsMax = 25, SleepSecondsMax = 7200, CrowdMax = 300;
+    public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, AwakeSecondsMax = 25, SleepSecondsMax = 7200, CrowdMax = 300;
 
     // One value is drawn from each list.
     public static readonly int[] OperationsMax = [8, 30, 30];
-    public static readonly int[] OperationsBeforeSplit = [2, 4, 6];
     public static readonly int[] OperationsInSplit = [0, 0, 4, 8];
     public static readonly int[] WaitMillisecondsMax = [60, 150, 150, 500];
 

@@ -6,6 +6,7 @@ internal abstract class ReplicaSearch : PlanSearch
     private readonly IReadOnlyList<SimulatedNode> _servers;
     private IReadOnlyList<string> _keys = [];
     private ReplicaOdds _odds = new(0, 0, 0);
+    private (SimulatedNode Server, bool LosesOwnRequests)? _oneWay;
     private int _values;
 
     protected ReplicaSearch(Cluster cluster, IEnumerable<NodeHandle> servers)
@@ -47,6 +48,14 @@ internal abstract class ReplicaSearch : PlanSearch
         }
     }
 
+    protected override void DrawAt(SearchPoint point)
+    {
+        if (_oneWay is var (server, losesOwn) && point.Message is { IsReply: false } sent && (losesOwn ? sent.From : sent.To) == server)
+            Messages.Lose();
+        else
+            base.DrawAt(point);
+    }
+
     /// <summary>Draws how the clients of this trial behave.</summary>
     protected virtual void DrawStyle()
     {
@@ -55,8 +64,8 @@ internal abstract class ReplicaSearch : PlanSearch
     /// <summary>Draws a client's operation.</summary>
     protected abstract void DrawOperation();
 
-    /// <summary>Draws an operation that makes the data grow if it is repeated with new texts. By default, it draws any.</summary>
-    protected virtual void DrawGrowth() => DrawOperation();
+    /// <summary>Draws an operation that makes the data of a server grow. By default, it draws any operation.</summary>
+    protected virtual void DrawGrowth(SimulatedNode server) => DrawOperation();
 
     protected string DrawKey() => Dice.Pick(_keys);
 
@@ -80,8 +89,13 @@ internal abstract class ReplicaSearch : PlanSearch
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            DrawOperations(Dice.Pick(ReplicaOdds.OperationsBeforeSplit));
+            // Changes travel in only one direction, and the server's own change is the oldest of them.
+            _oneWay = (apart, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
+            DrawGrowth(apart);
+            foreach (var other in _servers.Concat(_servers).Where(server => server != apart))
+                DrawGrowth(other);
             Time.Wait(Dice.Between(1, ReplicaOdds.ExchangeMillisecondsMax).Milliseconds());
+            _oneWay = null;
         }
 
         Faults.Separate([apart], _servers, SearchFaults.Forever);
@@ -90,7 +104,7 @@ internal abstract class ReplicaSearch : PlanSearch
             Scale.DrawSleep([], ReplicaOdds.AwakeSecondsMax.Seconds());
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
-        DrawGrowth();
+        DrawGrowth(Dice.Pick(_servers));
         if (Dice.Chance(CrowdPercent))
             Scale.DrawRepetitions(ReplicaOdds.CrowdMax);
         else

@@ -73,7 +73,9 @@ internal static class Odds
     public const int CutReplies = 50;
 
     // Many clients or a long time between a put and its resend find a table that forgets clerks.
-    public const int LateResend = 50;
+    public const int LateResend = 3;
+    public const int LateResendInLargeTrial = 50;
+    public const int PutsBeforeResendMax = 300;
 
     // ---- Lists for all searches ----------------------------------------------------------------------------------------------
 

@@ -115,18 +115,18 @@ internal sealed class ServiceSearch : GroupSearch
     // The reply to a put is lost, and its client sleeps while many other clients work, or a long time passes.
     protected override void DrawOpening()
     {
-        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LateResend)
-            || Leaders is not [var leader])
-        {
+        bool isLarge = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations;
+        if (!Dice.Chance(isLarge ? Odds.LateResendInLargeTrial : Odds.LateResend) || Leaders is not [var leader])
             return;
-        }
-
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
         Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
         _clerks.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
         _clerks.Put(other, "other", "x");
-        Scale.DrawNow();
+        if (isLarge)
+            Scale.DrawNow();
+        else
+            Scale.DrawRepetitions(Odds.PutsBeforeResendMax);
         Faults.Recover(leader.Node);
         Faults.Recover(sleeper.Node);
     }

@@ -60,10 +60,11 @@ public sealed class SearchScale
     /// moment at which that is likely to show a bug.</summary>
     public void DrawNow() => _trial?.EnlargeAgain();
 
-    /// <summary>Draws how often the last step is repeated, with new keys and values. Any trial may have it, and becomes large by
+    /// <summary>Draws how often the last step is repeated, with new keys or by new clients. Any trial may have it, and becomes large by
     /// it.</summary>
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
-    public void DrawRepetitions(int most) => _steps?.Repeat(1, LargeTrial.DrawSize(_dice, most), LargeSteps.Change.KeysAndValues);
+    public void DrawRepetitions(int most) =>
+        _steps?.Repeat(1, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
