@@ -3,13 +3,12 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>The search of parts A and B: clients get and put keys, several at a time.</summary>
 internal sealed class ClerkSearch : ClientSearch
 {
-    // These keep the history small enough for the check at the end.
-    private const int OperationsMax = 40;
-    private const int OverlappingMax = 4;
-
     // Timers that each put leaves behind must outnumber those of the plan.
     private const int PutsBeforeIdle = 100;
     private const int LossyOperations = 10;
+
+    // A clerk that limits its open calls needs several round trips for this many.
+    private const int CallsAtOnce = 300;
 
     private readonly VersionedSteps<GetReply, PutResult> _clerks;
     private readonly List<(SimulatedNode Client, TaskCompletionSource Excused)> _underWay = [];
@@ -32,18 +31,26 @@ internal sealed class ClerkSearch : ClientSearch
                 "after the repair, {} loses some messages, and then all", StepWord.OneOf(cluster.Clients), client => _resender = client);
         }
 
+        // The usual end is the quiet one: the pending operations must return, and the clients fall silent, before it begins any more.
         DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrial);
     }
 
     protected override IReadOnlyList<int> Timeouts => IsReliable ? Odds.ReliableTimeouts : Odds.ClerkTimeouts;
+
+    // Only a put that succeeds fills the table, or leaves a key that can expire.
+    protected override void DrawLargeStart()
+    {
+        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeStart))
+            return;
+        _clerks.Put(Dice.Pick(Cluster.Clients), "k", "first");
+        Scale.DrawNow();
+    }
 
     protected override void DrawStyle()
     {
         base.DrawStyle();
         _clerks.DrawStyle();
         _active = Dice.SomeOf(Cluster.Clients);
-        if (!IsReliable && Dice.Chance(Odds.Outage))
-            DrawOutage();
         if (!IsReliable && _resender is null && Dice.Chance(Odds.ResendLimits))
             _checkResends!(Dice.Pick(Cluster.Clients));
     }
@@ -51,8 +58,8 @@ internal sealed class ClerkSearch : ClientSearch
     protected override void DrawWork(KvClient? client, bool isAtPoint)
     {
         client ??= Dice.Pick(_active);
-        if (IsReady(client) && _clerks.Drawn < OperationsMax
-            && _underWay.Count(operation => operation.Client == client.Node) < OverlappingMax)
+        if (IsReady(client) && _clerks.Drawn < Odds.OperationsMax
+            && _underWay.Count(operation => operation.Client == client.Node) < Odds.OverlappingMax)
             _clerks.Draw(client);
     }
 
@@ -106,12 +113,25 @@ internal sealed class ClerkSearch : ClientSearch
             await client.GetsAsync($"h{client.Id}", value, 1);
         await Cluster.PassAsync(15.Seconds());
         Rules.OneRequest.Times(3 * clients.Count).Check(World, network.Calls - calls, "requests for nine operations without faults");
+        await clients[0].PutByNewClerkAsync("second clerk", "value", 0);
+        await clients[0].GetsAsync("second clerk", "value", 1);
         if (IsReliable)
+        {
+            await CheckCallsAtOnceAsync(clients[0]);
             return;
+        }
+
         long idle = await Cluster.CountIdleTurnsAsync();
         for (int version = 1; version <= PutsBeforeIdle; version++)
             await clients[0].PutsAsync("h0", $"{version}", version, PutResult.Ok);
         await Cluster.StaysIdleAsync(idle);
+    }
+
+    private async Task CheckCallsAtOnceAsync(KvClient client)
+    {
+        client.SlowDown(SlowMessage, SlowMessage);
+        Cluster.PatienceRule = Rules.SlowOperation;
+        await Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(number => client.GetAsync($"at once {number}")));
     }
 
     private async Task CheckResendsAsync(KvClient client)

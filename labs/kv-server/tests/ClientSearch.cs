@@ -3,10 +3,8 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>The faults of this lab's searches. <see cref="ClerkSearch"/> and <see cref="LockSearch"/> add what the clients do.</summary>
 internal abstract class ClientSearch : PlanSearch
 {
-    private const int Rounds = 3;
-
-    // No link is slower. In part A, no single message is either.
-    private static readonly TimeSpan SlowMessage = 2.Seconds();
+    /// <summary>The longest time of a message on a slow link. In part A, no single message takes longer either.</summary>
+    protected static readonly TimeSpan SlowMessage = 2.Seconds();
 
     private static readonly (string Name, NetworkProfile Profile)[] Losses =
     [
@@ -64,11 +62,13 @@ internal abstract class ClientSearch : PlanSearch
 
     protected sealed override void Draw()
     {
-        for (int round = 0; round < Rounds; round++)
+        DrawLargeStart();
+        for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
             Action[] others = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), HarmClient, DeliverOld, Recover];
-            List<Action> moves = [Work, Work, Work, Work, Work, Wait, Wait, .. Dice.SomeOf(others)];
+            List<Action> moves =
+                [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(others)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
             while (Faults.InForce.Any() && Dice.Chance(Odds.Recovery))
@@ -102,10 +102,10 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     /// <summary>Defines the endings and the large trials. Call it at the end of the constructor.</summary>
-    /// <remarks>There is no quiet ending, because the usual end already waits for all pending work before it begins any more.</remarks>
     protected void DefineEndings(Dimensions dimensions, int largePercent)
     {
         SimulatedNode[] clients = [.. Cluster.Clients.Select(client => client.Node)];
+        // Part A has no faults that could stay.
         if (!IsReliable)
         {
             Endings.WithoutMinority(Odds.ClientStaysAway, clients, away => away.Count == 1, WorkWithoutAsync);
@@ -127,16 +127,8 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Whether a step has slowed down the link of a client.</summary>
     protected bool IsSlow(SimulatedNode client) => _slow.Contains(client);
 
-    /// <summary>Draws a time in which hundreds of requests of one client fail.</summary>
-    protected void DrawOutage()
-    {
-        var client = Dice.Pick(Cluster.Clients);
-        _noticeLosses(Losses[Dice.Between(0, 1)]);
-        Faults.CutOff(client.Node, SearchFaults.Forever);
-        DrawWork(client, isAtPoint: false);
-        Time.Wait(Dice.Pick(Odds.OutageSeconds).Seconds());
-        Faults.Recover(client.Node);
-    }
+    /// <summary>Draws the steps that a large trial should repeat, or after which a long time should pass.</summary>
+    protected abstract void DrawLargeStart();
 
     /// <summary>Draws a step of a client.</summary>
     /// <param name="client">The client; <see langword="null"/> for any.</param>
@@ -203,8 +195,7 @@ internal abstract class ClientSearch : PlanSearch
         Time.Wait(time + 100.Milliseconds());
     }
 
-    private void Wait() =>
-        Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(Odds.ShortWait, RandomFaults.Timeout, 3 * RandomFaults.Timeout)));
+    private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitsMax(RandomFaults.Timeout))));
 
     private void DeliverOld()
     {

@@ -6,17 +6,13 @@ namespace Labs.KvServerLab.Tests;
 internal sealed class LockSearch : ClientSearch
 {
     private const int HoldersOfAClient = 3;
-    private const int AcquisitionsMax = 30;
-    private const int BusyHoldersMax = 4;
 
     // Timers that each acquisition leaves behind must outnumber those of the plan.
     private const int TurnsBeforeIdle = 40;
 
-    // A release that has lost a message is sent again within this many waits.
-    private const int WaitsForRelease = 8;
-
     private readonly Action<int, KvClient, string> _acquire;
     private readonly Action<int, KvClient, string> _release;
+    private readonly Action<KvClient, string> _takeTurn;
     private readonly Action _race;
 
     // The holders that wait for a lock, hold it or release it.
@@ -37,6 +33,7 @@ internal sealed class LockSearch : ClientSearch
         var (number, client) = (StepWord.Number(0, HoldersOfAClient - 1), StepWord.OneOf(cluster.Clients));
         _acquire = Steps.Define("holder {} of {} acquires the lock {}", number, client, StepWord.Text, Acquire);
         _release = Steps.Define("holder {} of {} releases the lock {}", number, client, StepWord.Text, Release);
+        _takeTurn = Steps.Define("{} acquires and releases the lock {}", client, StepWord.Text, TakeTurn);
         _race = Steps.Passive.Define("after the repair, all clients race for a new lock", () => _endsWithRace = true);
         Faults.Changed += (harm, node, begins) =>
         {
@@ -46,7 +43,8 @@ internal sealed class LockSearch : ClientSearch
         DefineStart("two clients take turns with a lock", () => TakeTurns((0, cluster.Clients[0]), (0, cluster.Clients[1])));
         DefineStart("two holders on one client take turns with a lock", () => TakeTurns((0, cluster.Clients[0]), (1, cluster.Clients[0])));
         NameSituations();
-        // A long name would be written out in the step that releases its lock.
+        Endings.Quiet(Odds.QuietHolders, KeepLocksAsync);
+        // A lock's name is only a key, and the other searches have long keys.
         DefineEndings(Dimensions.All & ~Dimensions.Lengths, Odds.LargeLockTrial);
     }
 
@@ -59,10 +57,29 @@ internal sealed class LockSearch : ClientSearch
 
     protected override IReadOnlyList<int> Timeouts => Dice.Chance(Odds.LongLockFaults) ? [Odds.LongTimeout] : Odds.LockTimeouts;
 
+    // A lock is used very often, or one client holds it for a long time while another one waits.
+    protected override void DrawLargeStart()
+    {
+        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeStart))
+            return;
+        var clients = Dice.Shuffled(Cluster.Clients);
+        if (Scale.Drawn == Dimensions.Repetitions)
+        {
+            _takeTurn(clients[0], "l");
+        }
+        else
+        {
+            _acquire(0, clients[0], "l");
+            _acquire(0, clients[1], "l");
+        }
+
+        Scale.DrawNow();
+    }
+
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        _names ??= Dice.Chance(Odds.UnusualNames) ? [.. Dice.Shuffled(Dice.Pick(UnusualTexts.Groups)).Take(3)] : ["l"];
+        _names ??= Dice.Chance(Odds.UnusualNames) ? [.. Dice.Shuffled(Dice.Pick(UnusualTexts.Groups)).Take(Odds.UnusualNameCount)] : ["l"];
         _holdersEach = Dice.Between(1, HoldersOfAClient);
         if (Dice.Chance(Odds.NoCrashes))
             RandomFaults.Harms = [.. RandomFaults.Harms.Select(harm => harm == Harm.Crash ? Harm.Lose : harm)];
@@ -90,8 +107,8 @@ internal sealed class LockSearch : ClientSearch
 
         var (number, name) = (Dice.Between(0, _holdersEach - 1), Dice.Pick(_names!));
         client ??= Dice.Pick(Cluster.Clients);
-        if (IsReady(client) && Find(number, client, name) is null && _holders.Count < BusyHoldersMax
-            && _acquisitions++ < AcquisitionsMax)
+        if (IsReady(client) && Find(number, client, name) is null && _holders.Count < Odds.BusyHoldersMax
+            && _acquisitions++ < Odds.AcquisitionsMax)
         {
             _acquire(number, client, name);
         }
@@ -109,7 +126,7 @@ internal sealed class LockSearch : ClientSearch
             "after the end of all faults",
             Task.WhenAll(turns.Where(turn => !_lost.Contains(turn.Name)).Select(turn => turn.Done)));
         if (_endsWithRace && _lost.Count == 0)
-            await RaceAsync("race");
+            await RaceAsync("race", holdersEach: 1);
         foreach (string name in _used.Where(name => !_lost.Contains(name)))
             await Cluster.GetsLockAsync(Cluster.Clients[^1], name);
         await (_lost.Count == 0 ? StaysQuietAsync() : Cluster.PassAsync(100.Milliseconds()));
@@ -129,7 +146,7 @@ internal sealed class LockSearch : ClientSearch
         // Clients that wait for a lost lock keep sending requests.
         if (_lost.Count > 0)
             return;
-        await RaceAsync("busy");
+        await RaceAsync("busy", HoldersOfAClient);
         long idle = await Cluster.CountIdleTurnsAsync();
         var first = Cluster.Clients[0];
         for (int turn = 0; turn < TurnsBeforeIdle; turn++)
@@ -149,17 +166,36 @@ internal sealed class LockSearch : ClientSearch
         await Cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"busy\"", waiting);
     }
 
-    // Each client releases the lock at once, so it is free again when the others learn that they have lost.
-    private async Task RaceAsync(string name)
+    // No holder releases its lock. Each free lock must go to a waiting client, and a client that has its lock needs no more requests.
+    private async Task KeepLocksAsync()
     {
-        var waiting = Cluster.Clients.Select(client => (Client: client, Has: Cluster.RunAsync(() => client.AcquireAsync(name)))).ToList();
+        Cluster.EndFaults();
+        await Cluster.FinishAsync([.. _holders.Where(holder => holder.Phase == Phase.Releasing).Select(holder => holder.Done.Task)]);
+        var wanted = _holders.Where(holder => !_lost.Contains(holder.Name)).GroupBy(holder => holder.Name);
+        await Cluster.WithinAsync(
+            Rules.EverybodysTurn,
+            "a holder for each free lock that clients wait for",
+            "after the end of all faults",
+            Task.WhenAll(wanted.Select(rivals => Task.WhenAny(rivals.Select(holder => holder.Acquired.Task)))));
+        if (_holders.TrueForAll(holder => holder.Phase == Phase.Holding))
+            await StaysQuietAsync();
+    }
+
+    // Each holder releases the lock at once, so it is free again when the others learn that they have lost.
+    private async Task RaceAsync(string name, int holdersEach)
+    {
+        var waiting = (
+            from client in Cluster.Clients
+            from number in Enumerable.Range(0, holdersEach)
+            select (Client: client, Number: number, Has: Cluster.RunAsync(() => client.AcquireAsync(name, number)))).ToList();
         var (limit, what) = (Rules.EverybodysTurn, "a lock that several clients want");
         while (waiting.Count > 0)
         {
             await Cluster.WithinAsync(limit, what, $"\"{name}\"", Task.WhenAny(waiting.Select(one => one.Has)));
             var winner = waiting.Find(one => one.Has.IsCompleted);
             waiting.Remove(winner);
-            await Cluster.ReleasesLockAsync(winner.Client, name);
+            await Cluster.WithinAsync(
+                Rules.FreeLock, "the end of a release", $"{winner.Client}", winner.Client.ReleaseAsync(name, winner.Number));
             (limit, what) = (Rules.FreeLock, "a lock that was released");
         }
     }
@@ -170,9 +206,9 @@ internal sealed class LockSearch : ClientSearch
         if (Dice.Chance(Odds.LossInRelease))
             (RandomFaults.Harms, RandomFaults.PerMille, RandomFaults.Left) = ([Harm.Lose], Odds.FaultsPerMille[^1], 1);
         _release(holder.Number, holder.Client, holder.Name);
-        for (int left = WaitsForRelease; left > 0 && _holders.Contains(holder); left--)
+        for (int left = Odds.WaitsForRelease; left > 0 && _holders.Contains(holder); left--)
             Time.Wait(Odds.HandoverMilliseconds[0].Milliseconds());
-        if (_holders.Contains(holder) || _acquisitions++ >= AcquisitionsMax)
+        if (_holders.Contains(holder) || _acquisitions++ >= Odds.AcquisitionsMax)
             return;
         _acquire(holder.Number, holder.Client, holder.Name);
         if (_holders.Count > 1)
@@ -212,6 +248,13 @@ internal sealed class LockSearch : ClientSearch
             return;
         holder.Phase = Phase.Releasing;
         Begin(client, () => _holders.Contains(holder) ? ReleaseAsync(holder) : Task.CompletedTask);
+    }
+
+    private void TakeTurn(KvClient client, string name)
+    {
+        Acquire(0, client, name);
+        Time.WaitUntil(Rules.FreeLock.Limit, () => Find(0, client, name) is not { Phase: Phase.Acquiring });
+        Release(0, client, name);
     }
 
     private async Task ReleaseAsync(Holder holder)

@@ -4,8 +4,19 @@ namespace Labs.KvServerLab.Tests;
 /// value is drawn.</summary>
 internal static class Odds
 {
+    public const int Rounds = 3;
     public const int MovesMin = 3;
     public const int MovesMax = 14;
+
+    // Each other move of a round has the weight 1.
+    public const int WorkWeight = 5;
+    public const int WaitWeight = 2;
+
+    // These keep the history small enough for the check at the end, and the waiting clients few.
+    public const int OperationsMax = 40;
+    public const int OverlappingMax = 4;
+    public const int AcquisitionsMax = 30;
+    public const int BusyHoldersMax = 4;
 
     // Most faults end with their round, so that later rounds still get answers.
     public const int Recovery = 80;
@@ -20,9 +31,6 @@ internal static class Odds
     // Some clerks treat a timeout differently from a call that fails at once.
     public const int OtherLossNotice = 40;
 
-    // Hundreds of failed calls use up permits, open circuit breakers, and let growing pauses overflow.
-    public const int Outage = 1;
-
     // This ending finds pauses between resends that are missing or too long.
     public const int ResendLimits = 2;
 
@@ -31,12 +39,19 @@ internal static class Odds
     public const int LinkStaysBad = 6;
     public const int HealthyAgain = 4;
 
+    // This ending finds holders that keep sending requests.
+    public const int QuietHolders = 15;
+
     // Large trials find tables that are full, texts that are cut off, entries that expire, and loops that give up.
     public const int LargeClerkTrial = 16;
     public const int LargeLockTrial = 12;
 
+    // The other large trials enlarge any step of their plan.
+    public const int LargeStart = 70;
+
     // Similar names find locks that share a key.
     public const int UnusualNames = 35;
+    public const int UnusualNameCount = 3;
 
     // A crash often takes the lock with it, and then nothing more can happen.
     public const int NoCrashes = 60;
@@ -57,6 +72,9 @@ internal static class Odds
     public const int TakeAgainAmongOthers = 15;
     public const int LossInRelease = 60;
 
+    // A release that has lost a message is sent again within this many of the shortest waits.
+    public const int WaitsForRelease = 8;
+
     public static readonly int[] HandoverMilliseconds = [30, 150, 150];
     public static readonly int[] RivalMilliseconds = [150, 400];
 
@@ -72,6 +90,7 @@ internal static class Odds
     public static readonly int[] LockTimeouts = [30, 100, 100, 1000];
 
     public static readonly int[] FaultsPerMille = [40, 100, 200, 400];
-    public static readonly int[] OutageSeconds = [25, 70, 70];
-    public static readonly TimeSpan ShortWait = 120.Milliseconds();
+
+    // A wait ends before, around or after the faults of its round.
+    public static TimeSpan[] WaitsMax(TimeSpan timeout) => [120.Milliseconds(), timeout, 3 * timeout];
 }
