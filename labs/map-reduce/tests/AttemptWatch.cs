@@ -5,8 +5,11 @@ namespace Labs.MapReduceLab.Tests;
 /// fault, so only those count.</remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {
+    private const int MapsPerCrash = 3;
+
     private readonly HashSet<SimulatedNode> _disturbed = [];
     private readonly HashSet<RunningTask> _begun = [];
+    private readonly HashSet<string> _mapped = [];
     private readonly HashSet<SimulatedNode> _repeating = [];
     private readonly Dictionary<string, (SimulatedNode Worker, TimeSpan At)> _lastCalm = [];
     private TimeSpan? _firstReduce;
@@ -59,10 +62,38 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         _lastCalm[task.Name] = (task.Worker, now);
     }
 
+    /// <summary>Checks a call of the application that ends: if it took too long, an idle worker must have got its map, too.</summary>
+    public void CheckEnd(RunningTask task)
+    {
+        if (!task.IsMap || !task.IsAlive || !_mapped.Add(task.Name) || _hasOtherFaults)
+            return;
+        var still = StillFor(cluster.World.Now);
+        if (still > Rules.NextWorker.Limit + Slack + (_crashes * Pace.TaskTimeout)
+            && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
+        {
+            _ = Rules.NextWorker.Fail(
+                cluster.World, $"{idle} was idle for {TraceText.Seconds(still)}, while worker {task.Worker.Id} ran {task.Name}");
+        }
+    }
+
+    /// <summary>Checks the number of all maps of a job whose tasks are short, if all faults were crashes.</summary>
+    public void CheckCostOfCrashes()
+    {
+        if (_hasOtherFaults)
+            return;
+        Rules.OneWorker.Times(MapsPerCrash * _crashes).Check(
+            cluster.World,
+            cluster.Watch.Maps.Values.Sum() - cluster.Watch.Maps.Count,
+            "repeated maps, although all faults were crashes",
+            "look for maps that were done again although they were finished");
+    }
+
+    private TimeSpan StillFor(TimeSpan now) => now - (_lastChange > cluster.Watch.LastWork ? _lastChange : cluster.Watch.LastWork);
+
     // If all faults were crashes, the job stands still only while the time of a lost task runs out.
     private void CheckStandstill(RunningTask task, TimeSpan now)
     {
-        var still = now - (_lastChange > cluster.Watch.LastWork ? _lastChange : cluster.Watch.LastWork);
+        var still = StillFor(now);
         _lastChange = now;
         // A request of a crashed worker may wait at the coordinator, and take that task once more.
         var limit = Rules.NextWorker.Limit + Slack + cluster.Grace + (Math.Max(0, _crashes - 1) * Pace.TaskTimeout);

@@ -9,7 +9,8 @@ internal abstract class Functions
     /// <summary>Lists, for each word, the files that contain it, with their lengths.</summary>
     public static Functions Index { get; } = new Files();
 
-    /// <summary>Lists the values of each key. Each line of a file is a key, a space and a value.</summary>
+    /// <summary>Lists the values of each key. Each line of a file is a key, a space and a value. An empty file has a pair,
+    /// too.</summary>
     public static Functions Collect { get; } = new Lines();
 
     /// <summary>Returns the pairs of an input file.</summary>
@@ -41,8 +42,9 @@ internal abstract class Functions
 
     private sealed class Lines : Functions
     {
-        public override IReadOnlyList<Pair> Map(string file, string text) =>
-            [.. text.Split('\n')[..^1].Select(line => line.Split(' ', 2)).Select(parts => new Pair(parts[0], parts[1]))];
+        public override IReadOnlyList<Pair> Map(string file, string text) => text.Length == 0
+            ? [new("empty", file)]
+            : [.. text.Split('\n')[..^1].Select(line => line.Split(' ', 2)).Select(parts => new Pair(parts[0], parts[1]))];
 
         public override string Reduce(string key, IReadOnlyList<string> values) => string.Join(' ', values.Order(StringComparer.Ordinal));
     }

@@ -6,14 +6,13 @@ namespace Labs.MapReduceLab.Tests;
 /// cref="JobWatch"/>).</remarks>
 public sealed class JobCluster : Cluster
 {
-    private readonly int _size;
     private TimeSpan? _pollInterval;
 
     /// <summary>Creates a cluster without a job.</summary>
     public JobCluster(Trial trial)
         : base(trial)
     {
-        _size = trial.Servers;
+        Size = trial.Servers;
         Files = new SharedFolder(World);
         ShownState.Show(this);
     }
@@ -26,6 +25,9 @@ public sealed class JobCluster : Cluster
 
     /// <summary>All workers, ordered by number.</summary>
     public IReadOnlyList<JobWorker> Workers { get; private set; } = [];
+
+    /// <summary>The number of workers, which is known before they start.</summary>
+    internal int Size { get; }
 
     internal JobWatch Watch { get; private set; } = null!;
 
@@ -45,7 +47,7 @@ public sealed class JobCluster : Cluster
             Files.Put(name, text);
         Watch = new JobWatch(World, Files, plan);
         Coordinator = World.AddGroup("coordinator", 1, (node, _) => Subject.Create<ICoordinator>(node, plan.Job))[0];
-        var nodes = World.AddGroup("worker", _size, (node, self) =>
+        var nodes = World.AddGroup("worker", Size, (node, self) =>
         {
             var application = new TimedApplication(node, self, plan, Watch);
             var worker = Subject.Create<IWorker>(node, Coordinator.Address, Files.Open(self), application);

@@ -23,6 +23,11 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
     /// <summary>The job in the form that the coordinator gets.</summary>
     public Job Job => new([.. Inputs.Keys], Reduces);
 
+    /// <summary>The time that the application needs for all maps and reduces, one after the other.</summary>
+    public TimeSpan SequentialTime => Inputs.Keys.Select(MapTime)
+        .Concat(Inputs.SelectMany(input => Functions.Map(input.Key, input.Value)).Select(pair => pair.Key).Distinct().Select(KeyTime))
+        .Aggregate(TimeSpan.Zero, (sum, time) => sum + time);
+
     /// <summary>Draws a random job. A map takes one to three seconds, and a reduce takes a short time for each key.</summary>
     /// <param name="random">The source of texts and times.</param>
     /// <param name="functions">The functions that the job runs.</param>

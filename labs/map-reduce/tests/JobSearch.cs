@@ -1,29 +1,26 @@
 namespace Labs.MapReduceLab.Tests;
 
 /// <summary>The search: a small job, which the seed draws, with faults at single steps of its workers.</summary>
-/// <remarks>One worker always remains, and the coordinator never fails. The job must end without the workers that are gone
-/// forever. So the usual end is quiet and has faults that stay, and there are no other endings.</remarks>
+/// <remarks>One worker always remains, and the coordinator never fails. Most plans last until the job is done, which it must
+/// be without the workers that are gone forever. The others stop early, and leave the rest of the job to an ending.</remarks>
 internal sealed class JobSearch : PlanSearch
 {
-    // How often one word can occur, which is more than a solution may expect of a key.
-    private const int FrequentWord = 2500;
-
     // Each task may take some requests, however short it is.
     private const int RequestsPerTask = 10;
 
-    // A long time matters only while the job is under way, so the job begins with this many short steps.
-    private const int ShortRuns = 12;
-
-    private static readonly TimeSpan ShortRun = 100.Milliseconds();
+    private static readonly TimeSpan SlowMessage = 2.Seconds();
 
     private readonly JobCluster _cluster;
     private readonly JobPlan _job;
     private readonly Action<TimeSpan> _run;
     private readonly Action<TimeSpan> _slowFolder;
     private readonly AttemptWatch _attempts;
+    private readonly bool _stopsEarly;
     private int _pointsUntilReturn;
     private int _failuresLeft;
     private Action? _chooseInput;
+    private bool _isBusy;
+    private bool _wasDone;
 
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
@@ -33,15 +30,12 @@ internal sealed class JobSearch : PlanSearch
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
             harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
-        var plan = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None));
+        var plan = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
         World.Tell($"the job has {plan.Inputs.Count} input files and {plan.Reduces} reduces");
         cluster.Start(plan, pollInterval: 500.Milliseconds());
-        World.AddInvariant(node =>
-        {
-            if (node == cluster.Coordinator && cluster.IsDone)
-                cluster.Watch.CheckDone();
-        });
+        World.AddInvariant(CheckDone);
         _attempts = new AttemptWatch(cluster, plan);
+        cluster.Watch.Ending = _attempts.CheckEnd;
         cluster.Watch.Begun = task =>
         {
             _attempts.Check(task);
@@ -59,34 +53,27 @@ internal sealed class JobSearch : PlanSearch
             return;
         DefineStart("a job of one map and two reduces", () => _run(Rules.Job.Limit));
         NameSituations();
+        _stopsEarly = !_isBusy && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
+        DefineEndings();
     }
 
     protected override void Draw()
     {
         _chooseInput?.Invoke();
-        if (Scale.Drawn != Dimensions.Lengths && Dice.Chance(Odds.SlowFolder))
+        // The workers of a busy job have finished some maps before the first fault.
+        if (_isBusy)
+            _run(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
+        else if (Scale.Drawn != Dimensions.Lengths && Dice.Chance(Odds.SlowFolder))
             _slowFolder(Dice.Pick(Odds.FolderMilliseconds).Milliseconds());
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
-        for (int run = 0; run < ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
-            _run(ShortRun);
-        if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FailingAttempts))
-        {
-            (_failuresLeft, RandomFaults.Left) = (Dice.Pick(Odds.FailedAttempts), Dice.Pick(Odds.FaultsBesidesFailedAttempts));
-            _run(Rules.Job.Limit);
-        }
+        for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
+            _run(Odds.ShortRun);
+        if (Faults.Allowed != Harm.None && !_isBusy && Dice.Chance(Odds.FailingAttempts))
+            DrawFailingAttempts();
         else if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FaultAtAnyTime))
-        {
-            _run(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
-            if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCut))
-                Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(Odds.LongCutTime.Min, Odds.LongCutTime.Max));
-            else if (Dice.Chance(Odds.ClockJump))
-                Faults.Jump(_cluster.Coordinator, Dice.Pick(Odds.JumpSeconds));
-            else
-                RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
-        }
-
-        _run(Rules.Job.Limit);
+            DrawFaultAtAnyTime();
+        _run(_isBusy || _stopsEarly ? Dice.Magnitude(Odds.StopMillisecondsMin, Odds.StopMillisecondsMax).Milliseconds() : Rules.Job.Limit);
     }
 
     // A worker that seemed dead often comes back while another one repeats its task.
@@ -120,8 +107,18 @@ internal sealed class JobSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
-        if (Faults.Allowed == Harm.None && _cluster.Files.Latency <= 1.Milliseconds() && World.Now >= Rules.Job.Limit + _cluster.Grace)
+        bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isCalm = isFolderFast && Faults.Allowed == Harm.None;
+        // The healthy ending. The framework's would come after the end of the job, when no limit is left to check.
+        if (_isBusy && isFolderFast)
+        {
+            Repair();
+            await BusyJob.CheckAsync(_cluster, _job, hadFaults: !isCalm);
+        }
+        else if (isCalm && World.Now >= Rules.Job.Limit + _cluster.Grace)
+        {
             Rules.Job.Check(_cluster.IsDone, $"the job has not ended after {TraceText.Seconds(World.Now)}: {_cluster.Describe()}");
+        }
+
         // Only the faults that last forever remain.
         while (!_cluster.IsDone && Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever) && World.Now < 20 * Rules.Job.Limit)
             await _cluster.PassAsync(1.Seconds());
@@ -132,11 +129,76 @@ internal sealed class JobSearch : PlanSearch
         await _cluster.FinishAsync(Rules.Job);
         if (Faults.Allowed == Harm.None)
             CheckRequests();
+        // The tasks of other jobs can take longer than their timeout.
+        if (isCalm && _cluster.Watch.HasReduced)
+            _cluster.CheckDoneOnce();
+        else if (_isBusy && isFolderFast)
+            _attempts.CheckCostOfCrashes();
+    }
+
+    private void DefineEndings()
+    {
+        SimulatedNode[] workers = [.. _cluster.Workers.Select(worker => worker.Node)];
+        Endings.Quiet(Share(Odds.QuietEnding), () => FinishJobAsync(Rules.Job, "the rest of the job after the end of all faults"));
+        Endings.WithoutMinority(
+            Share(Odds.OneWorkerRemains),
+            workers,
+            away => away.Count < workers.Length,
+            _ => FinishJobAsync(Rules.JobWithFaults, "the rest of the job while workers stay away"));
+        // The handout promises nothing if the only worker keeps a bad link, and part B has a reliable network.
+        if (workers.Length == 1 || !Faults.Allowed.HasFlag(Harm.Lose))
+            return;
+        Endings.OverBadLinks(Share(Odds.LinkStaysBad), workers, SlowMessage, worker =>
+        {
+            _attempts.Disturb(Harm.Lose, worker, begins: true);
+            return FinishJobAsync(Rules.JobWithFaults, "the rest of the job while one worker has a bad link");
+        });
+
+        int Share(int percent) => _stopsEarly ? percent : 0;
+    }
+
+    // The limits are for short tasks, so the job also gets the time that a single worker needs to do each task twice.
+    private Task FinishJobAsync(TimeRule rule, string what)
+    {
+        _cluster.Files.Latency = 1.Milliseconds();
+        // Whole timeouts keep the margins that a soak prints few.
+        long timeouts = (2 * _job.SequentialTime.Ticks / Pace.TaskTimeout.Ticks) + 1;
+        return _cluster.UntilAsync(rule.Plus(timeouts * Pace.TaskTimeout), what, "IsDone", () => _cluster.IsDone);
+    }
+
+    private void CheckDone(SimulatedNode node)
+    {
+        if (node != _cluster.Coordinator)
+            return;
+        bool isDone = _cluster.IsDone;
+        if (_wasDone && !isDone)
+            throw Rules.DoneWhenWritten.Fail(World, "the coordinator said that the job is done, but now IsDone is false again");
+        if (isDone && !_wasDone)
+            _cluster.Watch.CheckDone();
+        _wasDone = isDone;
+    }
+
+    private void DrawFailingAttempts()
+    {
+        _failuresLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
+        RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesFailedAttempts);
+        _run(_failuresLeft * Odds.DownTime.Max);
+    }
+
+    private void DrawFaultAtAnyTime()
+    {
+        _run(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
+        if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCut))
+            Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(Odds.LongCutTime.Min, Odds.LongCutTime.Max));
+        else if (Dice.Chance(Odds.ClockJump))
+            Faults.Jump(_cluster.Coordinator, Dice.Pick(Odds.JumpSeconds));
+        else
+            RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
     }
 
     // The last worker that fails doesn't come back.
-    private void FailAttempt(SimulatedNode worker) => Faults.Crash(
-        worker, --_failuresLeft == 0 ? SearchFaults.Forever : Dice.Between(Pace.TaskTimeout * 11 / 10, Pace.TaskTimeout * 18 / 10));
+    private void FailAttempt(SimulatedNode worker) =>
+        Faults.Crash(worker, --_failuresLeft == 0 ? SearchFaults.Forever : Dice.Between(Odds.DownTime.Min, Odds.DownTime.Max));
 
     private void CheckRequests()
     {
@@ -146,22 +208,26 @@ internal sealed class JobSearch : PlanSearch
     }
 
     // The coordinator gets its job before the first step, so these steps only say which input it has got.
-    private JobPlan ChooseInput(JobPlan usual)
+    private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
-        var dice = new Dice(World.RandomFor("kind of input"));
-        var drawn = Scale.Drawn == Dimensions.Lengths ? dice.Pick(JobInput.Large)
+        var (dice, busy) = (new Dice(World.RandomFor("kind of input")), BusyJob.Input(_cluster.Size));
+        // In part A, no task takes longer than its timeout.
+        List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
+        var drawn = Scale.Drawn == Dimensions.Lengths ? dice.Pick(large)
             : dice.Chance(Odds.UnusualInput) ? JobInput.Unusual
+            : Scale.Drawn == Dimensions.None && dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaults : Odds.BusyWithFaults) ? busy
             : null;
         var job = usual;
-        foreach (var input in JobInput.Large.Append(JobInput.Unusual))
+        foreach (var input in large.Append(JobInput.Unusual).Append(busy))
         {
             var step = Steps.Define(input.Sentence, () =>
             {
-                if (input != JobInput.Unusual)
-                    Scale.Grow(job.Inputs.Count * job.Reduces);
+                // Each unit gives 400 ms, so this is enough for each file and each map.
+                if (large.Contains(input))
+                    Scale.Grow((job.Inputs.Count * job.Reduces) + (3 * (int)job.Inputs.Keys.Max(job.MapTime).TotalSeconds));
             });
             if (WillHave(input.Sentence, isDrawn: input == drawn))
-                (job, _chooseInput) = (input.Draw(new Dice(World.RandomFor("input")), usual), step);
+                (job, _chooseInput, _isBusy) = (input.Draw(new Dice(World.RandomFor("input")), usual), step, input == busy);
         }
 
         return job;
@@ -170,7 +236,7 @@ internal sealed class JobSearch : PlanSearch
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)
-            : dice.Chance(Odds.TwelveTasks) ? dice.OneOf((12, 2), (2, 12))
+            : dice.Chance(Odds.TwelveTasks) ? dice.Pick(Odds.TwelveFilesOrReduces)
             : (dice.Pick(Odds.Files), dice.Pick(Odds.Reduces));
         var plan = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
         bool isOdd = !HasStart && dice.Chance(Odds.OddFiles);
@@ -178,12 +244,13 @@ internal sealed class JobSearch : PlanSearch
         string first = plan.Inputs.Values.First();
         var inputs = plan.Inputs.ToDictionary(input => input.Key, input => isOdd ? dice.OneOf("", first, input.Value) : input.Value);
         if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
-            inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", FrequentWord));
+            inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", Odds.FrequentWordCount));
         bool isEven = !HasStart && dice.Chance(Odds.EqualMaps);
-        var times = inputs.Keys.ToDictionary(file => file, _ => isEven ? 100.Milliseconds()
-            : isSlow && dice.Chance(Odds.SlowMap) ? dice.Between(8.Seconds(), 16.Seconds())
-            : dice.Between(10.Milliseconds(), dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
-        var keyTime = dice.Pick(isSlow && files < 4 ? Odds.SlowKeyMilliseconds : Odds.KeyMilliseconds).Milliseconds();
+        var times = inputs.Keys.ToDictionary(file => file, _ => isEven ? Odds.EqualMapTime
+            : isSlow && dice.Chance(Odds.SlowMap) ? dice.Between(Odds.SlowMapTime.Min, Odds.SlowMapTime.Max)
+            : dice.Between(Odds.MapTimeMin, dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
+        bool hasSlowKeys = isSlow && files <= Odds.FilesWithSlowKeysMax;
+        var keyTime = dice.Pick(hasSlowKeys ? Odds.SlowKeyMilliseconds : Odds.KeyMilliseconds).Milliseconds();
         return plan with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 

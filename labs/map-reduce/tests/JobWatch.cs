@@ -52,6 +52,15 @@ internal sealed class JobWatch
     /// <summary>The callback for each call of the application that begins.</summary>
     public Action<RunningTask>? Begun { get; set; }
 
+    /// <summary>The callback for each call of the application that is about to end.</summary>
+    public Action<RunningTask>? Ending { get; set; }
+
+    /// <summary>Returns the last time at which a call of the application has ended on a worker.</summary>
+    public TimeSpan LastWorkOf(SimulatedNode worker) => _lastEnd.GetValueOrDefault(worker);
+
+    /// <summary>Lets <see cref="MapsAtOnce"/> and <see cref="ReducesAtOnce"/> count from now on.</summary>
+    public void ForgetPeaks() => (MapsAtOnce, ReducesAtOnce) = (0, 0);
+
     /// <summary>Returns the name of the reduce that a key belongs to.</summary>
     public string ReduceOf(string key) => $"reduce {Job.PartitionOf(key, _plan.Reduces)}";
 
@@ -79,6 +88,7 @@ internal sealed class JobWatch
 
     public void End(RunningTask task)
     {
+        Ending?.Invoke(task);
         _running.Remove(task);
         LastWork = _lastEnd[task.Worker] = _world.Now;
     }

@@ -22,7 +22,7 @@ internal static class Rules
         "wrong-output");
 
     public static readonly Rule DoneWhenWritten = Rule.Safety(
-        "done-when-written", "all", "`IsDone` is true only when all output files exist.", "ended-too-early");
+        "done-when-written", "all", "`IsDone` is true only when all output files exist, and then it stays true.", "ended-too-early");
 
     public static readonly Rule EndAfterJob = Rule.Safety(
         "end-after-job", "all", "A worker's `RunAsync` completes only when the job is done, and `IsDone` is true.", "ended-too-early");
@@ -45,10 +45,7 @@ internal static class Rules
         "A",
         "Four workers run maps at the same time, and do 12 maps of 2 s within {}.",
         12.Seconds(),
-        "one-after-the-other") with
-    {
-        OnlyStaged = "The limit is for one particular job. In the small jobs of a search, one worker may take all tasks.",
-    };
+        "one-after-the-other");
 
     // An idle worker asks every 0.2 s.
     public static readonly TimeRule NextPhase = Rule.Within(
@@ -56,10 +53,7 @@ internal static class Rules
         "A",
         "If there are enough tasks, all workers reduce within {} after the first reduce has begun.",
         2.Seconds(),
-        "one-after-the-other") with
-    {
-        OnlyStaged = "The jobs of a search have too few reduces, and these are too short, for every worker to get one.",
-    };
+        "one-after-the-other");
 
     // 5
     public static readonly AmountRule Requests = Rule.AtMost(
