@@ -4,8 +4,6 @@ namespace Labs.ShardKvLab.Tests;
 /// --trials 30').</summary>
 internal static class Rules
 {
-    private const string ForOneMove = "The limit is for a move of particular data between two groups of three servers.";
-
     public static readonly Rule OneCopy = Rule.Safety(
         "one-copy",
         "all",
@@ -72,7 +70,7 @@ internal static class Rules
 
     // 2.1 s
     public static readonly TimeRule AfterFaults = Rule.Within(
-        "after-faults", "A", "Whatever else is pending when all faults end returns within {}.", 20.Seconds(), "no-answer");
+        "after-faults", "A", "Operations and changes that are pending when all faults end return within {}.", 20.Seconds(), "no-answer");
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
@@ -86,24 +84,22 @@ internal static class Rules
 
     // 57
     public static readonly AmountRule CallsOfMove = Rule.AtMost(
-        "move-requests", "A", "While 6 shards move, all nodes send at most {} requests, including heartbeats.", 400, "budget") with
-    {
-        OnlyStaged = ForOneMove,
-    };
+        "move-requests", "A", "While 6 shards move, all nodes send at most {} requests, including heartbeats.", 400, "budget");
 
     // 95,814
     public static readonly AmountRule BytesOfMove = Rule.AtMost(
         "move-bytes", "A", "While 12 values of 1,000 bytes move, all nodes send at most {} bytes.", 300_000, "budget") with
     {
-        OnlyStaged = ForOneMove,
+        OnlyStaged = "Most of these bytes are Raft's copies, and a search makes Raft send more snapshots than the limit allows for.",
     };
 
     // 16,328
     public static readonly AmountRule DiskAfterMove = Rule.AtMost(
-        "disk", "A", "After that move, each server's disk has at most {} bytes, if a snapshot is due at 4,000.", 24_000, "budget") with
-    {
-        OnlyStaged = ForOneMove,
-    };
+        "disk",
+        "A",
+        "After a move, a server that serves 12 values of 1,000 bytes has at most {} bytes on its disk, if a snapshot is due at 4,000.",
+        24_000,
+        "budget");
 
     public static readonly AmountRule CallsOfWaiting = Rule.AtMost(
         "waiting-requests", "A", "While a client waits 2 s for a moving shard, all nodes send at most {} requests.", 2000, "budget");
@@ -132,10 +128,7 @@ internal static class Rules
         "old-locks", "D", "A client can use up to six keys that a silent client has locked within {} in all.", 30.Seconds(), "no-answer");
 
     public static readonly AmountRule CallsForLocks = Rule.AtMost(
-        "lock-requests", "D", "While a client waits for locked keys, all nodes send at most {} requests a second.", 1000, "budget") with
-    {
-        OnlyStaged = "A search mostly pauses a client that waits for a lock, and other clients work meanwhile.",
-    };
+        "lock-requests", "D", "While a client waits for locked keys, all nodes send at most {} requests a second.", 1000, "budget");
 
     public static readonly AmountRule Transactions = Rule.AtLeast(
         "enough-transactions",

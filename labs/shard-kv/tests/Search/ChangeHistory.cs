@@ -22,6 +22,9 @@ internal sealed class ChangeHistory(ShardCluster cluster)
     /// <summary>Whether a controller has crashed during a change, and no recovery has returned since.</summary>
     public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, Ended: Never });
 
+    /// <summary>Whether the operator ends a controller as soon as its change has returned, and starts a new one.</summary>
+    public bool ReplacesControllers { get; set; }
+
     /// <summary>Whether a group is in the configuration, whatever has become of the changes under way.</summary>
     public bool IsMember(Group group) => Has(group) && !Since(_known.Asked).Any(attempt => attempt.Change == new Change.Leave(group));
 
@@ -48,6 +51,12 @@ internal sealed class ChangeHistory(ShardCluster cluster)
         }
 
         attempt.Ended = ++_moment;
+        if (ReplacesControllers && controller.IsUp)
+        {
+            controller.Crash();
+            controller.Restart();
+        }
+
         await QueryAsync(controller, before, change);
     }
 
@@ -100,7 +109,8 @@ internal sealed class ChangeHistory(ShardCluster cluster)
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
             throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
-        var attempts = Since(before.Asked).ToList();
+        // The first attempt of a change explains whatever a later one does.
+        var attempts = Since(before.Asked).DistinctBy(attempt => attempt.Change).ToList();
         if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => DownGroup(attempt, from, to) is null))
         {
             Group? down = null;

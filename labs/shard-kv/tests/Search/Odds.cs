@@ -9,6 +9,10 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 {
     // ---- The whole plan ------------------------------------------------------------------------------------------------------
 
+    // A controller that remembers something, or that still works after its change has returned.
+    public const int NewControllers = 30;
+    public const int QuietEnding = 20;
+
     // The first ending needs groups of three. These find waits for one server, short timeouts, and pauses that are too long or missing.
     public const int MinorityStaysAway = 35;
     public const int LinkStaysBad = 4;
@@ -20,6 +24,10 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Large trials find limits on the size of a shard, and decisions that are forgotten. The check of their order limits their length.
     public const int LargeTrial = 5;
     public const int RepetitionsMax = 200;
+
+    // Repetitions fill one shard at the start. In the other cases, they happen during an interruption, and are transactions or moves.
+    public const int FullShard = 40;
+    public const int RepeatedTransaction = 75;
 
     public const int Rounds = 2;
     public const int MovesMin = 10;
@@ -41,6 +49,17 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int InterruptedGet = 10;
     public const int InterruptAtReply = 30;
 
+    // The number of requests among which an operation is interrupted: about as many as the reference sends.
+    public const int RequestsOfMove = 7;
+    public const int RequestsOfRecovery = 6;
+    public const int RequestsOfLeave = 4;
+    public const int RequestsAfterResumeMax = 3;
+    public const int RequestsAfterCutMax = 2;
+
+    // Each other kind of interruption has the weight 1.
+    public const int LoseAndStopWeight = 4;
+    public const int IsolateWeight = 3;
+
     // A transaction that only checks keys finds checks that take no lock.
     public const int OnlyChecks = 15;
 
@@ -59,6 +78,10 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Reads find a transaction or a move that is only half done.
     public const int ReadMeanwhile = 60;
     public const int ReadAfterResume = 35;
+
+    // A frozen shard, a lock or a decision that expires.
+    public const int SleepMeanwhile = 2;
+    public static readonly TimeSpan SleepMax = 3600.Seconds();
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
@@ -105,9 +128,16 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] KeysOfTransaction = [1, 2, 2, 2, 2, 2, 3, 3, 4];
     public static readonly int[] KeysOfTransactionMeanwhile = [1, 1, 2, 3];
 
-    // The number of requests among which an operation is interrupted: about as many as the reference sends.
+    // These operations have several lengths.
     public static readonly int[] RequestsOfPut = [1, 1, 2];
     public static readonly int[] RequestsOfJoin = [4, 22];
+
+    // The waits are long enough for a usual resend, and for a clerk that waits for a few seconds before it releases an old lock.
+    public static readonly TimeSpan Timeout = 400.Milliseconds();
+    public static readonly TimeSpan Instant = 25.Milliseconds();
+    public static readonly TimeSpan ShortWait = 450.Milliseconds();
+    public static readonly TimeSpan LongWait = 5.Seconds();
+    public static readonly TimeSpan[] HoldTimes = [10.Milliseconds(), SearchFaults.Forever];
 
     // ---- By part -------------------------------------------------------------------------------------------------------------
 
@@ -139,4 +169,9 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // A plain put finds a lock that only transactions respect, so it is more likely while one is interrupted.
     public static int PlainPut(bool isMeanwhile) => isMeanwhile ? 35 : 12;
+
+    // Further interruptions are rarer than the first one, so that operations also end.
+    public static int InterruptBeside(int percent, int interrupted) => percent / ((2 * interrupted) + 1);
+
+    public static int InterruptAgain(int percent) => percent / 3;
 }

@@ -4,8 +4,10 @@ namespace Labs.ShardKvLab.Tests;
 /// <param name="cluster">The cluster.</param>
 /// <param name="history">The operations of the clients.</param>
 /// <param name="changes">The changes of the configuration.</param>
+/// <param name="hasTransactions">Whether clients do transactions.</param>
 /// <param name="make">Lets the first controller make a change.</param>
-internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, ChangeHistory changes, Func<Change, Task> make)
+internal sealed class ShardEndings(
+    ShardCluster cluster, KeyHistory history, ChangeHistory changes, bool hasTransactions, Func<Change, Task> make)
 {
     // A move can take only a few milliseconds, and a get should find its shard frozen.
     private static readonly TimeSpan BetweenGets = TimeSpan.FromMicroseconds(300);
@@ -17,8 +19,7 @@ internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, Cha
     /// <summary>Checks the limits of a service without faults: a shard moves away and back, and a group loses its leader.</summary>
     public async Task CheckHealthyAsync()
     {
-        // No plan uses these keys, so they have no old locks.
-        string[] keys = [.. Enumerable.Range(0, 1000).Select(i => $"last {i}").DistinctBy(Shards.Of)];
+        string[] keys = NewKeys("last");
         var (client, key) = (cluster.Clients[0], keys[0]);
         foreach (var group in cluster.Groups.Take(2).Where(group => !changes.IsMember(group)))
             await ChangeAsync(new Change.Join(group));
@@ -26,6 +27,7 @@ internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, Cha
         var second = cluster.Groups.First(group => group != first);
         await cluster.PassUntilAsync(Rules.Election.Limit, () => first.Leader is not null && second.Leader is not null);
         await FindAsync(client, key);
+        await cluster.WithinAsync(Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, "last")));
 
         var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
         for (var pause = BetweenGets; !move.IsCompleted; pause += BetweenGets)
@@ -35,10 +37,82 @@ internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, Cha
         }
 
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
+        if (hasTransactions)
+            await CheckOldLockAsync(client, cluster.Clients[1]);
         if (first.Servers.Count > 1)
             await LoseLeaderAsync(client, key);
+        else if (!hasTransactions)
+            await CheckCostOfMoveAsync(client, first, second);
         history.Check();
     }
+
+    // Returns a key of each shard. No plan uses them, so they have no old locks.
+    private static string[] NewKeys(string name) => [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").DistinctBy(Shards.Of)];
+
+    // Half of the shards move. Then the old owner has twelve long values, and twice as many have left it.
+    private async Task CheckCostOfMoveAsync(Client client, Group old, Group joining)
+    {
+        foreach (var other in cluster.Groups.Where(group => group != old))
+            await ChangeAsync(new Change.Leave(other));
+        var (node, owners) = (old.Servers[0].Node, changes.Known.With(joining.Contract).Owners);
+        long earlier = node.PersistedSize + node.SnapshotSize;
+        await PutLongAsync(joining, "a", "b", "c", "d");
+        long calls = cluster.Network.Calls;
+        await ChangeAsync(new Change.Join(joining));
+        Rules.CallsOfMove.Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards between single servers");
+
+        // The old owner takes a snapshot without the keys that have moved.
+        await PutLongAsync(old, "a", "b", "a", "b");
+        await cluster.PassAsync(1.Seconds());
+        Rules.DiskAfterMove.Check(
+            cluster.World,
+            Math.Max(0, node.PersistedSize + node.SnapshotSize - earlier),
+            "more bytes on the disk of a server that serves 12 more values of 1,000 bytes",
+            $"look at the last save of {old.Servers[0]}");
+
+        async Task PutLongAsync(Group owner, params string[] names)
+        {
+            foreach (string key in names.SelectMany(NewKeys).Where(key => owners[Shards.Of(key)] == owner.Id))
+                await cluster.FinishAsync($"{client}", history.PutAsync(client, new(key, new string('x', 1000))));
+        }
+    }
+
+    // One message can't reach two groups, so the transaction of the client that crashes has no decision.
+    private async Task CheckOldLockAsync(Client client, Client lost)
+    {
+        string[] alone = [.. NewKeys("alone").DistinctBy(OwnerOf)], locked = [.. NewKeys("locked").DistinctBy(OwnerOf)];
+        foreach (string key in locked)
+        {
+            await FindAsync(client, key);
+            await FindAsync(lost, key);
+        }
+
+        await TransactAsync("a transaction without rivals", client, alone);
+        if (locked.Length == 1)
+            return;
+        lost.CrashAt(EffectKind.Send, 1, Boundary.After);
+        await ControllerScenarios.UnlessItCrashesAsync(PutAllAsync(lost, locked, mayFail: true));
+        var (calls, start) = (client.Node.Calls, cluster.World.Now);
+        await TransactionScenarios.UseLockedAsync(cluster, client, UseAsync());
+        Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
+            .Check(cluster.World, client.Node.Calls - calls, "requests of a client that waits for locked keys");
+        lost.Restart();
+
+        // Gets and transactions must each release old locks.
+        async Task UseAsync()
+        {
+            foreach (string key in cluster.RandomFor(1).Next(2) == 0 ? locked : [])
+                await history.GetAsync(client, key);
+            while (!await PutAllAsync(client, locked, mayFail: true))
+                await cluster.PassAsync(100.Milliseconds());
+        }
+    }
+
+    private Task TransactAsync(string what, Client client, string[] keys) =>
+        cluster.WithinAsync(Rules.Operation, what, $"{client}", PutAllAsync(client, keys, mayFail: false));
+
+    private Task<bool> PutAllAsync(Client client, string[] keys, bool mayFail) =>
+        history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "all")), () => mayFail);
 
     private async Task MoveToDownGroupAsync(string key, Group down, string? staying)
     {
@@ -49,6 +123,8 @@ internal sealed class ShardEndings(ShardCluster cluster, KeyHistory history, Cha
         await cluster.PassAsync(100.Milliseconds());
         if (staying is not null)
             await GetAsync(Rules.UndisturbedOperation, "a get of a shard that stays", client, staying);
+        if (staying is not null && hasTransactions)
+            await TransactAsync("a transaction on a shard that stays", client, [staying]);
 
         // The limit leaves out a third group.
         long before = Calls();

@@ -4,17 +4,7 @@ namespace Labs.ShardKvLab.Tests;
 /// Meanwhile, others use and move the same few keys, and old requests arrive again. Then the operation goes on.</summary>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
-    // The numbers of requests among which these operations are interrupted: about as many as the reference sends.
-    private const int RequestsOfMove = 7;
-    private const int RequestsOfRecovery = 6;
-    private const int RequestsOfLeave = 4;
-
     private static readonly string AllUnusual = string.Concat(UnusualTexts.All);
-
-    // Long enough for a usual resend, and for a clerk that waits for a few seconds before it releases an old lock.
-    private static readonly TimeSpan ShortWait = 450.Milliseconds();
-    private static readonly TimeSpan LongWait = 5.Seconds();
-    private static readonly TimeSpan Instant = 25.Milliseconds();
 
     private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
     private readonly List<Drawn> _drawn = [];
@@ -27,6 +17,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private (int Interrupt, int Race, int Equal, int Check, int Read, int Old) _percent;
     private Action? _firstMeanwhile;
     private bool _isInterleaving;
+    private bool _hasEnlarged;
     private int _movesLeft;
     private int _outagesLeft;
     private int _transactionsMeanwhile;
@@ -36,14 +27,18 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         DrawKeys();
         _used = [.. Dice.Shuffled(Groups).Take(Dice.Pick(Odds.Groups))];
+        if (Dice.Chance(Odds.NewControllers))
+            ReplaceControllersStep();
         AwaitLeaders();
         foreach (var group in _used.Take(Dice.Chance(_odds.FirstJoins) ? Dice.Pick(_odds.JoinedGroups) : 0))
         {
             JoinStep(Controllers[0], group);
             if (IsAtWork(Controllers[0]))
-                AwaitStep(LongWait, Controllers[0]);
+                AwaitStep(Odds.LongWait, Controllers[0]);
         }
 
+        if (Scale.Drawn == Dimensions.Repetitions && Dice.Chance(Odds.FullShard))
+            Enlarge(Begin(Clients, 0, client => FillStep(client, Shards.Of(_keys[0]))));
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
@@ -92,7 +87,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         // Two neighbours in this list belong to the same shard.
         var all = ShardCluster.Keys;
         int first = Dice.Between(0, all.Count - 1);
-        string[] more = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, 4).Select(_ => Dice.Pick(all))];
+        string[] more = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, _odds.Keys.Max()).Select(_ => Dice.Pick(all))];
         int count = Dice.Pick(_odds.Keys);
         _keys = [.. Dice.Shuffled(more).Prepend(all[first]).Distinct().Take(count)];
     }
@@ -101,7 +96,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private void DrawStyle()
     {
-        RandomFaults.Timeout = 400.Milliseconds();
+        RandomFaults.Timeout = Odds.Timeout;
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         _percent = (
@@ -118,7 +113,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             ? [Write, Write, .. Dice.SomeOf(change, Write)]
             : [change, change, .. Dice.SomeOf(change, change, Write)]);
         if (Has.Recovery)
-            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Follow(Begin(Controllers, RequestsOfRecovery, RecoverStep))));
+            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Follow(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
         if (Dice.Chance(_odds.Interleaving))
             moves.AddRange([Interleave, Interleave]);
         if (Dice.Chance(Odds.RestartMeanwhile))
@@ -161,7 +156,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var targets = _used.Where(Changes.IsMember)
             .Where(one => one.Id != Changes.Known.Owners[shard] || Dice.Chance(Odds.NeedlessChange)).ToList();
         if (targets.Count > 0 && Dice.Chance(_odds.MoveInsteadOfJoin))
-            return Begin(Controllers, RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
+            return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
         var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
         var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
@@ -177,7 +172,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var caller = Dice.Pick(ready);
         // An operation of the other kind is the more interesting one to meet half-way.
         int waiting = _interrupted.Count(other => other.Caller is T);
-        bool isAimedAt = requests > 0 && Dice.Chance(_percent.Interrupt / ((2 * waiting) + 1));
+        bool isAimedAt = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, waiting));
         int countdown = _isInterleaving ? 1 : isAimedAt ? Dice.Between(1, requests) : 0;
         var operation = new Drawn(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _drawn.Add(operation);
@@ -195,9 +190,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
 
         if (IsAtWork(caller))
-            AwaitStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? ShortWait : Instant, caller);
+            AwaitStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? Odds.ShortWait : Odds.Instant, caller);
         if (IsAtWork(caller) && (!MayBeBlocked(caller) || Dice.Chance(Odds.LongWaitWhileBlocked)))
-            AwaitStep(LongWait, caller);
+            AwaitStep(Odds.LongWait, caller);
         if (IsAtWork(caller) && Dice.Chance(Odds.PauseWhileBlocked))
             Faults.Pause(caller.Node, SearchFaults.Forever);
         if (!operation.IsInterrupted)
@@ -222,8 +217,25 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Dice.Pick(_movesMeanwhile)();
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
             RunManyTransactions();
+        if (!_hasEnlarged && _interrupted.TryPeek(out var first) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
+            Enlarge(Scale.Drawn == Dimensions.Durations ? first : BeginRepeated());
+        else if (_interrupted.Count > 0 && Dice.Chance(Odds.SleepMeanwhile))
+            Scale.DrawSleep(World.Nodes, Odds.SleepMax);
         if (Dice.Chance(Odds.ReadMeanwhile))
             ReadAll();
+    }
+
+    // While an operation is interrupted, many transactions or configurations pass.
+    private Drawn? BeginRepeated() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
+        ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_values}"))]))
+        : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
+
+    // Repeats an operation that has just begun, or lets a long time pass.
+    private void Enlarge(Drawn? operation)
+    {
+        _hasEnlarged = operation is not null;
+        if (_hasEnlarged)
+            Scale.DrawNow();
     }
 
     private void Write()
@@ -254,7 +266,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_values}")).ToList();
             Begin([client], 0, one => PutAllStep(one, puts));
             if (IsAtWork(client))
-                AwaitStep(LongWait, client);
+                AwaitStep(Odds.LongWait, client);
             if (IsAtWork(client))
                 return;
         }
@@ -271,7 +283,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
 
         if (Dice.Chance(Odds.LeaveWithoutShards))
-            Follow(Begin(Controllers, RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
+            Follow(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
@@ -284,18 +296,15 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         List<Action<SearchMessage>> all =
         [
             stop,
-            lose + stop,
-            lose + stop,
-            lose + stop,
-            lose + stop,
+            .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight),
             hold + stop,
             lose + KeepAway,
             lose,
-            message => Messages.Hold(Dice.OneOf(10.Milliseconds(), SearchFaults.Forever)),
+            message => Messages.Hold(Dice.Pick(Odds.HoldTimes)),
             message => Faults.Crash(Callee(message), Dice.OneOf(TimeSpan.Zero, SearchFaults.Forever)),
         ];
         if (Servers.Count > Groups.Count)
-            all.AddRange([Isolate, Isolate, Isolate]);
+            all.AddRange(Enumerable.Repeat<Action<SearchMessage>>(Isolate, Odds.IsolateWeight));
         return Dice.SomeOf(all);
     }
 
@@ -318,7 +327,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         Isolate(Callee(message));
         var operation = LastOf(message.Caller)!;
-        (operation.Countdown, operation.CountsReplies) = (Dice.Between(0, 2), Dice.Chance(Odds.ReplyAfterCut));
+        (operation.Countdown, operation.CountsReplies) = (Dice.Between(0, Odds.RequestsAfterCutMax), Dice.Chance(Odds.ReplyAfterCut));
     }
 
     // Clients and controllers still reach the server.
@@ -340,7 +349,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             var next = Dice.Pick(waiting);
             next.Countdown = Dice.Pick(Odds.RequestsInTurn);
             Faults.Recover(next.Caller.Node);
-            AwaitStep(Instant, next.Caller);
+            AwaitStep(Odds.Instant, next.Caller);
         }
 
         _isInterleaving = false;
@@ -391,7 +400,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     // Some requests of an earlier operation arrive again, or for the first time.
     private void DeliverOld()
     {
-        var operations = _drawn.FindAll(operation => operation.Requests.Count > (Dice.Chance(Odds.OldRequestsOfShortOperation) ? 0 : 2));
+        var operations = _drawn.FindAll(
+            operation => operation.Requests.Count > (Dice.Chance(Odds.OldRequestsOfShortOperation) ? 0 : Odds.RequestsOfPut.Max()));
         if (!(_interrupted.TryPeek(out var chosen) && Dice.Chance(Odds.OldRequestsOfInterrupted)) && operations.Count > 0)
             chosen = Dice.Pick(operations);
         if (chosen is not { Requests: [_, ..] requests })
@@ -417,7 +427,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return;
         }
 
-        operation.Countdown = _movesLeft > 0 && Dice.Chance(_percent.Interrupt / 3) ? Dice.Between(1, 3) : 0;
+        operation.Countdown = _movesLeft > 0 && Dice.Chance(Odds.InterruptAgain(_percent.Interrupt))
+            ? Dice.Between(1, Odds.RequestsAfterResumeMax)
+            : 0;
         Follow(operation);
     }
 

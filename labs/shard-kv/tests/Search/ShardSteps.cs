@@ -19,6 +19,7 @@ internal abstract class ShardSteps : PlanSearch
 
     // It rises whenever a fault begins or ends, and with each change.
     private int _disturbances;
+    private int _newKeys;
 
     protected ShardSteps(ShardCluster cluster, char part)
         : base(cluster)
@@ -43,6 +44,11 @@ internal abstract class ShardSteps : PlanSearch
         LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => Make(one, new Change.Leave(leaving)));
         MoveStep = Steps.Define(
             "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => Make(by, new Change.Move(moved, to)));
+        // A large trial repeats these two, to get many keys in one shard, or many configurations.
+        FillStep = Steps.Define("{} puts a new key in shard {}", client, shard, (one, filled) => PutStep(one, new(NewKey(filled), "new")));
+        MoveOnStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveOn);
+        ReplaceControllersStep = Steps.Passive.Define(
+            "from now on, the operator starts a new controller after each change", () => Changes.ReplacesControllers = true);
         RecoverStep = Steps.Define("{} completes the change under way", controller, Recover);
         QueryStep = Steps.Define("an operator reads the configuration", Query);
         RestartStep = Steps.Define("restart {}", group, RestartServers);
@@ -84,6 +90,12 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Action<Controller, int, Group> MoveStep { get; }
 
+    protected Action<Client, int> FillStep { get; }
+
+    protected Action<Controller, int> MoveOnStep { get; }
+
+    protected Action ReplaceControllersStep { get; }
+
     protected Action<Controller> RecoverStep { get; }
 
     protected Action QueryStep { get; }
@@ -118,11 +130,11 @@ internal abstract class ShardSteps : PlanSearch
         {
             foreach (string key in keys)
                 await WithinAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
-            // It is enough if one client reads the many keys of a large trial.
-            if (Cluster.Grace > TimeSpan.Zero)
-                keys = [.. keys.Take(LastKeysMax)];
             if (client == Clients[0])
                 await WithinAsync($"{client} puts a last value", PutLastAsync(client, keys));
+            // It is enough if one client uses the many keys of a large trial.
+            if (Cluster.Grace > TimeSpan.Zero)
+                keys = [.. keys.Take(LastKeysMax)];
         }
 
         _history.Check();
@@ -165,6 +177,9 @@ internal abstract class ShardSteps : PlanSearch
             throw Rules.Maybe.Fail(World, $"{client} puts \"{put.Key}\" and is told Maybe, but each of its requests got an answer");
         }
     }
+
+    private string NewKey(int shard) =>
+        Enumerable.Range(0, int.MaxValue).Select(_ => $"n{++_newKeys}").First(key => Shards.Of(key) == shard);
 
     private void PutAll(Client client, IReadOnlyList<PlannedPut> puts)
     {
@@ -213,6 +228,12 @@ internal abstract class ShardSteps : PlanSearch
         return Changes.MakeAsync(controller, change);
     }
 
+    private void MoveOn(Controller controller, int shard)
+    {
+        if (Groups.Where(Changes.IsMember).OrderBy(group => group.Id <= Changes.Known.Owners[shard]).FirstOrDefault() is { } next)
+            MoveStep(controller, shard, next);
+    }
+
     private void Recover(Controller controller)
     {
         if (Has.Recovery)
@@ -243,10 +264,10 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Endings -------------------------------------------------------------------------------------------------------------
 
-    // There is no quiet ending, because the usual end already waits for all pending work before a client begins any more.
     private void DefineEndings()
     {
-        var endings = new ShardEndings(Cluster, _history, Changes, change => MakeAsync(Controllers[0], change));
+        var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => MakeAsync(Controllers[0], change));
+        Endings.Quiet(Odds.QuietEnding, QuietAsync);
         Endings.WithoutMinority(
             Odds.MinorityStaysAway,
             [.. Servers.Select(server => server.Node)],
@@ -263,21 +284,36 @@ internal abstract class ShardSteps : PlanSearch
 
         async Task WorkAsync(TimeRule rule, string when, Client client)
         {
-            _disturbances++;
             _hindered.UnionWith(Clients);
-            _history.Check();
-            await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(IsReady));
-            await Cluster.WithinAsync(rule, $"a last change {when}", $"{Controllers[0]}", CompleteChangesAsync());
+            await CompleteChangesAsync(rule, when);
             await Cluster.UntilAsync(rule.WithHints("no-answer"), $"the pending operation {when}", $"{client}", () => IsReady(client));
             await endings.GetAsync(rule.WithHints("no-answer"), $"a get {when}", client);
         }
     }
 
-    private async Task CompleteChangesAsync()
+    // A change is complete when it returns. So the pending operations need neither a controller, nor a group that has left.
+    private async Task QuietAsync()
     {
-        await (Changes.NeedsRecovery ? Changes.RecoverAsync(Controllers[0]) : Changes.QueryAsync(Controllers[0]));
+        await CompleteChangesAsync(Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"), "after all faults");
+        foreach (var group in Groups)
+            ShutDown(group);
+        foreach (var controller in Controllers)
+            controller.Crash();
+        await WithinAsync("all clients, without a controller", Operations);
+        foreach (var controller in Controllers)
+            controller.Restart();
+    }
+
+    private async Task CompleteChangesAsync(TimeRule rule, string when)
+    {
+        var last = Controllers[0];
+        _disturbances++;
+        _history.Check();
+        await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(IsReady));
+        await Cluster.WithinAsync(
+            rule, $"a last change {when}", $"{last}", Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last));
         if (Changes.Known.Groups.Count == 0)
-            await MakeAsync(Controllers[0], new Change.Join(Groups[0]));
+            await Cluster.WithinAsync(rule, $"a last change {when}", $"{last}", MakeAsync(last, new Change.Join(Groups[0])));
     }
 
     // ---- Starts and situations -----------------------------------------------------------------------------------------------
