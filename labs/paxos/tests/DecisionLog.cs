@@ -43,6 +43,9 @@ internal sealed class DecisionLog
     /// <summary>Records that a service calls Done. A crash may still undo the call.</summary>
     public void SayDone(PaxosServer server, int sequence) => _done[server.Id] = Math.Max(sequence, _done.GetValueOrDefault(server.Id, -1));
 
+    /// <summary>Whether a server's service has called Done with an instance or a later one.</summary>
+    public bool IsDone(PaxosServer server, int sequence) => sequence <= _done.GetValueOrDefault(server.Id, -1);
+
     /// <summary>Returns the highest value that Min may have, based on the Done calls of all servers.</summary>
     public int MinMax(int servers) => _done.Count < servers ? 0 : _done.Values.Min() + 1;
 

@@ -183,23 +183,7 @@ public sealed class ForgettingScenarios
             await cluster.ForgetAsync(last);
         }
 
-        await RestartBetweenCallsOfDoneAsync(cluster);
-    }
-
-    // Two services are done before all servers restart, and the third one afterwards. The first two don't repeat their calls.
-    private static async Task RestartBetweenCallsOfDoneAsync(SequenceCluster cluster)
-    {
-        var last = await cluster.AgreeAsync(cluster.RandomFor(4), cluster.Servers);
-        foreach (var server in cluster.Servers.Skip(1))
-            await server.DoneAsync(last);
-        // The servers tell each other, so they must have saved it.
-        await cluster.GossipAsync();
-        cluster.CrashAll();
-        cluster.RestartAll();
-        await cluster.PassAsync(1.Milliseconds());
-        await cluster.Servers[0].DoneAsync(last);
-        await cluster.GossipAsync();
-        await cluster.MinIsAsync(last + 1);
+        await cluster.ForgetAsync(await cluster.AgreeAsync(cluster.RandomFor(4), cluster.Servers), restarts: true);
     }
 
     /// <summary>Servers forget instances correctly although messages are lost, late or duplicated, and some of them are about forgotten

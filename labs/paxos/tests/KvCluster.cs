@@ -23,8 +23,9 @@ public sealed class KvCluster : PaxosGroup
     /// <summary>Starts clients.</summary>
     public IReadOnlyList<KvClient> AddClients(int clients)
     {
+        var name = _clients.Count == 0 ? "client" : $"client-added{_clients.Count}";
         string[] addresses = [.. Servers.Select(server => server.Node.Address)];
-        var nodes = World.AddClients("client", clients, (node, _) =>
+        var nodes = World.AddClients(name, clients, (node, _) =>
         {
             var clerk = Subject.Create<IClerk>(node, addresses);
             return new KvClerk(clerk.GetAsync, clerk.PutAsync, clerk.AppendAsync);

@@ -19,6 +19,7 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
             away => DecideAsync(Rules.DecisionAfterFaults, Without(away), "the decisions of the connected majority"));
         if (nodes.Count >= 3)
             endings.OverBadLinks(PaxosOdds.EndingOverBadLinks, nodes, Durations.SlowLink, BadLinksAsync);
+        // In part A, the only instance is decided by then, so no limit is left to check.
         if (cluster is SequenceCluster group)
             endings.HealthyAgain(PaxosOdds.HealthyEnding, () => HealthyAsync(group));
     }
@@ -49,8 +50,10 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         await CalmDownAsync(group);
         await group.AgreeAsync(group.RandomFor(0), group.Servers);
         // The handout limits the calls only for three servers.
-        if (group.Servers.Count == 3)
-            await SequenceLimits.CheckCallsAsync(group);
+        if (group.Servers.Count != 3)
+            return;
+        await SequenceLimits.CheckCallsAsync(group);
+        await SequenceLimits.CheckMaxAsync(group, group.Draw(group.RandomFor(1), 1)[0], group.Next());
     }
 
     private List<PaxosServer> Without(IEnumerable<SimulatedNode> away) =>

@@ -19,6 +19,7 @@ internal sealed class PaxosOdds
 
     // Votes that expire, tables with a fixed size, and values that are cut.
     public const int Large = 6;
+    public const int ManyInstancesMin = 6;
 
     // A pivot that is in most majorities, and gets most faults, finds acceptors that forget a promise or a vote.
     public const int PivotFirst = 80;
@@ -46,6 +47,8 @@ internal sealed class PaxosOdds
     // A rival finds a decision that can be undone. In a sequence, some decisions get none, so that servers miss them.
     public const int RivalInSequence = 70;
     public const int RivalFirst = 25;
+    public const int TriesOfRival = 3;
+    public const int OldMessagesBeforeRivalMax = 3;
 
     // Servers that forget too early, or that take part in a forgotten instance.
     public const int DoneWithLatest = 75;
@@ -53,6 +56,16 @@ internal sealed class PaxosOdds
 
     // The other instances follow a gap, or are earlier ones. They find lists and rings in place of a table.
     public const int NextInstance = 75;
+    public static readonly int[] InstanceOffsets = [2, 1000, 1024, -1];
+
+    // Part A has one round. A round also ends at its first decision.
+    public static readonly int[] RoundsInSequence = [2, 3];
+    public static readonly (int Min, int Max) Moves = (6, 45);
+    public static readonly (int Min, int Max) MovesInSequence = (6, 20);
+    public static readonly (int Min, int Max) MovesOfShortRound = (2, 6);
+
+    // The messages to and from each other server that arrive. Two instances have eight, so at least one stays open.
+    public static readonly int[] MessagesOfTwoInstances = [4, 5, 6, 7];
 
     public static readonly int[] ServicesDone = [0, 70, 100, 100];
     public static readonly int[] JumpSeconds = [-3600, 3600];

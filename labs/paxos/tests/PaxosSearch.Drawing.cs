@@ -22,15 +22,15 @@ internal sealed partial class PaxosSearch
             _lengthenValues();
         if (_sequence is not null && Scale.Drawn == Dimensions.Repetitions)
             DrawManyInstances();
-        for (var rounds = _sequence is null ? 1 : Dice.Between(2, 3); rounds > 0; rounds--)
+        for (var rounds = _sequence is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
         {
             DrawStyle();
             var server = AnyProposer();
             if (_sequence is not null && _all.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
                 ProposeTwice(server);
             var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
-            var moves = isShort ? Dice.Between(2, 6) : Dice.Between(6, _sequence is null ? 45 : 20);
-            for (var left = moves; left > 0 && _cluster.Decided(_instance) is null; left--)
+            var (min, max) = isShort ? PaxosOdds.MovesOfShortRound : _sequence is null ? PaxosOdds.Moves : PaxosOdds.MovesInSequence;
+            for (var left = Dice.Between(min, max); left > 0 && _cluster.Decided(_instance) is null; left--)
             {
                 if (!Advance(server) || Dice.Chance(_odds.OtherProposer))
                     server = AnyProposer();
@@ -142,7 +142,7 @@ internal sealed partial class PaxosSearch
     // A majority decides many instances, and the other servers miss them all.
     private void DrawManyInstances()
     {
-        var (order, count) = (Dice.Shuffled(_all), Dice.Magnitude(6, ManyInstancesMax));
+        var (order, count) = (Dice.Shuffled(_all), Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
         _proposeMany(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
@@ -156,7 +156,7 @@ internal sealed partial class PaxosSearch
         ProposeOrRetry(server, []);
         _instances.Add(_instance = _instances.Max() + 1);
         ProposeOrRetry(server, []);
-        for (var left = Dice.Between(4, 7) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
+        for (var left = Dice.Pick(PaxosOdds.MessagesOfTwoInstances) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
             Messages.Deliver(Dice.Chance(PaxosOdds.OldestMessageFirst) ? held[0] : Dice.Pick(held));
         _timeOut(server, []);
         var later = _instance;
@@ -202,7 +202,7 @@ internal sealed partial class PaxosSearch
             Scale.DrawNow();
         foreach (var server in Undecided)
         {
-            for (var left = 3; left > 0 && Dice.Chance(_odds.OldMessage); left--)
+            for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessage); left--)
                 DeliverOld(server);
             if (Dice.Chance(_odds.Crash))
                 Crash(server);
@@ -235,7 +235,7 @@ internal sealed partial class PaxosSearch
     private void RunRival()
     {
         var rivals = Outsiders().Take(_cluster.Majority).ToList();
-        for (var tries = 0; tries < 3 && IsOpen(rivals[0], _instance); tries++)
+        for (var tries = 0; tries < PaxosOdds.TriesOfRival && IsOpen(rivals[0], _instance); tries++)
             ProposeOrRetry(rivals[0], rivals[1..]);
     }
 
@@ -253,7 +253,7 @@ internal sealed partial class PaxosSearch
         if (Dice.Chance(PaxosOdds.StartOldInstance))
             _propose(Dice.Pick(_all), $"v{++_values}", Dice.Pick(_instances), [Dice.Pick(_all)]);
         var last = _instances.Max();
-        _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Dice.OneOf(last + 2, last + 1000, last + 1024, Math.Max(0, last - 1));
+        _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Math.Max(0, last + Dice.Pick(PaxosOdds.InstanceOffsets));
         _instances.Add(_instance);
     }
 

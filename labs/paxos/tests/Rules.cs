@@ -166,10 +166,7 @@ internal static class Rules
         "C",
         "With five servers, ten clients without pauses complete eighty operations within {}.",
         5.Seconds(),
-        "slow-operations") with
-    {
-        OnlyStaged = "A search has three clients.",
-    };
+        "slow-operations");
 
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
@@ -214,10 +211,14 @@ internal static class Rules
         "C",
         "With five servers and ten clients without pauses, an operation costs at most {} calls for each server.",
         25,
-        "budget") with
-    {
-        OnlyStaged = "A search has three clients.",
-    };
+        "budget");
+
+    public static readonly TimeRule IdleServersLearn = Rule.Within(
+        "idle-servers-learn",
+        "C",
+        "A server without clients learns the decisions that it has missed. Once it knows a later one, it needs at most {} for each.",
+        20.Seconds(),
+        "saved-state");
 
     // 0. The limit allows for heartbeats.
     public static readonly AmountRule IdleCalls = Rule.AtMost(

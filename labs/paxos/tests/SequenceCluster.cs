@@ -33,12 +33,22 @@ public sealed class SequenceCluster : PaxosCluster
     }
 
     /// <summary>Calls Done on every server, and lets the servers exchange messages until all have forgotten the instances.</summary>
-    public async Task ForgetAsync(int upTo)
+    public Task ForgetAsync(int upTo) => ForgetAsync(upTo, restarts: false);
+
+    /// <summary>Does the same, but all servers may restart before the last call of Done. No service repeats its call.</summary>
+    public async Task ForgetAsync(int upTo, bool restarts)
     {
         foreach (var server in Servers.Skip(1))
             await server.DoneAsync(upTo);
+        // The servers tell each other, so they must have saved it.
         await GossipAsync();
-        // The first server has heard from all others, so its Min rises with this call.
+        if (restarts)
+        {
+            CrashAll();
+            RestartAll();
+            await PassAsync(1.Milliseconds());
+        }
+
         await Servers[0].DoneAsync(upTo);
         await GossipAsync();
         await MinIsAsync(upTo + 1);

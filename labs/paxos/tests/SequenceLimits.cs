@@ -39,6 +39,22 @@ internal static class SequenceLimits
             cluster.World, cluster.Network.Calls - before, "calls for ten instances with three competing proposers");
     }
 
+    /// <summary>Checks that Max counts an instance of which the servers have got only the first request.</summary>
+    /// <remarks>That instance stays open, because its proposer gets no replies. The same server has proposed in the one before, so a design
+    /// with one promise for all instances begins with phase 2, which names the instance.</remarks>
+    public static async Task CheckMaxAsync(SequenceCluster cluster, PaxosServer proposer, int unused)
+    {
+        await cluster.StartAsync([proposer], unused);
+        await cluster.DecidesAsync(cluster.Servers, unused);
+        foreach (var other in cluster.Except(proposer))
+            cluster.CutOneWay(other, proposer);
+        var max = unused + 1;
+        await cluster.StartAsync([proposer], max);
+        await cluster.PassAsync(100.Milliseconds());
+        foreach (var server in cluster.Servers)
+            Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer} proposes in instance {max}");
+    }
+
     /// <summary>Checks the times for a decision over slow links, with a slow minority, and on an unreliable network.</summary>
     public static async Task CheckTimesAsync(SequenceCluster cluster)
     {

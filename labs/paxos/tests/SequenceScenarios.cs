@@ -30,20 +30,7 @@ public sealed class SequenceScenarios
             }
         }
 
-        // The last instance stays open, because its proposer gets no replies. The same server has proposed in the one before, so a design
-        // with one promise for all instances begins with phase 2, which names the instance.
-        var proposer = cluster.Draw(random, 1);
-        await cluster.StartAsync(proposer, ++max);
-        await cluster.DecidesAsync(cluster.Servers, max);
-        foreach (var other in cluster.Except(proposer))
-            cluster.CutOneWay(other, proposer[0]);
-        await cluster.StartAsync(proposer, ++max);
-        await cluster.PassAsync(100.Milliseconds());
-        foreach (var server in cluster.Servers)
-        {
-            Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer[0]} proposes in instance {max}");
-        }
-
+        await SequenceLimits.CheckMaxAsync(cluster, cluster.Draw(random, 1)[0], max + 1);
         await cluster.ConvergeAllAsync();
     }
 

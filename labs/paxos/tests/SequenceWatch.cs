@@ -49,7 +49,7 @@ internal sealed class SequenceWatch
         var last = _cluster.Servers.Min(server => server.Max) ?? -1;
         foreach (var server in _cluster.Servers)
             _done[server] = (server.Node.Incarnation, last);
-        await _cluster.ForgetAsync(last);
+        await _cluster.ForgetAsync(last, restarts: _cluster.RandomFor(0).Next(2) == 0);
         await _cluster.PassAsync(1.Seconds());
         _cluster.CheckMemory();
 

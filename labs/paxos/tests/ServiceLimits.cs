@@ -3,6 +3,24 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Checks the limits of part C in a service that has no operation under way.</summary>
 internal static class ServiceLimits
 {
+    /// <summary>The number of clients for <see cref="CheckThroughputAsync"/>.</summary>
+    public const int BusyClients = 10;
+
+    /// <summary>Checks the time and the calls for the operations of clients that never pause, and returns their workload.</summary>
+    public static async Task<KvWorkload> CheckThroughputAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
+    {
+        const int operations = 80;
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
+        var load = new KvWorkload(cluster) { Keys = 3, PauseMax = TimeSpan.Zero };
+        var before = cluster.Network.Calls;
+        load.Start(clients);
+        await cluster.UntilAsync(
+            Rules.Throughput, "the operations of clients that never pause", "10 clients", () => load.Done >= operations);
+        Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
+            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls for each operation of clients that never pause");
+        return load;
+    }
+
     /// <summary>Checks the time for fifty operations, which the clients do in turn.</summary>
     public static async Task CheckSpeedAsync(KvCluster cluster, IReadOnlyList<KvClient> clients)
     {
@@ -30,7 +48,32 @@ internal static class ServiceLimits
         Rules.OperationCalls.Times(operations * cluster.Servers.Count).Check(
             cluster.World, cluster.Network.Calls - before, "calls for 40 operations, one after the other");
         await cluster.PassAsync(1.Seconds());
-        before = cluster.Network.Calls;
+        await CheckIdleCallsAsync(cluster);
+    }
+
+    /// <summary>Checks that servers without clients fill the gaps in what they know.</summary>
+    /// <remarks>A server that has restarted may have begun with a snapshot, and so need fewer instances than its Done says.</remarks>
+    public static async Task CheckIdleServersLearnAsync(KvCluster cluster)
+    {
+        var log = cluster.DecisionLog;
+        foreach (var server in cluster.Servers.Where(server => server.Node.Incarnation == 1))
+        {
+            var last = log.Begun.Reverse().FirstOrDefault(server.HasDecided);
+            foreach (var missed in log.Begun.Where(sequence => sequence < last && log.Decided(sequence) is not null).ToList())
+            {
+                await cluster.UntilAsync(
+                    Rules.IdleServersLearn,
+                    "a decision that a server without clients has missed",
+                    $"instance {missed}, {server}",
+                    () => log.IsDone(server, missed) || server.HasDecided(missed));
+            }
+        }
+    }
+
+    /// <summary>Checks the calls of servers that have had no client for some time.</summary>
+    public static async Task CheckIdleCallsAsync(KvCluster cluster)
+    {
+        var before = cluster.Network.Calls;
         await cluster.PassAsync(1.Seconds());
         Rules.IdleCalls.Check(cluster.World, cluster.Network.Calls - before, "calls in a second without a client");
     }
@@ -39,14 +82,19 @@ internal static class ServiceLimits
     public static async Task CheckMemoryAsync(KvCluster cluster, KvClient client)
     {
         cluster.PatienceRule = Rules.AnswerAfterFaults;
-        // The saved state can't hold these values, so each server takes a snapshot that has all earlier data.
+        // The saved state can't hold these values, so each server takes a snapshot that has all earlier data. Only one has a client.
+        var asked = cluster.Draw(cluster.RandomFor(0), 1);
+        client.ReachOnly(asked);
         for (var i = 0; i < 24; i++)
             await client.PutAsync("short", $"{i}".PadRight(2000, '.'));
+        await SettleAsync(cluster, client, asked);
         await SettleAsync(cluster, client, cluster.Servers);
         // A snapshot that is a little old may still have one long value.
         var data = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
-        await client.GetsAsync("missing".PadRight(8000, '.'), "");
-        await SettleAsync(cluster, client, cluster.Servers);
+        // Gets change nothing, but they fill instances, too.
+        for (var i = 0; i < 3; i++)
+            await client.GetsAsync("missing".PadRight(8000, '.'), "");
+        await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {
             Rules.SnapshotSize.Check(

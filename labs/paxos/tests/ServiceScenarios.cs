@@ -59,16 +59,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task Clients_that_never_pause_are_all_served(KvCluster cluster)
     {
-        const int operations = 80;
-        var clients = await cluster.StartAsync(10);
-        cluster.PatienceRule = Rules.AnswerAfterFaults;
-        var load = new KvWorkload(cluster) { Keys = 3, PauseMax = TimeSpan.Zero };
-        var before = cluster.Network.Calls;
-        load.Start(clients);
-        await cluster.UntilAsync(
-            Rules.Throughput, "the operations of clients that never pause", "10 clients", () => load.Done >= operations);
-        Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
-            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls for each operation of clients that never pause");
+        var load = await ServiceLimits.CheckThroughputAsync(cluster, await cluster.StartAsync(ServiceLimits.BusyClients));
         await cluster.ConcludeAsync(load);
     }
 

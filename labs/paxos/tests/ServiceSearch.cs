@@ -6,6 +6,7 @@ internal sealed class ServiceSearch : KvSearch
 {
     private readonly KvCluster _cluster;
     private readonly Action _checkMinorityAtEnd;
+    private readonly bool _leavesGap;
     private int _crashPercent;
     private bool _checksMinority;
 
@@ -13,7 +14,7 @@ internal sealed class ServiceSearch : KvSearch
         : base(cluster, [.. cluster.Servers.Select(server => server.Node)], cluster.AddClients(3), cluster.History)
     {
         _cluster = cluster;
-        RandomFaults.Timeout = 500.Milliseconds();
+        RandomFaults.Timeout = ServiceOdds.Timeout;
         Faults.Allow(Harm.All, World.Nodes);
         cluster.DecisionLog.DemandSaves(cluster.Servers);
         _checkMinorityAtEnd = Steps.Passive.Define(
@@ -29,8 +30,8 @@ internal sealed class ServiceSearch : KvSearch
             cluster.Servers.Max(server => server.Max) - cluster.Servers.Min(server => server.Max) >= 3);
         Sometimes("all clients wait for an answer", _ => Clients.All(client => client.IsUp && !IsReady(client)));
 
-        // There is no quiet ending: the usual one first waits for the operations under way, and the handout promises nothing else
-        // without a new operation.
+        _leavesGap = Servers.Count >= 3 && new Dice(World.RandomFor("gap")).Chance(ServiceOdds.Gap);
+        Endings.Quiet(_leavesGap ? 100 : ServiceOdds.QuietEnding, QuietAsync);
         Endings.WithoutMinority(
             ServiceOdds.EndingWithoutMinority,
             Servers,
@@ -42,19 +43,20 @@ internal sealed class ServiceSearch : KvSearch
                 ServiceOdds.EndingOverBadLinks, Servers, Durations.SlowLink, _ => ServeAsync(Rules.LastingFaults.WithHints("no-answer")));
         }
 
-        Endings.HealthyAgain(ServiceOdds.HealthyEnding, HealthyAsync);
+        Endings.HealthyAgain(Servers.Count == 5 ? ServiceOdds.HealthyEndingOfFive : ServiceOdds.HealthyEnding, HealthyAsync);
         Scale.Allow(Dimensions.All, ServiceOdds.Large);
     }
 
     protected override void Draw()
     {
         DrawInput();
-        DrawLateRetry();
-        for (var rounds = Dice.Between(1, 3); rounds > 0; rounds--)
+        DrawLargeRound();
+        for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
         {
             DrawStyle();
             (RandomFaults.Pivot, _crashPercent) = (Dice.Pick(Servers), Dice.Pick(ServiceOdds.CrashAfterSave));
-            List<Action> moves = [DrawOperation, DrawOperation, DrawOperation, DrawWait, .. Dice.SomeOf<Action>(
+            var operations = Enumerable.Repeat<Action>(DrawOperation, ServiceOdds.OperationWeight);
+            List<Action> moves = [.. operations, DrawWait, .. Dice.SomeOf<Action>(
                 DrawOperation,
                 Partition,
                 Partition,
@@ -64,7 +66,7 @@ internal sealed class ServiceSearch : KvSearch
                 () => RandomFaults.HarmNode(Dice.Pick(Servers)),
                 () => DrawOldMessages(Dice.Pick(Servers)),
                 () => DrawSlowLink(Dice.Pick(Servers), Dice.Pick(Servers)))];
-            for (var left = Dice.Between(4, 12); left > 0; left--)
+            for (var left = Dice.Between(ServiceOdds.MovesMin, ServiceOdds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
             if (Dice.Chance(ServiceOdds.RestartAfterRound))
                 Restart();
@@ -73,6 +75,8 @@ internal sealed class ServiceSearch : KvSearch
                 DrawRetry(Dice.OneOf(Restart, Restart, Restart, Partition));
         }
 
+        if (_leavesGap)
+            DrawGap();
         if (Dice.Chance(ServiceOdds.EndingWithMinorityLimits))
             _checkMinorityAtEnd();
     }
@@ -104,9 +108,53 @@ internal sealed class ServiceSearch : KvSearch
         base.DrawAt(point);
         if (point is { What: "save", Message: null } && Dice.Chance(_crashPercent))
         {
-            _crashPercent /= Dice.OneOf(1, 1, 2);
+            _crashPercent /= Dice.Pick(ServiceOdds.CrashDivisors);
             Faults.Crash(point.Node, TimeSpan.Zero);
         }
+    }
+
+    // The long time or the many operations come before a retry, perhaps while a server misses them. Or an operation waits for that long.
+    private void DrawLargeRound()
+    {
+        if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions))
+            return;
+        var isSplit = Servers.Count >= 3 && Dice.Chance(ServiceOdds.SplitInLargeRound);
+        var isBlocked = isSplit && Scale.Drawn == Dimensions.Durations;
+        foreach (var server in Dice.Shuffled(Servers).Take(isBlocked ? Servers.Count - 1 : isSplit ? 1 : 0))
+            Faults.Separate([server], Servers, SearchFaults.Forever);
+        if (isBlocked)
+        {
+            DrawOperation(AnyReady(), isWrite: true);
+            Scale.DrawNow();
+        }
+        else
+        {
+            DrawLateRetry();
+        }
+
+        DrawRecovery(100);
+    }
+
+    // A server that has never restarted misses one operation, and hears of the next one.
+    private void DrawGap()
+    {
+        if (Dice.Shuffled(Servers).FirstOrDefault(server => server.Incarnation == 1) is not { } absent)
+            return;
+        DrawNothingAtPoints();
+        DrawRecovery(100);
+        Faults.CutOff(absent, SearchFaults.Forever);
+        var client = AnyReady();
+        DrawOperation(client, isWrite: true, Rules.Operation.Limit);
+        Faults.Recover(absent);
+        DrawOperation(client, isWrite: true);
+    }
+
+    private async Task QuietAsync()
+    {
+        await _cluster.ReturnAsync(Operations);
+        await _cluster.PassAsync(Durations.CalmDown);
+        await ServiceLimits.CheckIdleServersLearnAsync(_cluster);
+        await ServiceLimits.CheckIdleCallsAsync(_cluster);
     }
 
     private async Task ServeAsync(TimeRule rule)
@@ -126,10 +174,17 @@ internal sealed class ServiceSearch : KvSearch
         await Clients[0].GetAsync("k");
     }
 
-    // Only one client works. Faults may have spread the clerks over the servers, and a change of the server can be slow.
+    // Only one of the plan's clients works. Faults may have spread the clerks over the servers, and a change of the server can be slow.
     private async Task HealthyAsync()
     {
         await CalmDownAsync();
+        if (Servers.Count == 5)
+        {
+            var added = _cluster.AddClients(ServiceLimits.BusyClients).TakeLast(ServiceLimits.BusyClients);
+            await ServiceLimits.CheckThroughputAsync(_cluster, [.. added]);
+            return;
+        }
+
         await ServiceLimits.CheckCallsAsync(_cluster, [Clients[0]]);
         if (Servers.Count == 3)
         {
@@ -160,9 +215,20 @@ internal sealed class ServiceSearch : KvSearch
     private void RedirectClient() => Faults.Separate([Dice.Pick(Clients).Node], Dice.Shuffled(Servers)[1..], RandomFaults.Duration());
 }
 
-/// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent.</summary>
+/// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent unless the name says otherwise.</summary>
 internal static class ServiceOdds
 {
+    public const int RoundsMax = 3;
+    public const int MovesMin = 4;
+    public const int MovesMax = 12;
+
+    // Each other move has the weight 1.
+    public const int OperationWeight = 3;
+
+    // Servers that learn only when a client asks, and proposers that never stop.
+    public const int QuietEnding = 6;
+    public const int Gap = 8;
+
     // Servers and clerks that wait for a server that stays away, or whose links stay bad.
     public const int EndingWithoutMinority = 20;
     public const int EndingOverBadLinks = 6;
@@ -171,8 +237,12 @@ internal static class ServiceOdds
     // Pauses that never shrink, and memory that a fault keeps from being freed.
     public const int HealthyEnding = 6;
 
+    // The limits for ten clients need five servers, which few trials have.
+    public const int HealthyEndingOfFive = 20;
+
     // Filters for duplicates that expire or overflow, and servers that catch up on only some of many operations.
     public const int Large = 12;
+    public const int SplitInLargeRound = 40;
 
     // Snapshots that lack something. A wait lets the servers take one first.
     public const int RestartAfterRound = 30;
@@ -184,6 +254,10 @@ internal static class ServiceOdds
     // The other faults last into the next round.
     public const int Recovery = 80;
 
-    // Snapshots and instances that are saved separately. Each round draws one of these values.
+    // Snapshots and instances that are saved separately. Each round draws one of these values, and each crash may lower it.
     public static readonly int[] CrashAfterSave = [0, 0, 0, 12];
+    public static readonly int[] CrashDivisors = [1, 1, 2];
+
+    // Faults and waits last about as long as a usual clerk waits for a server.
+    public static readonly TimeSpan Timeout = 500.Milliseconds();
 }
