@@ -60,6 +60,12 @@ internal static class Rules
 
     public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
 
+    public static readonly Rule Pings = Rule.Progress(
+        "pings",
+        "B",
+        "A server pings every `Pace.Ping`, even while it waits for a late answer. So it stays in the view as long as its pings arrive.",
+        "no-view");
+
     // 0.14 s
     public static readonly TimeRule Operation = Rule.Within(
         "operation",

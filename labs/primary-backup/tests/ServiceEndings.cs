@@ -109,6 +109,7 @@ internal sealed class ServiceEndings(
             var time = await ServiceLimits.TimeAppendsAsync(service);
             Rules.FastAppend.Check(
                 Cluster.World, (long)time.TotalMicroseconds, "microseconds of an asynchronous append", "check what an append waits for");
+            await ServiceLimits.CheckLonePrimaryAsync(service);
         }
     }
 

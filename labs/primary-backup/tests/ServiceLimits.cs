@@ -53,10 +53,28 @@ internal static class ServiceLimits
         return (cluster.World.Now - start) / 20;
     }
 
+    /// <summary>Checks that an asynchronous primary answers while its new backup has no data, and when it hears no other node.</summary>
+    public static async Task CheckLonePrimaryAsync(Service service)
+    {
+        var (cluster, client) = (service.Cluster, service.Operator);
+        var (primary, backup) = await SettleAsync(service);
+        service.Cut(primary, service.Except(primary));
+        backup.Crash();
+        backup.Start();
+        await cluster.PassAsync(Rules.NextView.Limit);
+        cluster.PatienceRule = Rules.Operation;
+        await client.AppendAsync("alone", "[1]");
+
+        service.Cut(service.ViewService, primary, client.Node);
+        await cluster.PassAsync(Durations.CalmDown);
+        await client.GetsAsync("alone", "[1]");
+    }
+
     /// <summary>Checks the limits under one fault after the other, in synchronous mode. The last fault stops the service forever.</summary>
     public static async Task CheckFaultsAsync(Service service)
     {
         await TimeAppendsAsync(service);
+        await CheckPingsAsync(service);
         await CheckLossesAsync(service);
         await CheckCutBackupAsync(service);
         await CheckReplacedPrimaryAsync(service);
@@ -72,6 +90,20 @@ internal static class ServiceLimits
         service.Cluster.Patience = null;
         var view = await service.SettleAsync();
         return (service.Node(view.Primary), service.Node(view.Backup));
+    }
+
+    private static async Task CheckPingsAsync(Service service)
+    {
+        var (cluster, late) = (service.Cluster, 3 * Pace.Death);
+        var (primary, _) = await SettleAsync(service);
+        var before = await service.ViewAsync();
+        cluster.Network.SetLatency(service.ViewService, primary, late, late);
+        await cluster.PassAsync(Rules.NextView.Limit);
+        var after = await service.ViewAsync();
+        Rules.Pings.Check(
+            after == before, $"only the answers to the pings of {primary.Address} were late, but now {ViewWatch.Say(after)}");
+        cluster.EndFaults();
+        await cluster.PassAsync(late);
     }
 
     private static async Task CheckLossesAsync(Service service)

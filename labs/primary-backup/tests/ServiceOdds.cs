@@ -1,8 +1,15 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent.</summary>
+/// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent unless the name says otherwise. From a
+/// list, one value is drawn.</summary>
 internal static class ServiceOdds
 {
+    public const int RoundsMax = 3;
+    public const int MovesMin = 6;
+    public const int MovesMax = 16;
+    public const int LateOperationsMax = 2;
+    public const int WaitsForSuccessor = 4;
+
     // A transfer that waits for an operation, and a primary that waits for a server that stays away.
     public const int QuietEnding = 20;
     public const int EndingWithoutServer = 12;
@@ -72,10 +79,48 @@ internal static class ServiceOdds
     // Writes that meet what a returning primary has kept, or that fall between the parts of a transfer.
     public const int WriteAfterReturn = 30;
     public const int SlowTransfer = 70;
+    public const int UnsentWritesMax = 3;
+    public const int DisturbedPartsMax = 4;
+    public const int BrokenTransfers = 2;
 
     // A backlog that the primary sends completely. In the other cases, it crashes after a part of it.
     public const int BacklogArrives = 35;
+    public const int BacklogMin = 3;
+    public const int BacklogMax = 8;
+
+    // A primary that sends only when its clients pause.
+    public const int WritesWithoutPauseMax = 60;
+    public static readonly int[] PauseMilliseconds = [30, 70];
 
     // Faults between primary and backup before a change. Each round draws one of these values.
     public static readonly int[] Hinder = [0, 50, 90];
+
+    // Only a failover shows what a backup lacks.
+    public static readonly int[] Failovers = [0, 1];
+    public static readonly int[] AsynchronousFailovers = [0, 1, 1, 2];
+    public static readonly int[] FurtherChanges = [0, 0, 1, 1, 1, 2];
+    public static readonly int[] OperationsBeforeChange = [0, 1, 2, 3, 5];
+
+    // Transfers that break off after their first parts, and whose remains meet the next one.
+    public static readonly int[] Transfers = [1, 2, 2, 3];
+    public static readonly int[] PartsThatArrive = [1, 1, 1, 2];
+    public static readonly int[] WritesDuringTransfer = [0, 2, 3];
+    public static readonly int[] SlowPartMilliseconds = [3, 10, 40];
+
+    // The next step comes before or after the servers have settled in their view.
+    public static readonly int[] StartMilliseconds = [150, 450, 450, 450];
+    public static readonly int[] RestMilliseconds = [1, 450, 800];
+    public static readonly int[] AsynchronousRestMilliseconds = [450, 1200, 1200];
+
+    // Faults end before or after the view service has noticed them.
+    public static readonly TimeSpan[] DownTimes = [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever];
+    public static readonly TimeSpan[] SilentTimes = [700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever];
+    public static readonly TimeSpan[] HinderTimes =
+        [150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever];
+
+    // In these times, the servers learn of a view and act on it, and a new backup gets its data.
+    public static readonly TimeSpan Reaction = 3 * Pace.Ping;
+    public static readonly TimeSpan TransferTime = 4 * Pace.Ping;
+    public static readonly TimeSpan BetweenChangesMin = 2 * Pace.Ping;
+    public static readonly TimeSpan LateStartMax = 3.Seconds();
 }

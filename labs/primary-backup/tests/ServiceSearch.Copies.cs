@@ -31,7 +31,7 @@ internal sealed partial class ServiceSearch
         if (Primary is not { } primary)
             return;
         AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
-        for (var left = Dice.Between(1, 2); left > 0; left--)
+        for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: Dice.Chance(ServiceOdds.WriteDuringOpenWrite));
         // Otherwise the writer would repeat its request.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
@@ -48,7 +48,7 @@ internal sealed partial class ServiceSearch
         if (Primary is not { } primary)
             return;
         Faults.Separate([primary], [_service.ViewService, .. _service.Except(primary)], SearchFaults.Forever);
-        for (var left = Dice.Between(1, 3); left > 0; left--)
+        for (var left = Dice.Between(1, ServiceOdds.UnsentWritesMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         AwaitView();
         DrawRecovery(100);
@@ -64,9 +64,10 @@ internal sealed partial class ServiceSearch
     {
         if (Primary is not { } primary)
             return;
-        for (var left = Dice.OneOf(1, 2, 2, 3); left > 0 && Backup is { } backup; left--)
+        for (var left = Dice.Pick(ServiceOdds.Transfers); left > 0 && Backup is { } backup; left--)
         {
-            var (last, isSlow) = (left > 1 ? Dice.OneOf(1, 1, 1, 2) : int.MaxValue, Dice.Chance(ServiceOdds.SlowTransfer));
+            var last = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
+            var isSlow = Dice.Chance(ServiceOdds.SlowTransfer);
             AtCopies(primary, (request, number) => Disturb(request, number, last, isSlow), () => ReplaceBackup(backup));
         }
 
@@ -79,9 +80,9 @@ internal sealed partial class ServiceSearch
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
         AwaitView();
         DrawRecovery(100);
-        for (var left = Dice.OneOf(0, 2, 3); left > 0; left--)
+        for (var left = Dice.Pick(ServiceOdds.WritesDuringTransfer); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
-        Time.Wait(4 * Pace.Ping);
+        Time.Wait(ServiceOdds.TransferTime);
     }
 
     private void Disturb(SearchMessage request, int number, int last, bool isSlow)
@@ -91,9 +92,9 @@ internal sealed partial class ServiceSearch
             Messages.Lose();
             Faults.CutLink(request.From, request.To, SearchFaults.Forever);
         }
-        else if (isSlow && number <= 4)
+        else if (isSlow && number <= ServiceOdds.DisturbedPartsMax)
         {
-            Messages.Hold(Dice.OneOf(3, 10, 40).Milliseconds());
+            Messages.Hold(Dice.Pick(ServiceOdds.SlowPartMilliseconds).Milliseconds());
             DrawOperation(AnyReady(), isWrite: true);
         }
     }
@@ -104,11 +105,11 @@ internal sealed partial class ServiceSearch
         if ((Primary, Backup) is not ({ } primary, { } backup))
             return;
         Faults.CutLink(primary, backup, SearchFaults.Forever);
-        for (var left = Dice.Between(3, 8); left > 0; left--)
+        for (var left = Dice.Between(ServiceOdds.BacklogMin, ServiceOdds.BacklogMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         Faults.Recover(primary);
-        var last = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, 4);
-        AtCopies(primary, CrashAt, () => Time.Wait(3 * Pace.Ping));
+        var last = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, ServiceOdds.DisturbedPartsMax);
+        AtCopies(primary, CrashAt, () => Time.Wait(ServiceOdds.Reaction));
 
         void CrashAt(SearchMessage request, int number)
         {
@@ -123,12 +124,12 @@ internal sealed partial class ServiceSearch
         if (Primary is not { } primary)
             return;
         Faults.Separate([primary], _service.Except(primary), SearchFaults.Forever);
-        for (var left = 2; left > 0 && Backup is { } backup; left--)
+        for (var left = ServiceOdds.BrokenTransfers; left > 0 && Backup is { } backup; left--)
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
             AwaitView();
             Faults.Recover(backup);
-            Time.Wait(4 * Pace.Ping);
+            Time.Wait(ServiceOdds.TransferTime);
         }
 
         FailOver();
@@ -137,9 +138,9 @@ internal sealed partial class ServiceSearch
     // Clients write without a long pause, until the primary crashes.
     private void WriteWithoutPause()
     {
-        var (pause, end) = (Dice.OneOf(30, 70).Milliseconds(), World.Now + Durations.Lag + (4 * Pace.Ping));
+        var (pause, end) = (Dice.Pick(ServiceOdds.PauseMilliseconds).Milliseconds(), World.Now + Durations.Lag + ServiceOdds.TransferTime);
         // Late in a long run, a wait lets no time pass, so the number of operations needs a limit, too.
-        for (var left = 60; left > 0 && World.Now < end; left--)
+        for (var left = ServiceOdds.WritesWithoutPauseMax; left > 0 && World.Now < end; left--)
         {
             DrawOperation(AnyReady(), isWrite: true);
             Time.Wait(pause);

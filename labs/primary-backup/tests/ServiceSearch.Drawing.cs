@@ -15,16 +15,16 @@ internal sealed partial class ServiceSearch
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
         DrawInput(mayRepeat: _asynchronous is null);
         foreach (var server in _service.Servers.Skip(1).Where(_ => Dice.Chance(ServiceOdds.ServerComesLate)))
-            Faults.Crash(server, Dice.Between(Pace.Ping, 3.Seconds()));
+            Faults.Crash(server, Dice.Between(Pace.Ping, ServiceOdds.LateStartMax));
         if (Dice.Chance(ServiceOdds.WaitAtStart))
-            Time.Wait(Dice.OneOf(150, 450, 450, 450).Milliseconds());
+            Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
         if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
             DrawLargeRound();
-        for (var rounds = Dice.Between(1, 3); rounds > 0; rounds--)
+        for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
             DrawRound(isLast: rounds == 1);
 
         DrawNothingAtPoints();
-        for (var left = _asynchronous is null ? Dice.OneOf(0, 1) : Dice.OneOf(0, 1, 1, 2); left > 0; left--)
+        for (var left = Dice.Pick(_asynchronous is null ? ServiceOdds.Failovers : ServiceOdds.AsynchronousFailovers); left > 0; left--)
             FailOver();
         Faults.Permits = null;
         if (_asynchronous is null && Dice.Chance(ServiceOdds.EndingWithFaultLimits))
@@ -46,7 +46,7 @@ internal sealed partial class ServiceSearch
         else
             Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes)))();
         DrawRecovery(ServiceOdds.Recovery);
-        Time.Wait((isSynchronous ? Dice.OneOf(1, 450, 800) : Dice.OneOf(450, 1200, 1200)).Milliseconds());
+        Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
         if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReads))
             DrawReads();
     }
@@ -84,7 +84,7 @@ internal sealed partial class ServiceSearch
             () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServer) ? Pick() : _service.ViewService),
             () => DrawOldMessages(Pick()),
             () => DrawSlowLink(_service.ViewService, Pick()))];
-        for (var left = Dice.Between(6, 16); left > 0; left--)
+        for (var left = Dice.Between(ServiceOdds.MovesMin, ServiceOdds.MovesMax); left > 0; left--)
             Dice.Pick(moves)();
     }
 
@@ -98,16 +98,16 @@ internal sealed partial class ServiceSearch
         Change(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViews
             : Dice.Chance(ServiceOdds.ViewDuringOperation) ? ChangeViewDuringOperation
             : Replace);
-        for (var left = Dice.OneOf(0, 0, 1, 1, 1, 2); left > 0; left--)
+        for (var left = Dice.Pick(ServiceOdds.FurtherChanges); left > 0; left--)
         {
-            Time.Wait(Dice.Between(2 * Pace.Ping, 5 * Pace.Ping));
+            Time.Wait(Dice.Between(ServiceOdds.BetweenChangesMin, Pace.Death));
             Change();
         }
 
         if (Dice.Chance(ServiceOdds.WaitAtChange))
             DrawWait();
-        for (var left = Dice.Between(1, 2); left > 0; left--)
-            DrawOperation(sleeper, within: 3 * Pace.Ping);
+        for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
+            DrawOperation(sleeper, within: ServiceOdds.Reaction);
         DrawReads(RestartedClient());
         Reserved = null;
     }
@@ -119,7 +119,7 @@ internal sealed partial class ServiceSearch
     {
         if (Dice.Chance(_hinderPercent))
             HinderServers();
-        for (var left = Dice.OneOf(0, 1, 2, 3, 5); left > 0; left--)
+        for (var left = Dice.Pick(ServiceOdds.OperationsBeforeChange); left > 0; left--)
             DrawOperation();
         if (Dice.Chance(ServiceOdds.WaitAtChange))
             DrawWait();
@@ -177,11 +177,11 @@ internal sealed partial class ServiceSearch
         var server = Pick();
         if (Dice.Chance(ServiceOdds.ReplacedByCrash) && Faults.Allows(Harm.Crash, server))
         {
-            Crash(server, Dice.OneOf(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever));
+            Crash(server, Dice.Pick(ServiceOdds.DownTimes));
             return;
         }
 
-        var time = Dice.OneOf(700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever);
+        var time = Dice.Pick(ServiceOdds.SilentTimes);
         if (Dice.Chance(ServiceOdds.ReplacedByPause) && Faults.Allows(Harm.Pause, server))
             Faults.Pause(server, time);
         else
@@ -197,7 +197,7 @@ internal sealed partial class ServiceSearch
         if (_service.Except(primary) is not { Count: > 0 } others)
             return;
         var other = Dice.Chance(ServiceOdds.BackupIsHindered) ? Backup ?? others[0] : Dice.Pick(others);
-        var time = Dice.OneOf(150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever);
+        var time = Dice.Pick(ServiceOdds.HinderTimes);
         Dice.OneOf(
             () => DrawSlowLink(primary, other),
             () => DrawSlowLink(other, primary),
@@ -242,12 +242,12 @@ internal sealed partial class ServiceSearch
 
     private void AwaitSuccessor()
     {
-        for (var left = 4; left > 0 && !HasSuccessor(); left--)
-            Time.Wait(3 * Pace.Ping);
+        for (var left = ServiceOdds.WaitsForSuccessor; left > 0 && !HasSuccessor(); left--)
+            Time.Wait(ServiceOdds.Reaction);
     }
 
     private bool HasSuccessor() =>
-        Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= 3 * Pace.Ping;
+        Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.Reaction;
 
     // Returns a server, usually one of the current view.
     private SimulatedNode Pick() =>

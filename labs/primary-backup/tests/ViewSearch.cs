@@ -57,37 +57,37 @@ internal sealed class ViewSearch : PlanSearch
         foreach (var server in _all.Take(Dice.Between(1, _all.Count)))
         {
             _start(server);
-            Time.Wait(Dice.OneOf(100, 100, 250, 400).Milliseconds());
+            Time.Wait(Dice.Pick(ViewOdds.StartMilliseconds).Milliseconds());
         }
 
-        for (var rounds = Dice.Between(1, 3); rounds > 0; rounds--)
+        for (var rounds = Dice.Between(1, ViewOdds.RoundsMax); rounds > 0; rounds--)
         {
             RandomFaults.DrawStyle();
             (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(ViewOdds.FaultsPerMille), Dice.Pick(ViewOdds.FaultCounts));
             List<Action> moves = [() => _start(Dice.Pick(_all)), .. Dice.SomeOf<Action>(
                 () => _stop(Pick()),
                 () => _stop(Pick()),
-                () => Faults.CutOff(Pick().Node, Dice.Between(Pace.Ping, Dice.OneOf(2, 2, 9) * Pace.Ping)),
+                () => Faults.CutOff(Pick().Node, Dice.Between(Pace.Ping, Dice.Pick(ViewOdds.LostPingsMax) * Pace.Ping)),
                 () => Faults.Crash(Pick().Node, TimeSpan.Zero),
                 () => _freeze(Pick()),
                 () => _freeze(Pick()),
                 () => _thaw(Pick()),
                 () => RandomFaults.HarmNode(Pick().Node),
                 () => RandomFaults.HarmNode(_cluster.ViewService),
-                () => Faults.Jump(_cluster.ViewService, Dice.OneOf(-3600, -1, 1, 3600)),
+                () => Faults.Jump(_cluster.ViewService, Dice.Pick(ViewOdds.JumpSeconds)),
                 DeliverOld,
                 DeliverOld)];
-            for (var left = Dice.Between(2, 6); left > 0; left--)
+            for (var left = Dice.Between(ViewOdds.MovesMin, ViewOdds.MovesMax); left > 0; left--)
             {
-                _oldPings.AddRange(Messages.All.TakeLast(12)
+                _oldPings.AddRange(Messages.All.TakeLast(ViewOdds.RecentMessages)
                     .Where(message => message is { Type: nameof(Ping), IsReply: false }).DistinctBy(ping => ping.From));
                 Dice.Pick(moves)();
                 if (Dice.Chance(ViewOdds.WaitForView))
                     _awaitView(Rules.NextView.Limit);
                 else if (Dice.Chance(ViewOdds.ShortWait))
-                    Time.Wait(Dice.Between(1.Milliseconds(), Dice.OneOf(150, 400, 900).Milliseconds()));
+                    Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(ViewOdds.ShortWaitMillisecondsMax).Milliseconds()));
                 else if (Dice.Chance(ViewOdds.LongWait))
-                    Time.Wait(3300.Milliseconds());
+                    Time.Wait(ViewOdds.LongWaitTime);
             }
         }
 
@@ -145,7 +145,7 @@ internal sealed class ViewSearch : PlanSearch
     // A ping from before an earlier move arrives once more.
     private void DeliverOld()
     {
-        foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.OneOf(1, 3, 6)))
+        foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.Pick(ViewOdds.OldPings)))
             Messages.Deliver(old);
     }
 }
@@ -153,6 +153,13 @@ internal sealed class ViewSearch : PlanSearch
 /// <summary>The probabilities with which <see cref="ViewSearch"/> draws, in percent unless the name says otherwise.</summary>
 internal static class ViewOdds
 {
+    public const int RoundsMax = 3;
+    public const int MovesMin = 2;
+    public const int MovesMax = 6;
+
+    // Each move keeps one ping of each server from this many messages, to deliver it again later.
+    public const int RecentMessages = 12;
+
     // A service that notices a death later and later.
     public const int HealthyEnding = 12;
 
@@ -163,6 +170,16 @@ internal static class ViewOdds
     public const int WaitForView = 30;
     public const int ShortWait = 60;
     public const int LongWait = 40;
+    public static readonly int[] ShortWaitMillisecondsMax = [150, 400, 900];
+    public static readonly TimeSpan LongWaitTime = 3300.Milliseconds();
+
+    // The next server comes before or after the view was acknowledged.
+    public static readonly int[] StartMilliseconds = [100, 100, 250, 400];
+
+    // A death that comes too early, by the time of day, or is undone by an old ping.
+    public static readonly int[] LostPingsMax = [2, 2, 9];
+    public static readonly int[] JumpSeconds = [-3600, -1, 1, 3600];
+    public static readonly int[] OldPings = [1, 3, 6];
 
     // Lost, late and repeated pings. Each round draws one value from each list.
     public static readonly int[] FaultsPerMille = [0, 15, 80];
