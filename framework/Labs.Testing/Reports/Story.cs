@@ -127,18 +127,27 @@ public static partial class Story
         }
     }
 
-    private static string? Sentence(TraceEvent happened) => (happened.Event, happened.Variant) switch
+#pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
+    private static string? Sentence(TraceEvent happened) => happened.Event switch
     {
-        (EventKind.Story, _) => happened.Text,
-        (EventKind.Start, EventVariant.WithSavedState) => $"{happened.Node} restarts with its saved state",
-        (EventKind.Start, EventVariant.WithEmptyDisk) => $"{happened.Node} restarts with an empty disk",
-        (EventKind.Crash, EventVariant.InTurn) => $"{happened.Node} crashes {happened.Text}",
-        (EventKind.Resume, _) => $"{happened.Node} resumes",
-        (EventKind.Join, _) => $"{happened.Node} is reconnected: {happened.Text}",
-        (EventKind.Heal, _) => "all connections are restored",
-        (EventKind.Drift, EventVariant.EndsFault) => $"the clock of {happened.Node} runs at the right speed again",
-        _ => null,
+        EventKind.Story => happened.Text,
+        EventKind.Start when happened.Variant == EventVariant.WithSavedState => $"{happened.Node} restarts with its saved state",
+        EventKind.Start when happened.Variant == EventVariant.WithEmptyDisk => $"{happened.Node} restarts with an empty disk",
+        EventKind.Crash when happened.Variant == EventVariant.InTurn => $"{happened.Node} crashes {happened.Text}",
+        EventKind.Resume => $"{happened.Node} resumes",
+        EventKind.Join => $"{happened.Node} is reconnected: {happened.Text}",
+        EventKind.Heal => "all connections are restored",
+        EventKind.Drift when happened.Variant == EventVariant.EndsFault => $"the clock of {happened.Node} runs at the right speed again",
+        // The beginning of a fault is told by its deviation.
+        EventKind.Other or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late or EventKind.Lost
+            or EventKind.Timeout or EventKind.Save or EventKind.Call or EventKind.Log or EventKind.Throw or EventKind.State
+            or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Start or EventKind.Crash or EventKind.Pause
+            or EventKind.Cut or EventKind.Partition or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Invoke
+            or EventKind.Return or EventKind.Order or EventKind.Conflict or EventKind.Called or EventKind.Returned or EventKind.Note
+            or EventKind.Deviates or EventKind.Expects or EventKind.Waits or EventKind.Pending or EventKind.Explanation or EventKind.Failure
+            => null,
     };
+#pragma warning restore CS8524
 
     // Some suites write 'server' before the address.
     [GeneratedRegex(@"(?:\bserver )?(?<![\w-])(?<group>[a-z]+)/(?<id>\d+)\b", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

@@ -27,13 +27,22 @@ public sealed record NodeCondition(TraceEvent Since)
     /// <summary>Returns the condition after an event of the node. It is this object if nothing has changed.</summary>
     internal NodeCondition After(TraceEvent happened)
     {
+#pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
         var next = happened.Event switch
         {
             EventKind.Start => this with { Start = happened, IsDown = false },
             EventKind.Crash => this with { IsDown = true, IsPaused = false },
             EventKind.Pause or EventKind.Resume => this with { IsPaused = happened.Event == EventKind.Pause },
-            _ => happened.CutOff is { } others ? this with { CutOff = others } : this,
+            EventKind.Other or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late
+                or EventKind.Lost or EventKind.Timeout or EventKind.Save or EventKind.Call or EventKind.Log or EventKind.Throw
+                or EventKind.State or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Cut or EventKind.Join
+                or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Invoke
+                or EventKind.Return or EventKind.Order or EventKind.Conflict or EventKind.Called or EventKind.Returned or EventKind.Note
+                or EventKind.Story or EventKind.Deviates or EventKind.Expects or EventKind.Waits or EventKind.Pending
+                or EventKind.Explanation or EventKind.Failure
+                => happened.CutOff is { } others ? this with { CutOff = others } : this,
         };
+#pragma warning restore CS8524
         foreach (var value in happened.State ?? [])
         {
             if (value.Role == StateRole.Epoch)
