@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Labs.Reporting;
 
@@ -12,43 +12,30 @@ public static class Classroom50File
     public const string Schema = "classroom50/result/v1";
 
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report, ClassroomSubmission submission) =>
-        ReportJson.Write(stream, json => Write(json, report, submission));
-
-    private static void Write(Utf8JsonWriter json, StudentReport report, ClassroomSubmission submission)
+    public static void Write(Stream stream, StudentReport report, ClassroomSubmission submission) => ReportJson.Write(stream, new()
     {
-        json.WriteStartObject();
-        json.WriteString("schema", Schema);
-        json.WriteString("classroom", submission.Classroom);
-        json.WriteString("assignment", submission.Assignment);
-        json.WriteString("assignment_type", submission.AssignmentType);
-        json.WriteString("owner", submission.Owner);
-        json.WriteString("submission", submission.Tag);
-        json.WriteString("commit", submission.Commit);
-        json.WriteString("release", submission.Release);
-        json.WriteString("review", submission.Review);
-        json.WriteString("datetime", submission.SubmittedAt.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture));
-        json.WriteNumber("score", report.Score);
-        json.WriteNumber("max-score", report.MaxScore);
-        json.WriteStartArray("tests");
-        for (int i = 0; i < report.Tests.Count; i++)
-            WriteTest(json, report, report.Tests[i], isFirst: i == 0);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+        ["schema"] = Schema,
+        ["classroom"] = submission.Classroom,
+        ["assignment"] = submission.Assignment,
+        ["assignment_type"] = submission.AssignmentType,
+        ["owner"] = submission.Owner,
+        ["submission"] = submission.Tag,
+        ["commit"] = submission.Commit,
+        ["release"] = submission.Release,
+        ["review"] = submission.Review,
+        ["datetime"] = submission.SubmittedAt.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
+        ["score"] = report.Score,
+        ["max-score"] = report.MaxScore,
+        ["tests"] = ReportJson.List(report.Tests.Select((test, i) => Test(report, test, saysWhy: i == 0 && report.Refusal is not null))),
+    });
 
-    private static void WriteTest(Utf8JsonWriter json, StudentReport report, TestResult test, bool isFirst)
+    private static JsonObject Test(StudentReport report, TestResult test, bool saysWhy) => new()
     {
-        json.WriteStartObject();
-        json.WriteString("test-name", $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}");
-        json.WriteBoolean("passed", report.IsPassed(test));
-        json.WriteNumber("score", StudentReport.ScoreOf(test));
-        json.WriteNumber("max-score", StudentReport.PointsOf(test));
-        bool saysWhy = report.Refusal is not null && isFirst;
-        json.WriteString("message", saysWhy ? $"{report.Outcome(test)}: {report.RefusalText}" : report.Outcome(test));
-        json.WriteStartArray("failures");
-        foreach (string line in report.FailureLines(test)) json.WriteStringValue(line);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+        ["test-name"] = $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}",
+        ["passed"] = report.IsPassed(test),
+        ["score"] = StudentReport.ScoreOf(test),
+        ["max-score"] = StudentReport.PointsOf(test),
+        ["message"] = saysWhy ? $"{report.Outcome(test)}: {report.RefusalText}" : report.Outcome(test),
+        ["failures"] = ReportJson.List(report.FailureLines(test).Select(line => JsonValue.Create(line))),
+    };
 }

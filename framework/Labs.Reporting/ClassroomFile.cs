@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Labs.Reporting;
 
@@ -15,39 +15,28 @@ public static class ClassroomFile
     /// <summary>Writes the line.</summary>
     public static void Write(Stream stream, StudentReport report)
     {
-        string line = Convert.ToBase64String(ReportJson.Line(json => Write(json, report)));
-        stream.Write(Encoding.ASCII.GetBytes(line + '\n'));
+        var file = new JsonObject
+        {
+            ["version"] = 1,
+            ["status"] = Status(report, report.Tests.All(report.IsPassed)),
+            ["max_score"] = report.MaxScore,
+            ["tests"] = ReportJson.List(report.Tests.Select(test => Test(report, test))),
+        };
+        stream.Write(Encoding.ASCII.GetBytes(Convert.ToBase64String(Encoding.UTF8.GetBytes(file.ToJsonString())) + '\n'));
     }
 
-    private static void Write(Utf8JsonWriter json, StudentReport report)
+    private static JsonObject Test(StudentReport report, TestResult test) => new()
     {
-        json.WriteStartObject();
-        json.WriteNumber("version", 1);
-        json.WriteString("status", Status(report, report.Tests.All(report.IsPassed)));
-        json.WriteNumber("max_score", report.MaxScore);
-        json.WriteStartArray("tests");
-        foreach (var test in report.Tests)
-            WriteTest(json, report, test);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
-
-    private static void WriteTest(Utf8JsonWriter json, StudentReport report, TestResult test)
-    {
-        bool isPassed = report.IsPassed(test);
-        json.WriteStartObject();
-        json.WriteString("name", $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}");
-        json.WriteString("status", Status(report, isPassed));
-        json.WriteNumber("score", StudentReport.ScoreOf(test));
-        json.WriteNumber("max_score", StudentReport.PointsOf(test));
-        json.WriteString("message", Message(report, test));
-        bool hasReplay = !isPassed && report.ShowsSeeds && test.Failures.Count > 0;
-        json.WriteString("test_code", hasReplay ? report.Replay(test, test.Failures[0]) : "");
-        json.WriteString("filename", "");
-        json.WriteNumber("line_no", 0);
-        json.WriteNumber("duration", 0);
-        json.WriteEndObject();
-    }
+        ["name"] = $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}",
+        ["status"] = Status(report, report.IsPassed(test)),
+        ["score"] = StudentReport.ScoreOf(test),
+        ["max_score"] = StudentReport.PointsOf(test),
+        ["message"] = Message(report, test),
+        ["test_code"] = !report.IsPassed(test) && report.ShowsSeeds && test.Failures is [var first, ..] ? report.Replay(test, first) : "",
+        ["filename"] = "",
+        ["line_no"] = 0,
+        ["duration"] = 0,
+    };
 
     private static string Message(StudentReport report, TestResult test)
     {

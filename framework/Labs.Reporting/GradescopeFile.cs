@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Labs.Reporting;
 
@@ -7,46 +7,35 @@ namespace Labs.Reporting;
 public static class GradescopeFile
 {
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report) => ReportJson.Write(stream, json => Write(json, report));
-
-    private static void Write(Utf8JsonWriter json, StudentReport report)
+    public static void Write(Stream stream, StudentReport report)
     {
-        json.WriteStartObject();
-        json.WriteNumber("score", report.Score);
-        json.WriteNumber("execution_time", (int)Math.Ceiling(report.Result.WallTime.TotalSeconds));
-        string total = $"{report.Lab}: {report.Total}";
         string notes = string.Concat(report.Notes.Select(note => $"\nNote: {note}"));
-        json.WriteString("output", total + (report.Refusal is null ? notes : $"\n{report.RefusalText}"));
-        json.WriteString("output_format", "text");
-        json.WriteString("test_output_format", "text");
-        json.WriteString("test_name_format", "text");
-        json.WriteString("visibility", "visible");
-        json.WriteString("stdout_visibility", "hidden");
-        json.WriteStartArray("tests");
-        foreach (var part in report.Tests.GroupBy(test => test.Part))
+        var tests = report.Tests.GroupBy(test => test.Part)
+            .SelectMany(part => part.Select((test, i) => Test(report, test, $"{PlainText.Line(part.Key)}.{i + 1}")));
+        ReportJson.Write(stream, new()
         {
-            int number = 0;
-            foreach (var test in part) WriteTest(json, report, test, $"{PlainText.Line(part.Key)}.{++number}");
-        }
-
-        json.WriteEndArray();
-        json.WriteStartObject("extra_data");
-        foreach (var (name, value) in report.Receipt) json.WriteString(name, value);
-        json.WriteEndObject();
-        json.WriteEndObject();
+            ["score"] = report.Score,
+            ["execution_time"] = (int)Math.Ceiling(report.Result.WallTime.TotalSeconds),
+            ["output"] = $"{report.Lab}: {report.Total}" + (report.Refusal is null ? notes : $"\n{report.RefusalText}"),
+            ["output_format"] = "text",
+            ["test_output_format"] = "text",
+            ["test_name_format"] = "text",
+            ["visibility"] = "visible",
+            ["stdout_visibility"] = "hidden",
+            ["tests"] = ReportJson.List(tests),
+            ["extra_data"] = new JsonObject(report.Receipt.Select(entry => KeyValuePair.Create(entry.Name, (JsonNode?)entry.Value))),
+        });
     }
 
-    private static void WriteTest(Utf8JsonWriter json, StudentReport report, TestResult test, string number)
+    private static JsonObject Test(StudentReport report, TestResult test, string number) => new()
     {
-        json.WriteStartObject();
-        json.WriteString("name", StudentReport.TitleOf(test));
-        json.WriteString("number", number);
-        json.WriteNumber("score", StudentReport.ScoreOf(test));
-        json.WriteNumber("max_score", StudentReport.PointsOf(test));
-        json.WriteString("status", report.IsPassed(test) ? "passed" : "failed");
-        json.WriteString("output", string.Join('\n', report.FailureLines(test).Prepend(report.Outcome(test))));
-        json.WriteString("output_format", "text");
-        json.WriteString("visibility", "visible");
-        json.WriteEndObject();
-    }
+        ["name"] = StudentReport.TitleOf(test),
+        ["number"] = number,
+        ["score"] = StudentReport.ScoreOf(test),
+        ["max_score"] = StudentReport.PointsOf(test),
+        ["status"] = report.IsPassed(test) ? "passed" : "failed",
+        ["output"] = string.Join('\n', report.FailureLines(test).Prepend(report.Outcome(test))),
+        ["output_format"] = "text",
+        ["visibility"] = "visible",
+    };
 }

@@ -48,8 +48,6 @@ public sealed record StudentReport(LabResult Result)
 
     internal string Lab => PlainText.Line(Result.Lab);
 
-    internal string Submission => PlainText.Line(Result.Submission);
-
     internal string HeadlinePoints => PlainText.Line(FinalPoints ?? $"{Score} of {MaxScore} points");
 
     internal string Total => $"{Score} of {MaxScore} points{(Refusal is null ? "" : ": the submission was not run")}";
