@@ -1,12 +1,5 @@
 namespace Labs.Testing;
 
 /// <summary>Thrown if a lab's <c>lab.json</c> is wrong, or doesn't match its suite.</summary>
-public sealed class LabException : Exception
-{
-    /// <summary>Creates the exception.</summary>
-    /// <param name="message">The file, the member, what is wrong, and what to write instead.</param>
-    public LabException(string message)
-        : base(message)
-    {
-    }
-}
+/// <param name="message">The file, the member, what is wrong, and what to write instead.</param>
+public sealed class LabException(string message) : Exception(message);

@@ -38,7 +38,8 @@ public sealed class RememberedSeeds(string root)
                 return;
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
             using var exclusive = Lock();
-            Write(Merge(Read(), lab, scenario, failed, passed));
+            var lines = Merge(Read(), lab, scenario, failed, passed);
+            WholeFile.Write(_path, string.Concat(lines.Select(line => $"{line.Lab} {line.Scenario} {Seeds.Format(line.Seed)}\n")));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -71,13 +72,6 @@ public sealed class RememberedSeeds(string root)
 
     private List<Line> Read() => File.Exists(_path) ? [.. File.ReadLines(_path).Select(Line.Parse).OfType<Line>()] : [];
 
-    private void Write(List<Line> lines)
-    {
-        string temporary = _path + ".new";
-        File.WriteAllLines(temporary, lines.Select(line => $"{line.Lab} {line.Scenario} {Seeds.Format(line.Seed)}"));
-        File.Move(temporary, _path, overwrite: true);
-    }
-
     private sealed record Line(string Lab, string Scenario, ulong Seed)
     {
         /// <summary>Reads a line; null if it isn't valid, because the file may have been edited.</summary>
@@ -94,5 +88,18 @@ public sealed class RememberedSeeds(string root)
                 return null;
             }
         }
+    }
+}
+
+/// <summary>Writes the files in <c>.labs</c>, which commands and tests of several labs may use at once.</summary>
+internal static class WholeFile
+{
+    /// <summary>Replaces a file, so that readers see the old text or the new one, never a part.</summary>
+    public static void Write(string path, string text)
+    {
+        string part = $"{path}.{Path.GetRandomFileName()}";
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(part, text);
+        File.Move(part, path, overwrite: true);
     }
 }

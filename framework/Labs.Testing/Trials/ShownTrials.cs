@@ -58,14 +58,8 @@ public sealed partial class ShownTrials(string root)
         return (Find(lab, scenario, isShrunk: true) ?? Find(lab, scenario, isShrunk: false)) is { } trial ? (trial, 0) : null;
     }
 
-    private static void Write<T>(string path, T value, JsonTypeInfo<T> type) => Try(() =>
-    {
-        // Commands and tests of several labs may run at once.
-        string temporary = $"{path}.{Path.GetRandomFileName()}";
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllBytes(temporary, JsonSerializer.SerializeToUtf8Bytes(value, type));
-        File.Move(temporary, path, overwrite: true);
-    });
+    private static void Write<T>(string path, T value, JsonTypeInfo<T> type) =>
+        Try(() => WholeFile.Write(path, JsonSerializer.Serialize(value, type)));
 
     private static void Try(Action use)
     {
