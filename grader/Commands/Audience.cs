@@ -22,7 +22,7 @@ internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
             new SearchCommand(context).Make(),
             new ReplayCommand(context).Make(),
             new ShrinkCommand(context).Make(),
-            DebugCommand.Make(context),
+            new DebugCommand(context).Make(),
             new RunCommand(context).Make(),
             new HistoryCommand(context).Make(),
             new HuntCommand(context).Make(),

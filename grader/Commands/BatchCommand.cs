@@ -158,8 +158,7 @@ internal sealed partial class BatchCommand(CommandContext context)
 
     private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice course, ClassImport import)
     {
-        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
-        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
+        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         // An earlier release may have read the same file as another secret.
         if (PathOf(parsed, _out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;

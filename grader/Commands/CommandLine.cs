@@ -31,17 +31,13 @@ internal static class CommandLine
                 ProcessTerminationTimeout = null,
             });
         }
-        catch (InputException error)
+        catch (Exception error) when (error is InputException or LabException)
         {
             return Fail(error.Message, ExitStatus.WrongInput);
         }
         catch (OperationCanceledException)
         {
             return Fail("interrupted", ExitStatus.Interrupted);
-        }
-        catch (LabException error)
-        {
-            return Fail(error.Message, ExitStatus.WrongInput);
         }
         catch (GraderException error)
         {

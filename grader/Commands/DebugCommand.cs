@@ -6,45 +6,38 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary><c>labs debug</c>: says which trial a debugger runs, chooses an event to stop at, and builds the program to debug.</summary>
-internal static class DebugCommand
+internal sealed class DebugCommand(CommandContext context)
+    : LabsCommand(context, "debug", "Says which trial your debugger runs, and lets it stop at an event of the picture.")
 {
-    public static Command Make(CommandContext context)
-    {
-        var stop = Inputs.Count(
-            "--event", "Stop before the event with this number in the last picture; 0 for no stop", int.MaxValue, min: 0);
-        var build = new Option<bool>("--build")
-        {
-            Description = "Build .labs/debug/trial.dll, which runs the trial; F5 in VS Code does this",
-        };
-        var command = new Command("debug", "Says which trial your debugger runs, and lets it stop at an event of the picture.")
-        {
-            stop, build,
-        };
-        command.SetAction(parsed => Run(LabCatalog.Find(context), parsed.GetValue(stop), parsed.GetValue(build), context));
-        return command;
-    }
+    private readonly Option<int?> _event = Inputs.Count(
+        "--event", "Stop before the event with this number in the last picture; 0 for no stop", int.MaxValue, min: 0);
 
-    private static int Run(LabCatalog catalog, int? number, bool builds, CommandContext context)
+    private readonly Option<bool> _build = Inputs.Flag(
+        "--build", "Build .labs/debug/trial.dll, which runs the trial; F5 in VS Code does this");
+
+    protected override Symbol[] Symbols => [_event, _build];
+
+    protected override int Run(ParseResult parsed)
     {
-        var shown = new ShownTrials(catalog.Root);
+        var shown = new ShownTrials(Catalog.Root);
         var last = shown.Last() ?? throw new InputException(
             $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
-        if (number is { } chosen) shown.StartWith(last, Check(last, chosen));
+        if (parsed.GetValue(_event) is { } chosen) shown.StartWith(last, Check(last, chosen));
         var (trial, stop) = shown.ToDebug(last.Lab, last.Scenario) ?? (last, 0);
-        context.Print($"The debugger runs {trial.Describe()}.");
-        if (trial.Picture is { } picture) context.Print($"  picture  {SourcePaths.FromHere(catalog, picture)}");
+        Context.Print($"The debugger runs {trial.Describe()}.");
+        if (trial.Picture is { } picture) Context.Print($"  picture  {SourcePaths.FromHere(Catalog, picture)}");
         if (trial.StopBefore(stop) is { } point)
-            context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
-        string tests = $"labs/{catalog.Require(trial.Lab)}/{(trial.IsMine ? MyTests.Folder : "tests")}";
-        if (!builds)
+            Context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
+        string tests = $"labs/{Catalog.Require(trial.Lab)}/{(trial.IsMine ? MyTests.Folder : "tests")}";
+        if (!parsed.GetValue(_build))
         {
-            context.Print($"  next     press F5 in VS Code; in Visual Studio or Rider, debug the test {trial.Scenario} of {tests}");
+            Context.Print($"  next     press F5 in VS Code; in Visual Studio or Rider, debug the test {trial.Scenario} of {tests}");
             return ExitStatus.Passed;
         }
 
-        if (catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
-        context.Print($"Building {tests} ...");
-        return Dotnet.Run(catalog.Root, "build", tests, "-t:BuildForDebugger") is { } errors
+        if (Catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
+        Context.Print($"Building {tests} ...");
+        return Dotnet.Run(Catalog.Root, "build", tests, "-t:BuildForDebugger") is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;
     }

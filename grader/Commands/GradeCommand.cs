@@ -117,8 +117,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);
         string? all = shard is null ? null : Shard.HashOf(scenarios, parsed.GetValue(_trials));
         scenarios = shard?.Of(scenarios) ?? scenarios;
-        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name);
-        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
+        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         if (check is not null && secret is not null)
             secret = secret.For(check.BaseSeed) ?? throw new InputException("the result was graded with the seeds of another secret");
         ulong baseSeed = secret?.SetId ?? check?.BaseSeed ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name);

@@ -75,10 +75,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var lab = suite.Suite.Lab;
         var path = PathOf(parsed, _out) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
-        var secret = SeedSecret.Read(
-            PathOf(parsed, _seedSecret) ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets"),
-            lab.Name);
-        SeedSecret.WarnIfReadable(PathOf(parsed, _seedSecret), Context.Error);
+        var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), seed: null, lab.Name, Context.Error)
+            ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets");
         var results = new ResultsFolder(path);
         var import = Import(parsed, download, results, course, lab);
         var quiz = new ClassQuiz
@@ -124,8 +122,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
 
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
-        var settings = _classOptions.Read(
-            parsed, Context, PathOf(parsed, _gradeFile) is { } file ? [file] : []);
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile) is { } file ? [file] : []);
         settings = settings.For(course.Catalog, lab, course.WithReference) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }

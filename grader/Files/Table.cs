@@ -1,5 +1,4 @@
 using System.Text;
-using Labs.Reporting;
 
 namespace Labs.Grader.Files;
 
@@ -20,17 +19,8 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The file's text and encoding; null for a workbook.</summary>
     public DecodedText? Source { get; init; }
 
-    /// <summary>The same rows, in a form that can be changed and written again; null for a workbook.</summary>
-    public CsvTable? Csv { get; init; }
-
     /// <summary>The character between two cells; a comma for a workbook.</summary>
     public char Separator { get; init; } = ',';
-
-    /// <summary>Excel's line 'sep=;' with its line end, if the file begins with one.</summary>
-    public string SeparatorLine { get; init; } = "";
-
-    /// <summary>The sheet's name; null for a text file.</summary>
-    public string? Sheet { get; init; }
 
     /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
@@ -46,9 +36,6 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>Reads a table from memory, like <see cref="Read"/>.</summary>
     public static Table Parse(string name, byte[] content, Encoding? encoding = null, string? sheet = null) =>
         Workbook.IsWorkbook(content) ? Workbook.Read(name, content, sheet) : TextTable.Read(name, content, encoding);
-
-    /// <summary>Encodes the text of a table as this file was encoded. For a workbook that is UTF-8, marked so that Excel knows.</summary>
-    public byte[] Encode(string text) => Source?.Encode(SeparatorLine + text) ?? Encoding.UTF8.GetBytes("\uFEFF" + text);
 
     /// <summary>Refuses a table that is too large, before its cells are in memory.</summary>
     /// <exception cref="InputException">The table is too large.</exception>

@@ -110,7 +110,4 @@ internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark,
 
     /// <summary>The encoding's name, and whether it is a guess.</summary>
     public string Description => IsCertain ? EncodingName : $"{EncodingName} (a guess)";
-
-    /// <summary>Encodes another text in the same way.</summary>
-    public byte[] Encode(string text) => Encoding.GetBytes(HasMark ? "\uFEFF" + text : text);
 }

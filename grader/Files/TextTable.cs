@@ -38,9 +38,7 @@ internal static class TextTable
             return new Table([.. Enumerable.Range(0, csv.Count).Select(row => new TableRow(csv.Line(row), csv.Row(row)))], form)
             {
                 Source = source,
-                Csv = csv,
                 Separator = separator,
-                SeparatorLine = line,
             };
         }
         catch (FormatException error)

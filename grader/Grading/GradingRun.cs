@@ -35,10 +35,7 @@ internal sealed class GradingRun : IDisposable
     /// <summary>The number of trials, including repetitions.</summary>
     public int Trials => _queue.Orders.Count + _queue.Orders.Count(RepeatCheck.IsDue);
 
-    /// <summary>Whether all trials were run.</summary>
-    public bool IsComplete { get; private set; }
-
-    /// <summary>The result so far; the final grade if <see cref="IsComplete"/>.</summary>
+    /// <summary>The result so far. After <see cref="Run"/> has returned, it is the final grade.</summary>
     public LabResult Result => new()
     {
         Lab = _request.Suite.Suite.Lab.Name,
@@ -81,7 +78,6 @@ internal sealed class GradingRun : IDisposable
         }
 
         _watch.Stop();
-        IsComplete = true;
     }
 
     /// <summary>Ends the workers, or keeps them for the next command.</summary>

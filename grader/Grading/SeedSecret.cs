@@ -16,35 +16,26 @@ internal sealed class SeedSecret
     private readonly byte[] _file;
     private readonly string _lab;
 
-    private SeedSecret(byte[] secret, byte[] file, string lab)
-    {
-        _secret = secret;
-        _file = file;
-        _lab = lab;
-    }
+    private SeedSecret(byte[] secret, byte[] file, string lab) => (_secret, _file, _lab) = (secret, file, lab);
 
     /// <summary>The id of the set of seeds, which is equal for equal sets but reveals no seed.</summary>
     public ulong SetId => Draw($"labs-seed-set/1\n{_lab}");
 
-    /// <summary>Reads the secret that the command line names; returns null if it names none.</summary>
+    /// <summary>Reads the secret that the command line names, and warns if the sandbox can't hide it from submissions.</summary>
     /// <param name="path">The secret's file; null for none.</param>
     /// <param name="seed">The seed on the command line; null for none.</param>
     /// <param name="lab">The lab's name.</param>
+    /// <param name="errors">The writer for the warning.</param>
+    /// <returns>The secret; null if there is no file.</returns>
     /// <exception cref="InputException">A seed is given as well, or the file can't be read, or is not a secret.</exception>
-    public static SeedSecret? Choose(UserPath? path, ulong? seed, string lab)
+    public static SeedSecret? Choose(UserPath? path, ulong? seed, string lab, TextWriter errors)
     {
         if (path is null) return null;
         if (seed is not null) throw new InputException("--seed and --seed-secret can't be combined; use one of them");
-        return Read(path, lab);
-    }
-
-    /// <summary>Warns if the sandbox can't hide a secret's file from submissions.</summary>
-    /// <param name="path">The secret's file; null for none.</param>
-    /// <param name="errors">The writer for the warning.</param>
-    public static void WarnIfReadable(UserPath? path, TextWriter errors)
-    {
-        if (path is not null && ProgramPaths.Covering(path) is { } folder)
+        var secret = Read(path, lab);
+        if (ProgramPaths.Covering(path) is { } folder)
             errors.WriteLine($"Warning: the sandbox can't hide the secret {path}, because submissions must be able to read {folder}. Move the secret out of that folder.");
+        return secret;
     }
 
     /// <summary>Reads a secret's file, and ignores white space around the secret.</summary>

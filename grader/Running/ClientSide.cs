@@ -118,10 +118,9 @@ internal sealed class ClientSide
         Report();
     }
 
-    private async Task EndAsync(Task<NodeFailure> failure) => End(await failure);
-
-    private void End(NodeFailure failure)
+    private async Task EndAsync(Task<NodeFailure> failing)
     {
+        var failure = await failing;
         ReportAll();
         _outbox.End(failure);
     }

@@ -6,29 +6,24 @@ namespace Labs.Grader.Running;
 
 /// <summary>Records the clients' operations during a load, and how long each fault stopped the service.</summary>
 /// <remarks>Recording starts with <see cref="Begin"/>. All members are thread-safe.</remarks>
-internal sealed class LoadRecord : IDisposable
+/// <param name="file">The history's file.</param>
+/// <param name="model">The service's legal behaviour.</param>
+/// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known.</param>
+internal sealed class LoadRecord(Stream file, ServiceModel model, Action<InjectedFault> recovered) : IDisposable
 {
     // A tick of the stopwatch is 1 ns on Linux and macOS, and usually 100 ns on Windows.
     private static readonly long NanosecondsPerTick = 1_000_000_000 / Stopwatch.Frequency;
 
     private readonly Lock _lock = new();
-    private readonly HistoryWriter _writer;
+    private readonly HistoryWriter _writer = new(file, model);
     private readonly List<float> _latencies = [];
     private readonly List<InjectedFault> _faults = [];
-    private readonly Action<InjectedFault> _recovered;
     private readonly List<MemberChange> _changes = [];
     private long _start;
     private TimeSpan _lastReturn;
     private int _answeredChanges;
     private int _answeredFaults;
     private bool _isClosed;
-
-    /// <summary>Creates an empty record.</summary>
-    /// <param name="file">The history's file.</param>
-    /// <param name="model">The service's legal behaviour.</param>
-    /// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known.</param>
-    public LoadRecord(Stream file, ServiceModel model, Action<InjectedFault> recovered) =>
-        (_writer, _recovered) = (new HistoryWriter(file, model), recovered);
 
     /// <summary>The time since the load began; zero before.</summary>
     public TimeSpan Elapsed => _start == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(_start);
@@ -178,7 +173,7 @@ internal sealed class LoadRecord : IDisposable
         {
             var fault = _faults[_answeredFaults];
             fault.Outage = returned - fault.At;
-            _recovered(fault);
+            recovered(fault);
         }
     }
 }

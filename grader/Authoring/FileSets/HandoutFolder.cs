@@ -16,14 +16,11 @@ internal static class HandoutFolder
         Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Writes the files into a folder.</summary>
-    /// <exception cref="InputException">The folder contains other files, or can't be written.</exception>
-    public static void Write(UserPath folder, IReadOnlyList<SourceFile> files) => Write(folder, files, isAlone: true);
-
-    /// <summary>Writes the files into a folder that may contain others.</summary>
-    /// <exception cref="InputException">The folder can't be written.</exception>
-    public static void Add(UserPath folder, IReadOnlyList<SourceFile> files) => Write(folder, files, isAlone: false);
-
-    private static void Write(UserPath folder, IReadOnlyList<SourceFile> files, bool isAlone)
+    /// <param name="folder">The folder.</param>
+    /// <param name="files">The files.</param>
+    /// <param name="isAlone">Whether to refuse a folder that contains other files.</param>
+    /// <exception cref="InputException">The folder is refused, or can't be written.</exception>
+    public static void Write(UserPath folder, IReadOnlyList<SourceFile> files, bool isAlone = true)
     {
         InputException.OnFileError($"{folder} can't be written", () =>
         {

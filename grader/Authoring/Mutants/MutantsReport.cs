@@ -47,15 +47,12 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     /// <summary>Shows the progress.</summary>
     /// <param name="trials">The maximum number of trials.</param>
     /// <param name="run">The work.</param>
-    public void Watch(int trials, Action run)
+    public void Watch(int trials, Action run) => console.Watch(isQuiet, "Starting workers", trials, bar =>
     {
-        console.Watch(isQuiet, "Starting workers", trials, bar =>
-        {
-            _progress = bar;
-            run();
-            _progress = null;
-        });
-    }
+        _progress = bar;
+        run();
+        _progress = null;
+    });
 
     /// <summary>Prints the matrix, with a row for each mutant and a sign for each scenario.</summary>
     /// <remarks>For a single mutant, it lists the scenarios that detected it.</remarks>

@@ -29,6 +29,6 @@ internal static class NewCourse
             throw new InputException($"a course can't be created here, because it would overwrite {other.Path}; {Fix}");
         OutputFile.CreateFolder(Path.Combine(folder, Solutions));
         // The solution file marks a repository, so it comes last.
-        HandoutFolder.Add(folder, [.. files, SolutionFile.Of([])]);
+        HandoutFolder.Write(folder, [.. files, SolutionFile.Of([])], isAlone: false);
     }
 }

@@ -80,10 +80,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         {
             byte[] key = KeyOf(job);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
-            // The file appears at once. What a killed command leaves is deleted like any old file.
-            string part = PathOf(RandomNumberGenerator.GetBytes(8));
-            File.WriteAllBytes(part, [.. HMACSHA256.HashData(key, content), .. content]);
-            File.Move(part, PathOf(key), overwrite: true);
+            // With this extension, what a killed command leaves is deleted like any old file.
+            byte[] signed = [.. HMACSHA256.HashData(key, content), .. content];
+            OutputFile.Replace(PathOf(key), file => file.Write(signed), $".{Path.GetRandomFileName()}{Extension}");
             Trim();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

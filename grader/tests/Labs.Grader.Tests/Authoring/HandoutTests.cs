@@ -206,7 +206,7 @@ public sealed class HandoutTests
         var course = Copy("leak");
         string skeleton = _files.Keys.First(path => Regex.IsMatch(path, @"^labs/kv-server/src/.+\.cs$"));
         string solved = string.Join('\n', Enumerable.Range(0, 6).Select(i => $"        var secret{i} = ComputeTheSolution(number: {i});"));
-        HandoutFolder.Add(course.Root, [SourceFile.OfText("solutions-any/Solved.cs", solved)]);
+        HandoutFolder.Write(course.Root, [SourceFile.OfText("solutions-any/Solved.cs", solved)], isAlone: false);
 
         Assert.That(new CourseFiles(course).Of(["kv-server"]), Is.Not.Empty);
         File.AppendAllText(Path.Combine(course.Root, skeleton), solved);

@@ -67,7 +67,7 @@ public sealed class TextDecoderTests
         Assert.That(TextDecoder.Decode([.. "张三,李四,Müller,Jos"u8, 0xE9]).Text, Is.EqualTo("张三,李四,Müller,Jos\uFFFD"));
 
     [Test]
-    public void A_marked_text_is_read_back_and_encoded_to_the_same_bytes()
+    public void A_marked_text_is_read_back()
     {
         var texts = Gen.OneOf("a", "\n", "ü", "张", "😀").Array.Select(string.Concat);
         var encodings = Gen.OneOf("utf-8", "utf-16", "utf-16be", "utf-32", "utf-32be").Select(Encodings.Named);
@@ -78,8 +78,7 @@ public sealed class TextDecoderTests
 
             var read = TextDecoder.Decode(content, Encoding.Latin1);
 
-            Assert.That((read.Text, read.IsCertain), Is.EqualTo((text, true)));
-            Assert.That(read.Encode(text), Is.EqualTo(content));
+            Assert.That((read.Text, read.IsCertain, read.HasMark), Is.EqualTo((text, true, true)));
         });
     }
 
