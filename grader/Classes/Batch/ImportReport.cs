@@ -54,7 +54,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
             .. Questions.Take(CasesMax).GroupBy(one => one.Fix)
                 .SelectMany(same => same.Select(one => $"  {one.Problem}.").Append($"    To decide, {same.Key}.")),
             .. Questions.Skip(CasesMax).Take(1).Select(_ => $"  And {Questions.Count - CasesMax:N0} more."),
-            .. rules.PossibleAuthors(),
+            .. rules.PossibleAuthors(rows),
             folder is null
                 ? $"With --out DIR, that folder gets the file {Decisions.FileName}, with a row for each decision."
                 : $"Decisions go into the column 'student' of {Path.Combine(folder, Decisions.FileName)}. Then repeat the command, with --resume if it has graded.",

@@ -36,12 +36,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")));
 
-        // The gradebook puts an apostrophe before a text that looks like a formula.
-        string Cell(string name)
-        {
-            string cell = PlainText.Line(columns.Cell(row, name));
-            return cell is ['\'', '=' or '+' or '-' or '@', ..] ? cell[1..] : cell;
-        }
+        string Cell(string name) => PlainText.Line(columns.Text(row, name));
 
         decimal Number(string text) => PointsText.Read(text) is >= 0 and var number
             ? number

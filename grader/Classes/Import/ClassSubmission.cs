@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>All that one student or group has handed in.</summary>
@@ -7,7 +9,7 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Can
 {
     /// <summary>Makes a submission that is one folder or archive.</summary>
     public ClassSubmission(string name, UserPath path)
-        : this(name, [new Candidate(name, path)])
+        : this(name, [new Candidate(name, path, new Inspection())])
     {
     }
 
@@ -31,13 +33,24 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Can
 
     /// <summary>Whether the submission has nothing but the skeleton.</summary>
     public bool IsUnchanged => Candidates.All(candidate => candidate.IsUnchanged);
+
+    /// <summary>Whether the submission may have work, which it hasn't if it is the skeleton or has no sources.</summary>
+    public bool MayHaveWork => !IsUnchanged && !First.IsEmpty;
 }
 
 /// <summary>A version of a submission that may count: one folder with sources, in one attempt.</summary>
-/// <param name="Label">The name for messages and decisions: the entry of the download, and the folder in it if it has several.</param>
-/// <param name="Path">The folder or archive to grade. It may be a copy, which exists only once the batch has begun.</param>
-internal sealed record Candidate(string Label, UserPath Path)
+internal sealed record Candidate : Inspection
 {
+    /// <summary>Makes a version with what was found when it was opened.</summary>
+    public Candidate(string label, UserPath path, Inspection found)
+        : base(found) => (Label, Path) = (label, path);
+
+    /// <summary>The name for messages and decisions: the entry of the download, and the folder in it if it has several.</summary>
+    public string Label { get; }
+
+    /// <summary>The folder or archive to grade. It may be a copy, which exists only once the batch has begun.</summary>
+    public UserPath Path { get; }
+
     /// <summary>The number of later attempts.</summary>
     public int Age { get; init; }
 
@@ -53,6 +66,9 @@ internal sealed record Candidate(string Label, UserPath Path)
     /// <summary>The time of the attempt, if the download has it.</summary>
     public Moment? At { get; init; }
 
+    /// <summary>The time in the platform's receipt; null if there is none.</summary>
+    public Moment? ReceiptAt { get; init; }
+
     /// <summary>The time as the download has it, if it can't be read; null for most.</summary>
     public string? UnreadTime { get; init; }
 
@@ -61,12 +77,25 @@ internal sealed record Candidate(string Label, UserPath Path)
 
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
+}
 
+/// <summary>The facts about a version of a submission that are known without compiling it.</summary>
+internal record Inspection
+{
     /// <summary>The reason why the sources can't be opened; null if they can.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>The hash of the sources, as in a result; empty if they were not read.</summary>
     public string Hash { get; init; } = "";
+
+    /// <summary>The names of the lab's files, without their folders.</summary>
+    public IReadOnlySet<string> FileNames { get; init; } = FrozenSet<string>.Empty;
+
+    /// <summary>Whether it is certain that there are no sources, so that a refusal hides none.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <summary>Whether the attempt has several folders with sources, which may be copies.</summary>
+    public bool HasSeveralFolders { get; init; }
 
     /// <summary>Whether all files are those of the skeleton.</summary>
     public bool IsUnchanged { get; init; }

@@ -11,6 +11,7 @@ namespace Labs.Grader.Classes;
 internal static class Clone
 {
     private const int BranchesMax = 200;
+    private const int CommitsMax = 200;
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
 
@@ -23,14 +24,15 @@ internal static class Clone
 
     /// <summary>Finds the current commit.</summary>
     /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
-    /// <param name="paths">The folders in it that are graded.</param>
+    /// <param name="paths">The folders in it that are graded; an empty path stands for all C# files.</param>
     public static CloneState HeadOf(string folder, IReadOnlyList<string> paths)
     {
         var scratch = Directory.CreateTempSubdirectory("labs-");
         try
         {
             string objects = CopyReferences(folder, scratch.FullName);
-            return StateOf([.. paths.Select(path => $":(literal){path}")], arguments => Git(arguments, scratch.FullName, objects));
+            string[] patterns = [.. paths.Select(path => path.Length == 0 ? "*.cs" : $":(literal){path}")];
+            return StateOf(patterns, arguments => Git(arguments, scratch.FullName, objects));
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -50,6 +52,9 @@ internal static class Clone
         if (File.Exists(own))
             own = Path.GetFullPath(Text(own).Replace("gitdir:", "", StringComparison.Ordinal).Trim(), Path.GetFullPath(folder));
         string shared = Path.GetFullPath(Text(Path.Combine(own, "commondir")).Trim(), own);
+        bool isReftable = Directory.Exists(Path.Combine(shared, "reftable"));
+        // The shared table has the commit of another worktree.
+        if (isReftable && File.Exists(Path.Combine(own, "commondir"))) throw new IOException();
         Directory.CreateDirectory(Path.Combine(scratch, "refs"));
         var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(shared, name))
             .Where(Directory.Exists)
@@ -62,7 +67,7 @@ internal static class Clone
             Path.Combine(scratch, "config"),
             "[core]\nrepositoryformatversion = 1\n[extensions]\n"
             + (settings.Contains("objectformat = sha256", StringComparison.OrdinalIgnoreCase) ? "objectformat = sha256\n" : "")
-            + (Directory.Exists(Path.Combine(shared, "reftable")) ? "refstorage = reftable\n" : ""));
+            + (isReftable ? "refstorage = reftable\n" : ""));
         return Path.Combine(shared, "objects");
     }
 
@@ -85,25 +90,29 @@ internal static class Clone
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
 
         // The repository has all labs, so the latest commit may be work on the next one.
-        var change = Log([commit, "--", .. paths]);
-        var at = (change ?? Log(["--no-walk", commit]))?.At ?? throw new IOException();
+        var changes = Log(CommitsMax, [commit, "--", .. paths]);
+        var at = (changes.Count > 0 ? changes : Log(1, ["--no-walk", commit])) is [var last, ..] ? last.At : throw new IOException();
+        var state = new CloneState(commit, at) { Earlier = [.. changes.Skip(1).Select(change => (change.Commit, change.At))] };
         var others = references.Where(branch => branch.Length == 2 && branch[0] != commit).DistinctBy(branch => branch[0]).Take(BranchesMax)
             .ToList();
-        string[] work = change is null ? [.. paths, "*.cs"] : paths;
-        var newest = others.Count == 0
-            ? null
-            : Log(["--ignore-missing", .. others.Select(branch => branch[0]), $"^{commit}", "--", .. work]);
+        string[] work = changes.Count == 0 ? [.. paths, "*.cs"] : paths;
+        var newest = others.Count == 0 ? [] : Log(1, ["--ignore-missing", .. others.Select(one => one[0]), $"^{commit}", "--", .. work]);
         // An older branch is usually one that was abandoned, or merged as a single commit.
-        if (newest is not var (tip, time) || (change is not null && time < at)) return new CloneState(commit, at);
+        if (newest is not [var (tip, _, time)] || (changes.Count > 0 && time < at)) return state;
         string name = PlainText.Line(others.Find(branch => branch[0] == tip)?[1].Split('/', 3)[^1] ?? tip, most: 100);
-        return new CloneState(commit, at) { Note = $"The branch {name} has later work on this lab, from {Moment.Write(time)}, which is not graded." };
+        return state with
+        {
+            LaterBranch = name,
+            Note = $"The branch {name} has later work on this lab, from {Moment.Write(time)}, which is not graded.",
+        };
 
-        // Returns the first commit's date, and the argument from which git reached it.
-        (string Tip, DateTimeOffset At)? Log(string[] arguments) =>
-            git(["log", "-1", "--no-show-signature", "--format=%S %cI", .. arguments]) is [[var from, var date]]
-            && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out var parsed)
-                ? (from, parsed)
-                : null;
+        // Returns the newest commits, each with the argument from which git reached it.
+        List<(string Tip, string Commit, DateTimeOffset At)> Log(int count, string[] arguments) =>
+        [
+            .. git(["log", $"-{count}", "--no-show-signature", "--abbrev=12", "--format=%S %h %cI", .. arguments])
+                .TakeWhile(line => line is [_, _, var date] && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out _))
+                .Select(line => (line[0], line[1], DateTimeOffset.Parse(line[2], CultureInfo.InvariantCulture))),
+        ];
     }
 
     // Returns the words of each line.
@@ -132,6 +141,12 @@ internal static class Clone
 /// <param name="At">The date of the last change to the labs; null if it is unknown.</param>
 internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 {
+    /// <summary>The earlier changes to the labs, the latest first.</summary>
+    public IReadOnlyList<(string Commit, DateTimeOffset At)> Earlier { get; init; } = [];
+
+    /// <summary>The branch that has later work on the labs; null for most clones.</summary>
+    public string? LaterBranch { get; init; }
+
     /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
     public string? Note { get; init; }
 }

@@ -8,6 +8,8 @@ namespace Labs.Grader.Classes;
 internal sealed class CourseRules
 {
     private const int LateDaysMax = 60;
+    private const string Replace = $"replace its files in the download, or set its score in {AdjustmentFile.Name}";
+    private const string CheckOut = $"check out the branch that counts, or set its score in {AdjustmentFile.Name}";
 
     private readonly bool _haveTimes;
     private readonly ILookup<string?, Recipient> _recipients;
@@ -17,8 +19,9 @@ internal sealed class CourseRules
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
         (Authorship, Deadline) = (authorship, deadline);
-        _haveTimes =
-            authorship.Submissions.Count(one => one.First is { At: not null } or { Git: not null }) * 2 > authorship.Submissions.Count;
+        int timed = authorship.Submissions.Count(one =>
+            one.First is { At: not null } or { Git: not null } || authorship.Of(one).Any(author => author.ListedTime() is not null));
+        _haveTimes = timed * 2 > authorship.Submissions.Count;
         _recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None).ToLookup(one => one.Submission?.Name);
     }
 
@@ -61,14 +64,18 @@ internal sealed class CourseRules
         var result = stored is null ? null : Rubric.Apply(stored);
         var authors = Authorship.Of(submission);
         var lateness = new Lateness(counted, authors, Deadline, result?.HandedInAt);
-        question ??= QuestionOn(submission, counted, result is { Score: 0 } || counted.IsUnchanged ? null : lateness.Doubt(_haveTimes));
+        question ??= counted.Refusal is { } refusal
+            ? new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Replace, [])
+            : result is { Score: 0 } || counted.IsUnchanged ? WorkElsewhere(submission, counted)
+            : lateness.Question(submission.Name, _haveTimes) ?? EarlierCommit(submission, counted, lateness);
         var recipients = _recipients[submission.Name].ToList();
-        bool isSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.Adjustments.Any(one => one.IsOverride));
+        bool isSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
         return new GradedSubmission(submission, result)
         {
             Counted = counted,
             Authors = authors,
             HandedInAt = lateness.At,
+            Time = lateness.Time,
             DaysLate = lateness.Days,
             Score = lateness.ScoreOf(result?.Score ?? 0),
             Grades = [.. recipients.Select(GradeOf)],
@@ -96,8 +103,8 @@ internal sealed class CourseRules
     public IReadOnlyList<Grade> Others(int maxScore) =>
     [
         .. from one in _recipients[null]
-           let score = Adjustment.Apply(one is { Case: null, Adjustments.Count: > 0 } ? 0 : null, one.Adjustments)
            let isOpen = one.Case is not null || Authorship.MayHaveWork
+           let score = Adjustment.Apply(!isOpen && one.Adjustments.Count > 0 ? 0 : null, one.Adjustments)
            select new Grade(
                one, score, maxScore, score is not null ? GradeState.Graded : isOpen ? GradeState.Unresolved : GradeState.NoSubmission),
     ];
@@ -105,14 +112,15 @@ internal sealed class CourseRules
     /// <summary>Lists all that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        .. Authorship.Unresolved.Select(OpenQuestion.Of),
+        .. Authorship.Unresolved.Where(one => !IsSettled(one)).Select(OpenQuestion.Of),
         .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author),
     ];
 
     /// <summary>Names the students who may be the unknown author of a submission, in at most one sentence.</summary>
-    public IEnumerable<string> PossibleAuthors() => NameList.Note(
-        "These students have no submission, but an unresolved one may be theirs",
-        Authorship.MayHaveWork ? Authorship.WithoutSubmission.Select(member => member.Label) : []);
+    public IEnumerable<string> PossibleAuthors(IEnumerable<GradedSubmission> rows) => NameList.Note(
+        "These students have no points, but an unresolved submission may be theirs",
+        rows.Where(row => row.Hold?.Kind == QuestionKind.Author).SelectMany(row => row.Authors)
+            .Concat(Authorship.MayHaveWork ? Authorship.WithoutSubmission : []).Select(member => member.Label));
 
     /// <summary>Lists the submissions whose time is unknown, so that the deadline can't be applied; in at most one sentence.</summary>
     public IEnumerable<string> WithoutTime(IReadOnlyList<GradedSubmission> graded) =>
@@ -126,16 +134,32 @@ internal sealed class CourseRules
         Deadline is not null && row is { Result: null or { Score: > 0 }, HandedInAt: null, Counted: { IsLate: null, Refusal: null } }
         && row.Hold?.Kind != QuestionKind.Time;
 
-    private static OpenQuestion? QuestionOn(ClassSubmission submission, Candidate counted, string? timeDoubt)
-    {
-        if (counted.Refusal is { } refusal)
-        {
-            const string Fix = $"replace its files in the download, or set its score in {AdjustmentFile.Name}";
-            return new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Fix, []);
-        }
+    // A case that holds back no submission is only about the scores of its students.
+    private bool IsSettled(UnresolvedCase open) =>
+        open.Submissions.All(submission => Authorship.CaseOf(submission) is null)
+        && _recipients[null].All(recipient => !ReferenceEquals(recipient.Case, open) || recipient.IsSet);
 
-        return timeDoubt is null
-            ? null
-            : new OpenQuestion(QuestionKind.Time, $"{submission.Name} {timeDoubt}", $"write its time in the column 'submitted' of {Decisions.FileName}", [submission.Name]);
+    // No points is a final score only if the student's work can't be anywhere else.
+    private OpenQuestion? WorkElsewhere(ClassSubmission submission, Candidate counted)
+    {
+        string zero = $"{submission.Name} gets no points, but";
+        if (counted.Git?.Value.LaterBranch is { } branch)
+            return new(QuestionKind.Version, $"{zero} its branch {branch} has later work", CheckOut, []);
+        if (Authorship.OtherWorkOf(submission) is not { } other) return null;
+        string problem = $"{zero} {other.Name} may be from the same student";
+        return Authorship.CaseOf(other) is { } open
+            ? new(QuestionKind.Author, problem, open.Fix, [])
+            : new(QuestionKind.Version, problem, Authorship.Choose, [submission.Name, other.Name]);
     }
+
+    // A clone's commits are its attempts.
+    private OpenQuestion? EarlierCommit(ClassSubmission submission, Candidate counted, Lateness lateness) =>
+        Attempts != AttemptPolicy.Latest && lateness.Left == 0 && counted is { DecidedAt: null, Git: { } git }
+        && git.Value.Earlier.FirstOrDefault(one => lateness.LeavesPoints(one.At)) is ({ } commit, var at)
+            ? new(
+                QuestionKind.Version,
+                $"{submission.Name} is too late for any points, but its commit {commit} of {Moment.Write(at)} is not",
+                "check out the commit that counts; or add --attempts latest",
+                [])
+            : null;
 }

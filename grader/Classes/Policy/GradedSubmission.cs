@@ -16,6 +16,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The time of the submission; null if unknown.</summary>
     public DateTimeOffset? HandedInAt { get; init; }
 
+    /// <inheritdoc cref="Lateness.Time"/>
+    public Moment? Time { get; init; }
+
     /// <summary>The number of late days.</summary>
     public int DaysLate { get; init; }
 

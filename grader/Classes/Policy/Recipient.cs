@@ -12,6 +12,9 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
     /// <summary>The instructor's changes of the student's score.</summary>
     public IReadOnlyList<Adjustment> Adjustments { get; init; } = [];
 
+    /// <summary>Whether the instructor has set the score, so that no question matters for it.</summary>
+    public bool IsSet => Adjustments.Any(one => one.IsOverride);
+
     /// <summary>The name, for display.</summary>
     public string Name => Member?.Name ?? (Person.Name.Length > 0 ? Person.Name : Submission?.Name ?? "");
 

@@ -49,7 +49,7 @@ internal static class Standing
     /// <summary>Names the cause of a final score that is 0 or missing; null for any other.</summary>
     public static string? CauseOf(Grade grade, GradedSubmission? graded) => grade.Score > 0 ? null
         : grade.Score is not null && grade.Recipient.Adjustments.Count > 0 ? "0 points, after an adjustment"
-        : graded is null ? grade.Recipient.Case is null ? "No submission" : "No final score, unresolved"
+        : graded is null ? grade.State == GradeState.NoSubmission ? "No submission" : "No final score, unresolved"
         : grade.Score is null ? $"No final score, {(graded.Hold is { Kind: not QuestionKind.Content } ? "unresolved" : StateOf(graded).Name)}"
         : graded.Result?.Score > 0 ? "0 points, too late"
         : $"0 points, {(StateOf(graded).Name is { Length: > 0 } name ? name : "fails in every scenario")}";

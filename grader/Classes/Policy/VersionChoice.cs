@@ -10,9 +10,6 @@ namespace Labs.Grader.Classes;
 /// <param name="resultOf">Returns the result of a version; null if it is not graded yet.</param>
 internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Lateness> latenessOf, Func<Candidate, LabResult?> resultOf)
 {
-    // Any penalty leaves something of this score, unless it leaves nothing of any.
-    private const int AnyScore = 1_000_000;
-
     /// <summary>Chooses a version.</summary>
     /// <returns>The version, and the question if another one should perhaps count.</returns>
     public (Candidate Counted, OpenQuestion? Question) Of(ClassSubmission submission)
@@ -45,21 +42,21 @@ internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Latene
     {
         if (first.IsTied && other.IsTied) return Points(first) is null || Points(other) != Points(first);
         if (first.Refusal is not null || Points(first) == 0)
-            return other.Refusal is not null ? Ceiling(other, AnyScore) > 0 : Points(other) != 0;
+            return other.Refusal is not null ? latenessOf(other).Left > 0 : Points(other) != 0;
         // The same sources can only lose by being handed in again.
-        if (other.Age != first.Age)
-            return other.Hash.Length > 0 && other.Hash == first.Hash && Ceiling(other, AnyScore) > Ceiling(first, AnyScore);
-        return other.Refusal is null && MayBeat(other, first) && Points(other) > Points(first);
+        if (other.Age != first.Age && other.Hash == first.Hash)
+            return other.Hash.Length > 0 && latenessOf(other).Left > latenessOf(first).Left;
+        // A later attempt that has only some of the files may be meant to correct them, and not to replace all.
+        bool isRival = other.Age == first.Age || first.FileNames.IsProperSubsetOf(other.FileNames);
+        return isRival && other.Refusal is null && MayBeat(other, first) && Points(other) > Points(first);
     }
 
-    private bool MayBeat(Candidate other, Candidate best) =>
-        Points(best) is { } points && Ceiling(other, resultOf(best)?.MaxScore ?? AnyScore) > points;
-
-    private decimal Ceiling(Candidate candidate, int maxScore) => latenessOf(candidate).ScoreOf(maxScore);
+    private bool MayBeat(Candidate other, Candidate best) => Points(best) is { } points
+        && (resultOf(best) is { } result ? latenessOf(other).ScoreOf(result.MaxScore) : latenessOf(other).Left) > points;
 
     // Null if they are not known yet.
     private decimal? Points(Candidate candidate) => candidate.Refusal is not null ? null
-        : candidate.IsUnchanged || Ceiling(candidate, AnyScore) == 0 ? 0
+        : candidate.IsUnchanged || latenessOf(candidate).Left == 0 ? 0
         : resultOf(candidate) is { } result ? latenessOf(candidate).ScoreOf(result.Score)
         : null;
 

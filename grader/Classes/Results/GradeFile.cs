@@ -79,7 +79,8 @@ internal sealed partial class GradeFile
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
                     .Select(one => $"{one.Key.Name} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
             .. NameList.Note(
-                $"{_sheet.Platform} takes no more than the maximum, so that was entered for", capped.Select(student => student.Name)),
+                $"{_sheet.Platform} accepts no score above the maximum, so these students got the maximum",
+                capped.Select(student => student.Name)),
             .. locks.Where(same => same.Key is not null)
                 .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Name))),
             .. NameList.Note(

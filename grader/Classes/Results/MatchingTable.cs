@@ -1,6 +1,5 @@
 using System.Text;
 using Labs.Reporting;
-using NodaTime;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
@@ -31,7 +30,7 @@ internal sealed class MatchingTable
                 from submission in import.Listing.Submissions
                 where authorship.Replaced.ContainsKey(submission.Name)
                 from entry in submission.Entries
-                select new MatchingRow(OfDownload, entry, Outcome.Replaced) { Note = $"{Decisions.FileName} says that {authorship.Replaced[submission.Name]} counts" });
+                select new MatchingRow(OfDownload, entry, Outcome.Replaced) { Note = authorship.Replaced[submission.Name] });
         var others = import.Listing.LeftOut.Select(entry => RowOf(OfDownload, entry));
         var claims = import.Submissions.SelectMany(authorship.ClaimsOf).ToDictionary(claim => claim.Member.Login);
         var waiting = authorship.Waiting.ToDictionary(one => one.Member.Login, one => one.Case);
@@ -116,10 +115,6 @@ internal sealed class MatchingTable
             graded.DaysLate > 0 ? $"{Count(graded.DaysLate, "day")} late" : null,
             counted.Git?.Value.Note,
         ];
-        // A time is shown as it was written, with or without a zone.
-        var time = graded.Authors.Select(member => member.HandedInAt).Prepend(counted.DecidedAt).Append(counted.At)
-            .FirstOrDefault(
-                at => graded.HandedInAt is { } instant && at?.In(DateTimeZone.ForOffset(Offset.FromTimeSpan(instant.Offset))) == instant);
         return new MatchingRow(OfDownload, "", graded.Hold is null ? Outcome.Graded : Outcome.Unresolved)
         {
             Submission = submission.Name,
@@ -127,7 +122,7 @@ internal sealed class MatchingTable
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
             By = claims.MinBy(claim => claim.Kind)?.By ?? "",
-            Time = time?.ToString() ?? (graded.HandedInAt is { } at ? Moment.Write(at) : counted.IsLate switch { true => "late", false => "on time", null => "" }),
+            Time = graded.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
             Note = string.Join("; ", notes.OfType<string>()),
         };
     }

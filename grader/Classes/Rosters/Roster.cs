@@ -37,6 +37,11 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Whether a text is the id or the name of a student, or the name of a group.</summary>
     public bool Knows(string text) => members.Count > 0 && (Index.Find(Person.Called(text)).Rows.Count > 0 || Group(text).Count > 0);
 
+    /// <summary>Whether a name is that of a section, or of a group that doesn't sound like a team.</summary>
+    public bool IsSection(string name) => Group(name) is [var first, ..]
+        ? RosterWords.IsNoTeam(first.Group)
+        : Names.Slug(name) is { Length: > 0 } slug && members.Any(member => Names.Slug(member.Section) == slug);
+
     /// <summary>Whether a number is a student's number or login, and not one that a platform made up.</summary>
     public bool HasNumber(string number) =>
         Index.Find(Person.Called(number)).Rows.Any(member =>
@@ -89,10 +94,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     private RosterStudent Merged(RosterStudent member, RosterStudent row) => member with
     {
         Person = member.Person.With(row.Person),
-        HandedInAt = member.HandedInAt ?? row.HandedInAt,
         Extensions = [.. member.Extensions, .. row.Extensions],
-        ExtensionDoubt = member.ExtensionDoubt ?? row.ExtensionDoubt,
-        UnreadTimes = [.. member.UnreadTimes, .. row.UnreadTimes],
+        OtherRows = [.. member.OtherRows, .. row.Rows()],
         Group = _groups.Count == 0 ? row.Group : member.Group,
     };
 

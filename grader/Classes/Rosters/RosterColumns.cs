@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>The header of a roster, and the meaning of its columns.</summary>
-internal sealed class RosterColumns
+internal sealed partial class RosterColumns
 {
     /// <summary>The most rows above the header.</summary>
     public const int TitleRowsMax = 50;
@@ -15,6 +16,7 @@ internal sealed class RosterColumns
 
     private readonly Dictionary<RosterField, int[]> _columns = [];
     private readonly string[] _headings;
+    private readonly int[] _spare;
     private readonly IReadOnlyDictionary<RosterField, string> _named;
 
     private RosterColumns(TableRow header, TableRow? below, IReadOnlyDictionary<RosterField, string> named, GradeSheet? sheet = null)
@@ -35,16 +37,18 @@ internal sealed class RosterColumns
         // A platform's file has its columns in the same places in all languages.
         foreach (var (field, column) in sheet?.Fields ?? [])
         {
-            if (column is { } index && !named.ContainsKey(field) && !Used.Contains(index) && (field == RosterField.Id || !Has(field)))
+            if (column is { } index && !named.ContainsKey(field) && !UsedNow().Contains(index) && (field == RosterField.Id || !Has(field)))
                 _columns[field] = [index, .. this[field]];
         }
 
         // In any language, Moodle's grading worksheet begins with the participants.
-        if (MoodleParticipant.NumberIn(below?[0].Trim() ?? "") is not null && !Used.Contains(0))
+        if (MoodleParticipant.NumberIn(below?[0].Trim() ?? "") is not null && !UsedNow().Contains(0))
             _columns[RosterField.Id] = [0, .. this[RosterField.Id]];
         // Beside 'Vorname', 'Name' is the family name.
         if (Has(RosterField.FirstName) && !Has(RosterField.LastName) && !named.ContainsKey(RosterField.Name))
             (_columns[RosterField.LastName], _columns[RosterField.Name]) = (this[RosterField.Name], []);
+        Used = UsedNow();
+        _spare = [.. Where(column => true).Except(Used).Except(sheet?.Assignments.Select(one => one.Index) ?? [])];
     }
 
     /// <summary>The row with the headings.</summary>
@@ -54,7 +58,7 @@ internal sealed class RosterColumns
     public GradeSheet? Sheet { get; }
 
     /// <summary>The columns that have a meaning, from left to right.</summary>
-    public IReadOnlyList<int> Used => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
+    public IReadOnlyList<int> Used { get; }
 
     /// <summary>The columns of a field, the preferred one first.</summary>
     public int[] this[RosterField field] => _columns[field];
@@ -99,8 +103,14 @@ internal sealed class RosterColumns
         _ => IdKind.Any,
     };
 
-    /// <summary>Lists the columns without a meaning that may still have a field, because no other column has it.</summary>
-    public int[] Spare(RosterField field) => _named.ContainsKey(field) || Has(field) ? [] : [.. Where(column => true).Except(Used)];
+    /// <summary>Lists the columns without a meaning that may still have a field; none if the instructor has named its column.</summary>
+    public int[] Spare(RosterField field) => _named.ContainsKey(field) ? [] : _spare;
+
+    /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
+    public Moment InZoneOf(int column, Moment time) =>
+        time.Zone is null && ZoneName().Match(Header[column]) is { Success: true } name && Moment.TryParse($"{time} {name}") is { } zoned
+            ? time with { Zone = zoned.Zone }
+            : time;
 
     /// <summary>Whether a row repeats the header.</summary>
     public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headings[column]);
@@ -117,6 +127,14 @@ internal sealed class RosterColumns
 
     /// <summary>Returns a column's heading in quotation marks.</summary>
     public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
+
+    [GeneratedRegex(
+        @"(?<![A-Za-z])(?i:UTC|GMT)( ?[+-][0-9:]+)?(?![A-Za-z])|[A-Z][a-z]+/[A-Z][A-Za-z_]+|(?<=\()[A-Z]{2,4}(?=\))",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex ZoneName();
+
+    private int[] UsedNow() => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
 
     private IEnumerable<int> Named(string heading) => Where(column => heading.Length > 0
         && (Names.Letters(heading) is { Length: > 0 } letters ? _headings[column] == letters : Header[column].Trim() == heading));

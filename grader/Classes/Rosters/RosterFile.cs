@@ -28,9 +28,8 @@ internal static class RosterFile
         RosterRow[] rows = [.. all.Where((_, i) => reasons[i] is null)];
         if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
         var order = Moment.OrderOf(rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]));
-        var (times, extensions) = SpareColumns(columns, rows);
-        var students =
-            rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.WithDoubts(row.Read(login, order), times, extensions)))
+        int[] sparse = SparseColumns(columns, rows);
+        var students = rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.Read(login, order, sparse)))
             .GroupBy(one => one.Member.Login, StringComparer.OrdinalIgnoreCase)
             .ToList();
         var merged = students.Select(same => (same.First().Line, Member: Merge(path, [.. same]))).ToList();
@@ -55,17 +54,11 @@ internal static class RosterFile
         bool HasIds(Table sheet) => sheet.Rows.Take(RosterColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options.Columns));
     }
 
-    // Only a few students have an extension. A gradebook's other columns have points, and the times of other things.
-    private static (int[] Times, int[] Extensions) SpareColumns(RosterColumns columns, RosterRow[] rows)
-    {
-        int[] extensions =
-        [
-            .. columns.Spare(RosterField.ExtraDays).Where(column => columns.Sheet?.Assignments.Any(one => one.Index == column) != true)
-                .Where(column => RosterWords.SuggestsExtension(columns.Header[column])
-                    || (columns.Sheet is null && rows.Count(row => row[column].Trim() is not ("" or "0" or "-")) * 2 <= rows.Length)),
-        ];
-        return (columns.Sheet is null ? columns.Spare(RosterField.Submitted) : [], extensions);
-    }
+    // Only a few students have an extension. A gradebook's other columns have points.
+    private static int[] SparseColumns(RosterColumns columns, RosterRow[] rows) =>
+        columns.Sheet is not null || columns.Has(RosterField.ExtraDays)
+            ? []
+            : [.. columns.Spare(RosterField.ExtraDays).Where(column => rows.Count(row => row.HasValue(column)) * 2 <= rows.Length)];
 
     private static void CheckIds(string path, IEnumerable<RosterRow> rows)
     {
@@ -106,6 +99,7 @@ internal static class RosterFile
             Extensions = Only("extensions", member => string.Join(" and ", member.Extensions)).Extensions,
             HandedInAt = Only("times", member => $"{member.HandedInAt}").HandedInAt,
             Section = string.Join(", ", rows.Select(row => row.Member.Section).Except([""])),
+            OtherRows = [.. rows.Skip(1).Select(row => row.Member)],
             Numbers = [.. rows.SelectMany(row => row.Member.Numbers).Distinct()],
             Person = rows.Select(row => row.Member.Person).Aggregate((one, other) => one.With(other)),
         };

@@ -12,6 +12,7 @@ namespace Labs.Grader.Classes;
 internal sealed partial class RosterRow(string path, TableRow row, RosterColumns columns)
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+    private const string InEnglish = "export the file in English";
 
     private static RosterField[] Ids => RosterColumns.Ids;
 
@@ -28,8 +29,9 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     /// <summary>The first cell of a field that is not empty.</summary>
     public string this[RosterField field] => All(field).FirstOrDefault("");
 
-    /// <summary>The cell in a column, as it was written.</summary>
-    public string this[int column] => row[column];
+    /// <summary>Whether the cell in a column has something else than a form of 'none'.</summary>
+    public bool HasValue(int column) =>
+        Names.Letters(Text(row[column])).Trim('0') is not ("" or "n" or "no" or "none" or "false" or "nein" or "keine" or "non" or "无");
 
     /// <summary>Says why the row is not a student's; null if it is.</summary>
     public LeftOut? WhyNot()
@@ -51,20 +53,24 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     /// <summary>Reads the student.</summary>
     /// <param name="login">The login, which no other student has.</param>
     /// <param name="order">The order of day and month in the file's dates.</param>
+    /// <param name="sparse">The unknown columns that are empty in most rows, and so may have extensions.</param>
     /// <exception cref="InputException">A cell is wrong or ambiguous.</exception>
-    public RosterStudent Read(string login, DateOrder order)
+    public RosterStudent Read(string login, DateOrder order, int[] sparse)
     {
         CheckShape();
         string name = FullName();
         // Many students have no name on GitHub, and the instructor's identifier for them is often a name.
         string shown = name.Length > 0 ? name : All(RosterField.Id).FirstOrDefault(id => id.Any(char.IsLetter), login);
-        string group = this[RosterField.Group];
-        return new RosterStudent(
-            login, shown, this[RosterField.Email], this[RosterField.Section], RosterWords.IsNoGroup(group) ? "" : group)
+        var time = Time(login, order);
+        return new RosterStudent(login, shown, this[RosterField.Email], this[RosterField.Section], Group())
         {
             Numbers = [.. All(RosterField.Number), .. All(RosterField.Id)],
             Extensions = Extensions(login, order),
-            HandedInAt = Time(login, order),
+            UnreadExtensions = [.. UnreadExtensions(sparse)],
+            HandedInAt = time,
+            UnreadTimes = time is null ? [.. UnreadTimes()] : [],
+            // In any language, a remark in Moodle's status with a number but no year says how late the work is.
+            LateMark = Statuses(skipped: 1).FirstOrDefault(part => !HasYear(part) && part.Any(char.IsAsciiDigit)),
             Place = Place,
             Person = new Person(name.Length > 0 || (shown.Contains(' ') && !shown.Any(char.IsDigit)) ? shown : "", IdsOf()),
         };
@@ -73,41 +79,63 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     /// <summary>Returns the name and the ids.</summary>
     public Person Person() => new(FullName(), IdsOf());
 
-    /// <summary>Adds what the row may say about the student's time or extension in cells that were not read.</summary>
-    /// <param name="student">The student.</param>
-    /// <param name="times">The unknown columns that may have times.</param>
-    /// <param name="extensions">The unknown columns that may have extensions.</param>
-    public RosterStudent WithDoubts(RosterStudent student, int[] times, int[] extensions)
-    {
-        var unread = times.Where(column => HasYear(row[column])).Select(column => (Column: column, At: Moment.TryParse(row[column])))
-            .Where(cell => cell.At is not null)
-            .Select(cell => new UnreadTime(cell.At, $"{Cell(cell.Column)}; if that is the time, add --roster-column submitted=HEADING, and if not, --roster-column submitted="));
-        if (student.HandedInAt is null && this[RosterField.Submitted].Length > 0)
-            unread = unread.Append(new UnreadTime(null, $"{Cell(columns[RosterField.Submitted][0])}, which can't be read; export the file in English"));
-        var doubts = extensions.Where(column => Extension.TryParse(row[column]) is not null)
-            .Select(column => $"{Cell(column)}; if that is an extension, add --roster-column 'extra days=HEADING', and if not, --roster-column 'extra days='")
-            .Concat(Statuses().Where(part => DateIn(part) is null).Select(part => $"{Place} has '{PlainText.Line(part)}', which can't be read; export the file in English"));
-        return student with { UnreadTimes = [.. unread], ExtensionDoubt = doubts.FirstOrDefault() };
-
-        string Cell(int column) => $"{Place} has '{Text(row[column])}' in the column {columns.Heading(column)}";
-    }
-
     /// <summary>Returns the login, or else the e-mail address up to the '@', or else a number.</summary>
     public string Login() => All(RosterField.Login).Concat(All(RosterField.Email).Select(email => email.Split('@')[0]))
         .Concat(All(RosterField.Number)).Concat(All(RosterField.Id)).First();
 
     private static bool HasYear(string text) => Year().IsMatch(text);
 
-    // Moodle's words before the date differ by language.
-    private static Moment? DateIn(string part) => Enumerable.Range(0, Math.Min(part.Length, 100))
-        .Where(start => start == 0 || part[start - 1] is ' ' or ':' or '：')
+    // The only date in Moodle's status is the end of an extension. The words before it differ by language. A date without any words is
+    // in another column, which was taken for the status.
+    private static Moment? DateIn(string part) => Moment.TryParse(part) is not null ? null : Enumerable.Range(1, Math.Min(part.Length, 100))
+        .Where(start => part[start - 1] is ' ' or ':' or '：')
         .Select(start => Moment.TryParse(part[start..]))
         .FirstOrDefault(date => date is not null);
 
-    // The only date in Moodle's status is the end of an extension.
-    private IEnumerable<string> Statuses() =>
-        (columns.Sheet?.StatusColumns ?? []).SelectMany(column => row[column].Split(" - ")).Select(part => part.Trim(' ', '-'))
-            .Where(HasYear);
+    private IEnumerable<string> Statuses(int skipped = 0) => (columns.Sheet?.StatusColumns ?? [])
+        .SelectMany(column => row[column].Split(" - ").Skip(skipped)).Select(part => Text(part.Trim(' ', '-')));
+
+    // A cell may list all groups of the student, as in 'Tuesday lab, Team 1'.
+    private string Group() => this[RosterField.Group] switch
+    {
+        var cell when cell.Length == 0 || RosterWords.IsNoGroup(cell) => "",
+        var cell => cell.Split(", ") is [_, _, ..] all && Array.FindAll(all, one => !RosterWords.IsNoTeam(one)) is [var team] ? team : cell,
+    };
+
+    private IEnumerable<UnreadCell<Moment>> UnreadTimes()
+    {
+        const string Fix = "add --roster-column submitted=HEADING if that is the time, and --roster-column submitted= if it isn't";
+        if (this[RosterField.Submitted].Length > 0)
+            return [new(null, $"{Describe(columns[RosterField.Submitted][0])}, which can't be read", InEnglish)];
+        if (columns.Sheet is MoodleSheet && columns.Has(RosterField.Submitted))
+            return [new(null, $"{Place} may be older than the submission", "export the worksheet again")];
+        // A gradebook's other columns have the times of other things.
+        return from column in columns.Sheet is null && !columns.Has(RosterField.Submitted) ? columns.Spare(RosterField.Submitted) : []
+               where HasYear(row[column])
+               let at = Moment.TryParse(row[column])
+               where at is not null || Clock().IsMatch(row[column])
+               select new UnreadCell<Moment>(at is null ? null : columns.InZoneOf(column, at), Describe(column), Fix);
+    }
+
+    private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse)
+    {
+        const string Fix = "write the extension in a column 'extension' of the roster; or add --roster-column 'extra days=HEADING' "
+            + "to read the column, or --roster-column 'extra days=' to ignore it";
+        foreach (int column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? []))
+        {
+            bool isNamed = RosterWords.SuggestsExtension(columns.Header[column]) || RosterWords.MentionsExtension(row[column]);
+            if ((isNamed || sparse.Contains(column)) && HasValue(column) && Extension.TryParse(row[column]) is var read
+                && (isNamed || read is not null))
+            {
+                yield return new(read, Describe(column), Fix);
+            }
+        }
+
+        foreach (string part in Statuses().Where(part => HasYear(part) && DateIn(part) is null))
+            yield return new(Extension.TryParse(part), $"{Place} has '{part}', which can't be read", InEnglish);
+    }
+
+    private string Describe(int column) => $"{Place} has '{Text(row[column])}' in the column {columns.Heading(column)}";
 
     private PersonId[] IdsOf() =>
     [
@@ -125,6 +153,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
 
     private string FullName() => (this[RosterField.Name], this[RosterField.FirstName], this[RosterField.LastName]) switch
     {
+        // Beside 'Surname', 'Name' may be only the given name.
+        ({ Length: > 0 } name, "", var family) when !name.Contains(family, StringComparison.OrdinalIgnoreCase) => $"{name} {family}",
         ({ Length: > 0 } name, _, _) => name,
         // A Chinese name has the family name first, and no space.
         (_, [>= '\u3400' and <= '\u9FFF', ..] given, [>= '\u3400' and <= '\u9FFF', ..] family) => family + given,
@@ -173,12 +203,14 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     private Extension[] Extensions(string login, DateOrder order)
     {
         string text = this[RosterField.ExtraDays];
-        var granted = Statuses().Select(DateIn).OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
+        var granted = Statuses().Where(HasYear).Select(DateIn).OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
         try
         {
-            return Names.Letters(text) is "" or "no" or "none" or "nein" or "keine" ? [.. granted]
-                : [.. granted.Append(Extension.Parse(text, columns.Header[columns[RosterField.ExtraDays][0]], order))
-                    .Where(one => one != new Extension(TimeSpan.Zero))];
+            if (!columns[RosterField.ExtraDays].Any(HasValue)) return [.. granted];
+            int column = columns[RosterField.ExtraDays][0];
+            var own = Extension.Parse(text, columns.Header[column], order);
+            if (own.Until is { } until) own = own with { Until = columns.InZoneOf(column, until) };
+            return own == new Extension(TimeSpan.Zero) ? [.. granted] : [.. granted, own];
         }
         catch (FormatException)
         {
@@ -192,7 +224,9 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     {
         try
         {
-            return this[RosterField.Submitted] is { Length: > 0 } time ? Moment.Parse(time, order) : null;
+            return this[RosterField.Submitted] is { Length: > 0 } time
+                ? columns.InZoneOf(columns[RosterField.Submitted][0], Moment.Parse(time, order))
+                : null;
         }
         catch (FormatException error)
         {
@@ -218,4 +252,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
 
     [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])|[0-9][./][0-9]{1,2}[./][0-9]{2}", Options, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Year();
+
+    [GeneratedRegex("[0-9][:h][0-9]{2}", Options, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Clock();
 }

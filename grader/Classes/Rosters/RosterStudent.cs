@@ -14,11 +14,17 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The student's extensions of the deadline, of which the longest counts.</summary>
     public IReadOnlyList<Extension> Extensions { get; init; } = [];
 
-    /// <summary>Why the student may have an extension that was not read, such as an unknown column; null for most.</summary>
-    public string? ExtensionDoubt { get; init; }
+    /// <summary>The cells that may have an extension, but were not read as that.</summary>
+    public IReadOnlyList<UnreadCell<Extension>> UnreadExtensions { get; init; } = [];
 
     /// <summary>The cells that may have the time of the submission, but were not read as that.</summary>
-    public IReadOnlyList<UnreadTime> UnreadTimes { get; init; } = [];
+    public IReadOnlyList<UnreadCell<Moment>> UnreadTimes { get; init; } = [];
+
+    /// <summary>The platform's words for how late the submission is; null if the row has none.</summary>
+    public string? LateMark { get; init; }
+
+    /// <summary>The other rows about the same student, such as that of a grade file.</summary>
+    public IReadOnlyList<RosterStudent> OtherRows { get; init; } = [];
 
     /// <summary>Why another row may be the same student, with the login of that row; null for most.</summary>
     public (string Login, string Doubt)? Twin { get; init; }
@@ -41,11 +47,20 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
         init;
     }
 
+    /// <summary>Lists this row and the other rows about the student.</summary>
+    public IEnumerable<RosterStudent> Rows() => OtherRows.Prepend(this);
+
+    /// <summary>Returns the time of the submission in the first row that has one; null if none has.</summary>
+    public Moment? ListedTime() => HandedInAt ?? OtherRows.Select(row => row.HandedInAt).FirstOrDefault(at => at is not null);
+
     /// <summary>The name with the login, which tells students of one name apart.</summary>
     public string Label => Name == Login ? Login : $"{Name} ({Login})";
 }
 
-/// <summary>A cell of a roster that may have the time of a submission.</summary>
-/// <param name="At">The time; null if it can't be read.</param>
-/// <param name="Doubt">What the cell has, as a clause.</param>
-internal sealed record UnreadTime(Moment? At, string Doubt);
+/// <summary>A cell of a roster that may have a time or an extension.</summary>
+/// <typeparam name="T">What it may have.</typeparam>
+/// <param name="Value">The cell's value; null if it can't be read.</param>
+/// <param name="Problem">Where the cell is and what it has, as a clause.</param>
+/// <param name="Fix">How the instructor can say what it means, as a clause.</param>
+internal sealed record UnreadCell<T>(T? Value, string Problem, string Fix)
+    where T : class;

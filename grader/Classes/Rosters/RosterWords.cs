@@ -1,6 +1,6 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The words that rosters use, in English, German and Chinese, without case, spaces and punctuation.</summary>
+/// <summary>The words that rosters use, mostly in English, German and Chinese, without case, spaces and punctuation.</summary>
 internal static class RosterWords
 {
     private static readonly string[] Totals = Split(
@@ -19,7 +19,11 @@ internal static class RosterWords
         "tutorial tutorium tut section lab labs class übung uebung ubung seminar recitation session slot td tp "
         + "monday tuesday wednesday thursday friday mon tue wed thu fri montag dienstag mittwoch donnerstag freitag");
 
-    private static readonly string[] OfExtensions = Split("exten extra accommod nachteil verläng frist grace slip due deadline prolong prórrog uitstel 延");
+    private static readonly string[] Extension = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
+
+    private static readonly string[] MoreTime = Split("extra accommod nachteil frist grace slip due deadline fällig échéance 延 截止");
+
+    private static readonly string[] OfPoints = Split("credit score point");
 
     private static readonly string[] NoGroup = Split(
         "none na no nogroup nogroups defaultgroup unassigned ungrouped individual solo tbd keine keinegruppe keinegruppen ohnegruppe "
@@ -31,22 +35,28 @@ internal static class RosterWords
     {
         [RosterField.Login] = Split(
             "login username githubusername sisloginid loginid netid user account loginname github githublogin githubhandle githubuser "
-            + "anmeldename benutzername nutzername benutzerkennung kennung 用户名 账号 帐号 登录名 用戶名 使用者名稱 帳號"),
+            + "anmeldename benutzername nutzername benutzerkennung kennung nomdutilisateur nombredeusuario gebruikersnaam "
+            + "用户名 账号 帐号 登录名 用戶名 使用者名稱 帳號"),
         [RosterField.Name] = Split(
             "name student fullname studentname displayname sortablename nomcomplet nombrecompleto nomecompleto "
-            + "vollständigername 姓名 学生姓名 全名 學生姓名 学生 學生"),
+            + "vollständigername nom nombre nome naam 姓名 学生姓名 全名 學生姓名 学生 學生"),
         [RosterField.FirstName] = Split("firstname givenname forename first vorname prénom voornaam 名 名字"),
-        [RosterField.LastName] = Split("lastname surname familyname last nomdefamille achternaam nachname familienname 姓 姓氏"),
+        [RosterField.LastName] = Split(
+            "lastname surname familyname last nomdefamille achternaam nachname familienname apellido apellidos cognome sobrenome 姓 姓氏"),
         [RosterField.Email] = Split(
             "email emailaddress mail mailaddress studentemail emailadresse mailadresse 邮箱 电子邮箱 电子邮件 邮件 邮箱地址 电子邮件地址 email地址 "
-            + "adressedecourriel courriel direccióndecorreo 信箱 郵箱 電子郵件 電子信箱 電子郵件信箱"),
+            + "adressedecourriel courriel adresseemail direccióndecorreo correo correoelectrónico indirizzoemail endereçodeemail "
+            + "emailadres 信箱 郵箱 電子郵件 電子信箱 電子郵件信箱"),
         // The university's own numbers come first, because the gradebook has only one.
         [RosterField.Number] = Split(
             "sisuserid sid studentid studentnumber studentno orgdefinedid idnumber matriculationnumber matrikelnummer matrikelnr matrikel "
-            + "matrnr idnummer 学号 学生学号 学生编号 学工号 學號"),
+            + "matrnr idnummer studentnummer numéroétudiant numérodétudiant matricule matricola matrícula 学号 学生学号 学生编号 学工号 學號"),
         [RosterField.Id] = Split("identifier rosteridentifier integrationid id userid canvasid canvasuserid"),
         [RosterField.Section] = Split("section sections sectionname class übungsgruppe tutorium klasse 班级 教学班 行政班 班級"),
-        [RosterField.Group] = Split("group groupname team teamname groups gruppe gruppen gruppenname 小组 分组 组别 组名 组号 组 小組 分組 組別"),
+        // Beside a column of teams, the groups are tutorials.
+        [RosterField.Group] = Split(
+            "team teamname teamnumber teamno teamnr teamid projectteam projectgroup projektgruppe abgabegruppe équipe equipo binôme "
+            + "group groupname groups gruppe gruppen gruppenname 小组 分组 组别 组名 组号 组 小組 分組 組別"),
         [RosterField.Role] = Split("role roles rolle rollen 角色 身份 身分"),
         [RosterField.ExtraDays] = Split(
             "extradays extraday extension extensions extensiondays daysextension extrahours extensionhours extratime extendeduntil "
@@ -67,11 +77,10 @@ internal static class RosterWords
     public static bool IsStaff(string role) =>
         Names.Slug(role).Split('-').Append(Names.Letters(role))
             .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
-        || StaffInChinese.Any(word => role.Contains(word, StringComparison.Ordinal));
+        || HasAny(role, StaffInChinese);
 
     /// <summary>Whether a role is known to be that of a student.</summary>
-    public static bool IsStudent(string role) =>
-        role.Length == 0 || Students.Any(word => role.Contains(word, StringComparison.OrdinalIgnoreCase));
+    public static bool IsStudent(string role) => role.Length == 0 || HasAny(role, Students);
 
     /// <summary>Whether a cell says that a student has no group.</summary>
     public static bool IsNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
@@ -82,7 +91,13 @@ internal static class RosterWords
 
     /// <summary>Whether an unknown heading may be that of extensions.</summary>
     public static bool SuggestsExtension(string heading) =>
-        OfExtensions.Any(word => heading.Contains(word, StringComparison.OrdinalIgnoreCase));
+        MentionsExtension(heading) || (HasAny(heading, MoreTime) && !HasAny(heading, OfPoints));
+
+    /// <summary>Whether a text, such as a remark about a student, has a word for an extension.</summary>
+    public static bool MentionsExtension(string text) => HasAny(text, Extension);
+
+    private static bool HasAny(string text, string[] words) =>
+        Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     private static string[] Split(string words) => words.Split(' ');
 }

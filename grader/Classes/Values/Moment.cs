@@ -9,6 +9,9 @@ namespace Labs.Grader.Classes;
 /// <param name="Zone">The time zone; null if none was written, so that the course's applies.</param>
 internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
 {
+    /// <summary>Whether no time of day was written, so that the clock shows 23:59.</summary>
+    public bool IsDateOnly { get; init; }
+
     /// <summary>A value that orders the times of one export, which all have a zone or all have none.</summary>
     public DateTime SortKey => In(DateTimeZone.Utc).UtcDateTime;
 

@@ -19,11 +19,10 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private string _rest = Plain(text);
 
     /// <summary>Replaces the wide, narrow and typographic forms of ASCII characters, and removes invisible ones.</summary>
-    public static string Plain(string text) => string.Concat(text
+    public static string Plain(string text) => string.Concat(Names.Narrow(text)
         .Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
         .Select(letter => letter switch
         {
-            >= '！' and <= '～' => (char)(letter - '！' + '!'),
             '−' or '–' or '‑' => '-',
             not '\n' when char.IsWhiteSpace(letter) => ' ',
             _ => letter,
@@ -47,12 +46,12 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             .Where(word => word.Length > 0 && !DateWords.IsFiller(word)));
         if (zone.Equals("midnight", StringComparison.OrdinalIgnoreCase))
             throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
-        return new Moment(clock, zone.Length == 0 ? null : Zones.Find(PlainText.Line(zone), clock));
+        return new Moment(clock, zone.Length == 0 ? null : Zones.Find(PlainText.Line(zone), clock)) { IsDateOnly = time is null };
     }
 
-    private static Moment OfSpreadsheet(double days) => Moment.Of(double.IsInteger(days)
-        ? DateTime.FromOADate(days).AddMinutes((23 * 60) + 59)
-        : DateTime.FromOADate(Math.Floor(days)).AddSeconds(Math.Round((days - Math.Floor(days)) * 86_400)));
+    private static Moment OfSpreadsheet(double days) => double.IsInteger(days)
+        ? Moment.Of(DateTime.FromOADate(days).AddMinutes((23 * 60) + 59)) with { IsDateOnly = true }
+        : Moment.Of(DateTime.FromOADate(Math.Floor(days)).AddSeconds(Math.Round((days - Math.Floor(days)) * 86_400)));
 
     private static int SecondsOf(Match time)
     {

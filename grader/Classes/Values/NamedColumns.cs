@@ -9,7 +9,7 @@ internal sealed record NamedColumns(Table Table, TableRow Head)
 {
     private const int TitleRowsMax = 50;
 
-    private readonly string[] _names = [.. Head.Cells.Select(Plain)];
+    private readonly string[] _names = [.. Head.Cells.Select(Names.Letters)];
 
     /// <summary>The rows below the header that are not blank.</summary>
     public IEnumerable<TableRow> Rows => Table.Rows.Where(row => row.Line > Head.Line && !row.IsBlank);
@@ -20,10 +20,15 @@ internal sealed record NamedColumns(Table Table, TableRow Head)
 
     /// <summary>Returns the index of the column with the first of these names that the table has; null if it has none.</summary>
     public int? IndexOf(params string[] names) =>
-        names.Select(name => (int?)Array.IndexOf(_names, Plain(name))).FirstOrDefault(index => index >= 0);
+        names.Select(name => (int?)Array.IndexOf(_names, Names.Letters(name))).FirstOrDefault(index => index >= 0);
 
     /// <summary>Returns a cell without the spaces around it; empty if the table has no such column.</summary>
     public string Cell(TableRow row, params string[] names) => IndexOf(names) is { } column ? row[column].Trim() : "";
 
-    private static string Plain(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
+    /// <summary>Returns a cell of a table that the grader wrote, without the apostrophe before a text that looks like a formula.</summary>
+    public string Text(TableRow row, string name) => Cell(row, name) switch
+    {
+        ['\'', '=' or '+' or '-' or '@', ..] text => text[1..],
+        var text => text,
+    };
 }

@@ -102,7 +102,7 @@ internal static partial class Names
     {
         if (one.Length > other.Length || (one.Length == other.Length && one[0].Length < other[0].Length)) (one, other) = (other, one);
         other = [.. other.Take(PartWordsMax)];
-        int used = WordsIn(string.Concat(one), other, used: 0);
+        int used = WordsIn(string.Join(' ', one), other, used: 0);
         if (used == other.Length) return Likeness.Same;
         if (used > 1) return Likeness.Within;
         if (one is not [var joined]) return one.Intersect(other).Any(word => word.Length > 1) ? Likeness.Partly : Likeness.Different;
@@ -116,7 +116,7 @@ internal static partial class Names
             : Likeness.Different;
     }
 
-    // The most words that make up a text exactly, each used once; 0 if none do.
+    // The most words that make up a text exactly, each used once; 0 if none do. No word spans a space: 'Li Nan' is not 'Lin An'.
     private static int WordsIn(ReadOnlySpan<char> text, string[] words, int used)
     {
         if (text.IsEmpty) return int.PopCount(used);
@@ -124,7 +124,7 @@ internal static partial class Names
         for (int i = 0; i < words.Length && most < words.Length; i++)
         {
             if ((used & (1 << i)) == 0 && text.StartsWith(words[i]))
-                most = Math.Max(most, WordsIn(text[words[i].Length..], words, used | (1 << i)));
+                most = Math.Max(most, WordsIn(text[words[i].Length..].TrimStart(' '), words, used | (1 << i)));
         }
 
         return most;

@@ -85,6 +85,7 @@ internal sealed class SourceInspector
                 .DistinctBy(version => version.Refusal ?? version.Hash)
                 .Select(version => version with
                 {
+                    HasSeveralFolders = folders.Count > 1,
                     IsTied = usual.Count > 1 && usual.Contains(version),
                     Ignored = Ignored(version, folders, keys),
                 }),
@@ -139,6 +140,7 @@ internal sealed class SourceInspector
         var version = new SourceVersion(sources.Place)
         {
             Own = sources.Files,
+            FileNames = sources.Files.Select(file => Path.GetFileName(file.Path)).ToHashSet(),
             IsUnchanged = sources.Files.All(file => _skeleton.Contains(KeyOf(file))),
         };
         List<SourceFile> all = [.. sources.Files];
@@ -159,7 +161,7 @@ internal sealed class SourceInspector
 
 /// <summary>One set of sources in what a student has handed in, or a part of it that can't be read.</summary>
 /// <param name="Place">The folder or archive within the submission; empty for all of it.</param>
-internal sealed record SourceVersion(string Place)
+internal sealed record SourceVersion(string Place) : Inspection
 {
     /// <summary>The files of the graded lab.</summary>
     public IReadOnlyList<SourceFile> Own { get; init; } = [];
@@ -167,24 +169,6 @@ internal sealed record SourceVersion(string Place)
     /// <summary>The same files, and those of the labs that it builds on.</summary>
     public IReadOnlyList<SourceFile> Files { get; init; } = [];
 
-    /// <inheritdoc cref="Candidate.Hash"/>
-    public string Hash { get; init; } = "";
-
-    /// <inheritdoc cref="Candidate.Refusal"/>
-    public string? Refusal { get; init; }
-
-    /// <summary>Whether it is certain that there are no sources, so that a refusal hides none.</summary>
-    public bool IsEmpty { get; init; }
-
     /// <summary>Whether all commands read these sources when they are given the whole submission.</summary>
     public bool IsUsual { get; init; }
-
-    /// <inheritdoc cref="Candidate.IsTied"/>
-    public bool IsTied { get; init; }
-
-    /// <inheritdoc cref="Candidate.IsUnchanged"/>
-    public bool IsUnchanged { get; init; }
-
-    /// <inheritdoc cref="Candidate.Ignored"/>
-    public IReadOnlyList<string> Ignored { get; init; } = [];
 }

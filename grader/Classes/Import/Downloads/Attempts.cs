@@ -61,6 +61,10 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
 
     private static bool IsOnDisk(Upload[] uploads) => uploads is [{ Entry: { Files: null, IsContainer: true } }];
 
+    // The course's files beside 'src' may change after the deadline. A place that is no path is the top of the clone.
+    private static string SourcesIn(string clone, string place) => place.Length == 0 ? ""
+        : Array.Find([$"{place}/src", place], path => Path.Exists(Path.Combine(clone, path))) ?? "";
+
     private IEnumerable<Found> Open(string name, Upload[] uploads, int age)
     {
         var versions = VersionsOf(name, uploads);
@@ -97,24 +101,21 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             : IsOnDisk(uploads) ? uploads[0].Entry.Path
             : unpacker.Plan(copy, uploads, IsOneArchive(uploads));
         var folder = uploads[0].Entry;
-        string[] places = version.IsUsual ? [] : [version.Place];
-        return new Candidate(label, path)
+        string place = version.Place;
+        return new Candidate(label, path, version)
         {
             Age = age,
             Entries = found.Entries,
             Downloads = [.. uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>()],
-            At = uploads[0].At,
+            // A receipt names the zone of the time in a file's name.
+            At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
+            ReceiptAt = uploads[0].ReceiptAt,
             UnreadTime = uploads[0].UnreadTime,
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
-                .FirstOrDefault(at => at is not null),
+                .FirstOrDefault(decided => decided is not null),
             Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))
-                ? new(() => Clone.HeadOf(folder.Path, [.. places, .. settings.Labs.Select(lab => $"labs/{lab}/src")]))
+                ? new(() => Clone.HeadOf(folder.Path, [SourcesIn(folder.Path, place), .. settings.Labs.Select(lab => $"labs/{lab}/src")]))
                 : null,
-            Refusal = version.Refusal,
-            Hash = version.Hash,
-            IsUnchanged = version.IsUnchanged,
-            IsTied = version.IsTied,
-            Ignored = version.Ignored,
         };
     }
 

@@ -47,7 +47,7 @@ internal static class ClassFolder
         {
             settings.Cancel.ThrowIfCancellationRequested();
             var submission = attempts.Open(name, own);
-            return submission is { First.IsTied: true } or { First.Refusal: not null } && download.HasClassIn(own[0][0].Entry)
+            return submission is { First.HasSeveralFolders: true } or { First.Refusal: not null } && download.HasClassIn(own[0][0].Entry)
                 ? submission with { Doubt = "contains the submissions of several students; unpack them into the folder of the class" }
                 : submission;
         }

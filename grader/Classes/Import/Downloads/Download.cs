@@ -6,6 +6,7 @@ namespace Labs.Grader.Classes;
 /// <summary>The entries at the top of a folder or an archive with the submissions of a class.</summary>
 internal sealed class Download : IDisposable
 {
+    private const int SectionsMax = 100;
     private const string Hidden = "it is a hidden file or folder";
 
     private readonly List<LeftOut> _leftOut = [];
@@ -45,7 +46,8 @@ internal sealed class Download : IDisposable
     /// <summary>Whether an entry is itself a download, or a folder with the work of several students.</summary>
     public bool HasClassIn(ClassEntry entry)
     {
-        if (entry is not { IsContainer: true, IsLink: false } || _settings.Roster.Knows(entry.Stem)) return false;
+        if (entry is not { IsContainer: true, IsLink: false } || _settings.Roster.Index.Find(Person.Called(entry.Stem)).Rows.Count > 0)
+            return false;
         using var inner = Inside(entry);
         return inner is not null && (inner.IsExport(submittersMin: 2) || inner.KnownAuthors() > 1);
     }
@@ -123,7 +125,8 @@ internal sealed class Download : IDisposable
     // An export may be alone in its download folder, or in the folder that Windows adds when it unpacks or packs it.
     private Download Unwrapped()
     {
-        if (Entries.Where(entry => entry.IsContainer).ToArray() is not [{ IsLink: false } only] || IsExport(submittersMin: 1)) return this;
+        ClassEntry[] containers = [.. Entries.Where(entry => entry.IsContainer)];
+        if (Joined(containers) || containers is not [{ IsLink: false } only] || IsExport(submittersMin: 1)) return this;
         if (Inside(only) is not { } inner) return this;
         bool isClass = !_settings.Roster.Knows(only.Stem) && (inner.KnownAuthors() > 0
             || (LooksLikeClass(inner.Entries) && (only.Files is not null || (only.IsFolder && _settings.Roster.Members.Count == 0))));
@@ -138,6 +141,28 @@ internal sealed class Download : IDisposable
         inner.ArchivePath ??= ArchivePath;
         inner._archive ??= _archive;
         return inner;
+    }
+
+    // A class may have a folder for each section, or for each download. The name of any other folder, such as 'late', may mean something.
+    private bool Joined(ClassEntry[] folders)
+    {
+        if (folders.Length is 0 or > SectionsMax || !Array.TrueForAll(folders, folder => folder is { IsFolder: true, IsLink: false }))
+            return false;
+        var parts = new List<Download>();
+        foreach (var folder in folders)
+        {
+            bool isSection = _settings.Roster.IsSection(folder.Name);
+            using var part = isSection || folders.Length > 1 ? Inside(folder) : null;
+            if (part is not { ArchivePath: null } || !(part.IsExport(submittersMin: 2) || (isSection && part.KnownAuthors() > 0)))
+                return false;
+            parts.Add(part);
+        }
+
+        if (IsExport(submittersMin: 1)) return false;
+        _leftOut.AddRange(parts.SelectMany(part => part._leftOut));
+        var inside = parts.SelectMany(part => part.Entries);
+        Entries = [.. Entries.Except(folders).Concat(inside).OrderBy(entry => entry.Name, StringComparer.Ordinal)];
+        return true;
     }
 
     private Download? Inside(ClassEntry entry)

@@ -15,6 +15,9 @@ internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList
     /// <summary>The time, which is the same for all uploads of one attempt; null if the download has none.</summary>
     public Moment? At { get; init; }
 
+    /// <inheritdoc cref="Candidate.ReceiptAt"/>
+    public Moment? ReceiptAt { get; init; }
+
     /// <inheritdoc cref="Candidate.UnreadTime"/>
     public string? UnreadTime { get; init; }
 

@@ -4,11 +4,15 @@ namespace Labs.Grader.Classes;
 /// <remarks>A student gets points only if exactly one submission has the strongest claim, and that claim is not a guess.</remarks>
 internal sealed class Authorship
 {
+    /// <summary>The advice about a student with several submissions.</summary>
+    public const string Choose = $"in {Decisions.FileName}, write the logins or the group beside the one that counts";
+
     private const string Confirm = $"in {Decisions.FileName}, write the student's login or 'ignore' beside it";
-    private const string Choose = $"in {Decisions.FileName}, write the logins or the group beside the one that counts";
 
     private readonly Roster _roster;
+    private readonly ILookup<string, Claim> _claims;
     private readonly ILookup<string, Claim> _counted;
+    private readonly ClassSubmission? _stranger;
     private readonly Dictionary<string, UnresolvedCase> _cases = [];
 
     /// <summary>Matches the submissions of a class with its roster.</summary>
@@ -22,15 +26,15 @@ internal sealed class Authorship
         _roster = roster;
         var search = new AuthorSearch(roster, submissions, decisions ?? Decisions.None);
         var named = submissions.SelectMany(search.ClaimsOf).ToLookup(claim => claim.Submission.Name);
-        Replaced = ReplacedByDecisions(named);
+        Replaced = ReplacedByDecisions(named).Concat(ReplacedByTeams(named, hasTeams)).DistinctBy(one => one.Name).ToDictionary();
         Submissions = [.. submissions.Where(submission => !Replaced.ContainsKey(submission.Name))];
-        var direct = Submissions.SelectMany(submission => named[submission.Name]).ToList();
+        var direct = Submissions.SelectMany(submission => named[submission.Name]).OrderBy(claim => claim.Member.ListedTime()?.SortKey)
+            .ToList();
         var teams = new Teams(roster, direct, hasTeams);
-        var claims = direct.SelectMany(teams.WithTeammates).ToLookup(claim => claim.Member.Login);
-        var members = roster.Members.Count > 0 ? roster.Members : [.. claims.Select(own => own.First().Member)];
-        var rivals = members.Select(member => (Member: member, Claims: Strongest([.. claims[member.Login]]))).ToList();
+        _claims = direct.SelectMany(teams.WithTeammates).ToLookup(claim => claim.Member.Login);
+        var members = roster.Members.Count > 0 ? roster.Members : [.. _claims.Select(own => own.First().Member)];
+        var rivals = members.Select(member => (Member: member, Claims: Strongest([.. _claims[member.Login]]))).ToList();
         _counted = rivals.Where(one => Counts(one.Claims)).Select(one => one.Claims[0]).ToLookup(claim => claim.Submission.Name);
-        WithoutSubmission = [.. rivals.Where(one => one.Claims.Count == 0 && one.Member.IsEnrolled).Select(one => one.Member)];
         var cases = rivals.Where(one => one.Claims.Count > 0 && !Counts(one.Claims))
             .GroupBy(one => string.Join('/', one.Claims.Select(claim => claim.Submission.Name)))
             .Select(same => CaseOf(same.First().Claims, [.. same.Select(one => one.Member)]))
@@ -42,17 +46,21 @@ internal sealed class Authorship
         foreach (var one in cases)
             foreach (var submission in one.Submissions.Where(submission => !_counted.Contains(submission.Name)))
                 _cases.TryAdd(submission.Name, one);
+        var unknown = cases.SelectMany(one => one.Submissions)
+            .Where(submission => submission.MayHaveWork && named[submission.Name].All(claim => claim.Kind == ClaimKind.Guess)).ToList();
+        (MayHaveWork, _stranger) = (unknown.Count > 0, unknown.Find(submission => !named.Contains(submission.Name)));
+        RosterStudent[] absent = [.. rivals.Where(one => one.Claims.Count == 0 && one.Member.IsEnrolled).Select(one => one.Member)];
+        if (!MayHaveWork && (teams.CaseOf(absent) ?? CaseOf(absent)) is { } missing) cases.Add(missing);
         Unresolved = cases;
         Waiting = [.. cases.SelectMany(one => one.Members, (one, member) => (member, one))];
-        MayHaveWork = WithoutSubmission.Count > 0 && cases.SelectMany(one => one.Submissions)
-            .Any(submission => !submission.IsUnchanged && named[submission.Name].All(claim => claim.Kind == ClaimKind.Guess));
+        WithoutSubmission = [.. absent.ExceptBy(Waiting.Select(one => one.Member.Login), member => member.Login)];
         Notes = [.. NotesOn(named), .. teams.Notes()];
     }
 
     /// <summary>The submissions to grade.</summary>
     public IReadOnlyList<ClassSubmission> Submissions { get; }
 
-    /// <summary>The submissions that are not graded, each with the one that a decision prefers, by name.</summary>
+    /// <summary>The names of the submissions that are not graded because another one counts, each with the reason.</summary>
     public IReadOnlyDictionary<string, string> Replaced { get; }
 
     /// <summary>The students of the roster who have handed in nothing.</summary>
@@ -75,6 +83,13 @@ internal sealed class Authorship
 
     /// <summary>Returns the students who get the submission's points, in the order of the roster.</summary>
     public IReadOnlyList<RosterStudent> Of(ClassSubmission submission) => [.. _counted[submission.Name].Select(claim => claim.Member)];
+
+    /// <summary>Returns another submission that may have the work of a submission's students; null if there is none.</summary>
+    public ClassSubmission? OtherWorkOf(ClassSubmission submission) => _counted[submission.Name]
+        .Where(own => own.Kind != ClaimKind.Decided)
+        .SelectMany(own => _claims[own.Member.Login].Where(claim => claim.Kind is ClaimKind.Shared or ClaimKind.Guess)
+            .Select(claim => claim.Submission).Append(_stranger))
+        .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
     /// <summary>Returns the reasons why a submission counts for its students.</summary>
     public IEnumerable<Claim> ClaimsOf(ClassSubmission submission) => _counted[submission.Name];
@@ -114,23 +129,48 @@ internal sealed class Authorship
             || (isEmpty && !claim.Submission.IsUnchanged));
     }
 
-    private static Dictionary<string, string> ReplacedByDecisions(ILookup<string, Claim> named)
+    private static IEnumerable<(string Name, string Reason)> ReplacedByDecisions(ILookup<string, Claim> named)
     {
         var decided = named.SelectMany(claims => claims).Where(claim => claim.Kind == ClaimKind.Decided)
             .ToLookup(claim => claim.Member.Login, claim => claim.Submission);
         return named.Where(claims => claims.All(claim => claim.Kind != ClaimKind.Decided
                 && decided[claim.Member.Login].Any(chosen => claim.Kind != ClaimKind.Guess || AreCopies(chosen, claim.Submission))))
-            .ToDictionary(claims => claims.Key, claims => decided[claims.First().Member.Login].First().Name);
+            .Select(claims => (claims.Key, $"{Decisions.FileName} says that {decided[claims.First().Member.Login].First().Name} counts"));
     }
 
-    private static UnresolvedCase CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members)
+    // A member of a team may hand in only a report, and leave the code to the others.
+    private static IEnumerable<(string Name, string Reason)> ReplacedByTeams(ILookup<string, Claim> named, bool? hasTeams)
+    {
+        var members = named.SelectMany(claims => claims).Where(claim => hasTeams != false && claim.Member.Group.Length > 0).ToList();
+        var work = members.Where(claim => claim.Submission.MayHaveWork)
+            .Where(claim => hasTeams == true ? claim.Kind != ClaimKind.Guess : claim is { Kind: ClaimKind.Shared, Author: null })
+            .ToLookup(claim => Names.Slug(claim.Member.Group), claim => claim.Submission.Name);
+        return from own in members
+               where own is { Kind: ClaimKind.Own, Submission.First.IsEmpty: true }
+               from other in work[Names.Slug(own.Member.Group)].Take(1)
+               select (own.Submission.Name, $"it has no sources, and the team has handed in {other}");
+    }
+
+    // The download may be older than the roster, or incomplete.
+    private static UnresolvedCase? CaseOf(RosterStudent[] absent)
+    {
+        var listed = Array.FindAll(absent, member => member.ListedTime() is not null);
+        string names = NameList.Of(listed.Select(member => member.Label));
+        return listed.Length == 0 ? null : new UnresolvedCase(
+            $"the roster has the time of a submission, but the download has no submission, for {names}",
+            $"download the submissions again, or set these students' scores in {AdjustmentFile.Name}",
+            [],
+            listed);
+    }
+
+    private UnresolvedCase CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members)
     {
         ClassSubmission[] submissions = [.. claims.Select(claim => claim.Submission)];
         string who = NameList.Of(members.Select(member => member.Label), " and ");
         if (claims.Find(claim => claim.Kind == ClaimKind.Classmate) is { } classmate)
         {
             string shared = $"{who} may share the points of {classmate.Submission.Name}, but {classmate.By}";
-            return new UnresolvedCase(shared, Teams.Fix, [.. submissions.Where(one => one != classmate.Submission)], members);
+            return new UnresolvedCase(shared, Teams.Fix, [.. submissions.Where(one => !_counted.Contains(one.Name))], members);
         }
 
         if (claims is [var guess]) return new UnresolvedCase(guess.By, Confirm, submissions, members);

@@ -14,20 +14,12 @@ internal sealed class Decisions
     private static readonly string[] Header = ["submission", "student", "submitted", "question"];
 
     private readonly Dictionary<string, Decision> _decisions = [];
-    private readonly TableRow[] _rows;
-    private readonly char _separator;
-    private readonly int[] _columns;
-    private TableRow[] _titles = [];
+    private readonly NamedColumns _columns;
 
-    private Decisions(TableRow[] rows, char separator)
-    {
-        (_rows, _separator) = (rows, separator);
-        string[] header = [.. rows[0].Cells.Select(Names.Letters)];
-        _columns = [.. Header.Select(name => Array.IndexOf(header, name))];
-    }
+    private Decisions(NamedColumns columns) => _columns = columns;
 
     /// <summary>The decisions of a class that has none.</summary>
-    public static Decisions None { get; } = new([new TableRow(1, Header)], ',');
+    public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(1, Header)));
 
     /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
     /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
@@ -36,14 +28,12 @@ internal sealed class Decisions
         var path = folder.Combine(FileName);
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
         var table = Table.Read(path);
-        if (table.Rows.Where(row => !row.IsBlank).ToArray() is not [_, ..] rows) return None;
-        int header = Math.Max(0, Array.FindIndex(rows, row => row.Cells.Select(Names.Letters).Intersect(Header[..2]).Count() == 2));
-        var decisions = new Decisions(rows[header..], table.Separator) { _titles = rows[..header] };
-        rows = rows[header..];
-        if (decisions._columns is [-1, ..] or [_, -1, ..])
-            throw new InputException($"{path}, line {rows[0].Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
-        var order = Moment.OrderOf(rows.Skip(1).Select(row => decisions.Cell(row, 2)));
-        foreach (var row in rows.Skip(1)) decisions.Add(path.Shown, row, order);
+        if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return None;
+        var columns = NamedColumns.Find(table, head => head.IndexOf("submission") is not null && head.IndexOf("student") is not null)
+            ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
+        var decisions = new Decisions(columns);
+        var order = Moment.OrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
+        foreach (var row in columns.Rows) decisions.Add(path.Shown, row, order);
         return decisions;
     }
 
@@ -71,36 +61,31 @@ internal sealed class Decisions
     /// <param name="questions">The names of submissions, each with what the instructor should decide.</param>
     public byte[]? With(IEnumerable<(string Submission, string Question)> questions)
     {
-        var kept = _rows.Where((row, i) => i == 0 || IsFilledIn(row)).ToList();
-        var added = questions.ExceptBy(kept.Skip(1).Select(row => Cell(row, 0)), one => one.Submission).Select(one =>
-            Enumerable.Range(0, _rows[0].Cells.Count)
-                .Select(i => CsvFile.Plain(i == _columns[0] ? one.Submission : i == _columns[3] ? one.Question : "")));
-        string text = CsvFile.Write(kept.Select(row => row.Cells.AsEnumerable()).Concat(added), _separator);
+        var (table, head) = _columns;
+        var (name, question) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));
+        var kept = _columns.Rows.Where(row => row.Cells.Where((_, i) => i != name && i != question).Any(cell => cell.Trim().Length > 0))
+            .ToList();
+        var added = questions.ExceptBy(kept.Select(row => _columns.Text(row, "submission")), one => one.Submission).Select(one =>
+            head.Cells.Select((_, i) => CsvFile.Plain(i == name ? one.Submission : i == question ? one.Question : "")));
+        string text = Write(kept) + CsvFile.Write(added, table.Separator);
         // The byte order mark tells Excel the encoding.
-        return this != None && text == CsvFile.Write(_rows.Select(row => row.Cells), _separator)
+        return this != None && text == Write(_columns.Rows)
             ? null
-            : Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(_titles.Select(row => row.Cells), _separator) + text);
+            : Encoding.UTF8.GetBytes("\uFEFF" + Write(table.Rows.Where(row => row.Line < head.Line).Append(head)) + text);
+
+        string Write(IEnumerable<TableRow> rows) => CsvFile.Write(rows.Select(row => row.Cells), table.Separator);
     }
-
-    private bool IsFilledIn(TableRow row) =>
-        row.Cells.Where((_, i) => i != _columns[0] && i != _columns[3]).Any(cell => !string.IsNullOrWhiteSpace(cell));
-
-    // An apostrophe keeps a spreadsheet from reading a name as a formula.
-    private string Cell(TableRow row, int column) => (_columns[column] < 0 ? "" : row[_columns[column]].Trim()) switch
-    {
-        ['\'', '=' or '+' or '-' or '@', ..] text => text[1..],
-        var text => text,
-    };
 
     private void Add(string path, TableRow row, DateOrder order)
     {
-        var (submission, submissions, time) = (Cell(row, 0), Cell(row, 1), Cell(row, 2));
-        if (submissions.Length + time.Length == 0) return;
+        string submission = _columns.Text(row, "submission"), students = _columns.Text(row, "student");
+        string time = _columns.Text(row, "submitted");
+        if (students.Length + time.Length == 0) return;
         string place = $"{path}, line {row.Line}";
         Decision decision;
         try
         {
-            decision = new Decision(place, submission, submissions, time.Length == 0 ? null : Moment.Parse(time, order));
+            decision = new Decision(place, submission, students, time.Length == 0 ? null : Moment.Parse(time, order));
         }
         catch (FormatException error)
         {

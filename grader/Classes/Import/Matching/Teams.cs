@@ -12,6 +12,7 @@ internal sealed class Teams
 
     private readonly Roster _roster;
     private readonly bool? _hasTeams;
+    private readonly IReadOnlyList<Claim> _claims;
     private readonly HashSet<string> _divided;
     private readonly bool _areMostDivided;
     private readonly Dictionary<string, string?> _doubts = [];
@@ -20,9 +21,9 @@ internal sealed class Teams
     /// <param name="roster">The roster.</param>
     /// <param name="claims">The students that the submissions name.</param>
     /// <param name="hasTeams">What the instructor says; null for nothing.</param>
-    public Teams(Roster roster, IEnumerable<Claim> claims, bool? hasTeams)
+    public Teams(Roster roster, IReadOnlyList<Claim> claims, bool? hasTeams)
     {
-        (_roster, _hasTeams) = (roster, hasTeams);
+        (_roster, _claims, _hasTeams) = (roster, claims, hasTeams);
         var groups = claims.Where(claim => claim is { Kind: ClaimKind.Own, Member.Group.Length: > 0, Submission.IsUnchanged: false })
             .DistinctBy(claim => claim.Member.Login)
             .GroupBy(claim => Names.Slug(claim.Member.Group), claim => claim.Submission)
@@ -41,11 +42,39 @@ internal sealed class Teams
         if (_hasTeams == false && claim is { Kind: ClaimKind.Shared, Author: null })
             return [claim with { Kind = ClaimKind.Guess, By = $"{claim.Submission.Name} is from a group, but --teams says no" }];
         var group = _roster.Group(claim.Member.Group);
+        // A platform names a submission after a group only if the group has handed it in, but a folder may be that of a tutorial.
+        if (_hasTeams is null && claim is { Kind: ClaimKind.Shared, Author: null }
+            && claim.Submission.Authors[0].IdOf(IdKind.Any) is not null
+            && (group.Count > SizeMax || RosterWords.IsNoTeam(claim.Member.Group)))
+        {
+            return [claim with { Kind = ClaimKind.Classmate, By = $"it is not clear whether {claim.Member.Group} is a team" }];
+        }
+
         if (group.Count < 2 || claim is { Kind: ClaimKind.Shared, Author: null } || !MayBeTeam(group)) return [claim];
         var (kind, by) = claim.Kind == ClaimKind.Guess ? (ClaimKind.Guess, claim.By)
             : DoubtAbout(group) is { } doubt ? (ClaimKind.Classmate, doubt)
             : (ClaimKind.Teammate, $"teammate of {claim.Member.Login}");
         return group.Select(mate => new Claim(claim.Submission, mate, kind, by)).Prepend(claim);
+    }
+
+    /// <summary>Returns the case of the students who may be in a team that the roster lacks; null if there is none.</summary>
+    /// <param name="absent">The students without a submission.</param>
+    public UnresolvedCase? CaseOf(IEnumerable<RosterStudent> absent)
+    {
+        // Moodle repeats a group's files for each member.
+        ClassSubmission[] teams =
+        [
+            .. _claims.Where(claim => _hasTeams != false && claim is { Kind: ClaimKind.Own, Member.Group: "" }
+                && claim.Author?.IdOf(IdKind.Moodle) is null && Names.IsOfGroup(claim.Submission.Name)
+                && !Names.IsOfGroup(claim.Member.Login)).Select(claim => claim.Submission),
+        ];
+        RosterStudent[] members = [.. absent.Where(member => member.Group.Length == 0)];
+        return teams.Length == 0 || members.Length == 0 ? null : new UnresolvedCase(
+            $"the roster has no teams for {NameList.Of(teams.Select(team => team.Name))}, whose members may include "
+                + NameList.Of(members.Select(member => member.Label)),
+            $"add a column 'team' to the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
+            teams,
+            members);
     }
 
     /// <summary>Names the groups whose members share no submission, unless the instructor has said so; in at most one sentence.</summary>

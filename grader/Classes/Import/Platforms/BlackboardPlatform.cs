@@ -17,21 +17,23 @@ internal sealed partial class BlackboardPlatform()
         var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups)).Where(name => name.Groups[0].Success).ToList();
         if (names.Count == 0) yield break;
         var receipts = names.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
-            .DistinctBy(name => name.Groups["head"].Value)
-            .ToDictionary(name => name.Groups["head"].Value, name => AuthorIn(name.Entry, name.Groups["head"].Value));
+            .ToLookup(name => name.Groups["head"].Value, name => (Time: name.Groups["time"].Value, Lines: LinesOf(name.Entry)));
+        var authors = receipts.ToDictionary(own => own.Key, own => AuthorIn(own.First().Lines[0], own.Key));
         string title = TitleOf(
             [.. names.Select(name => name.Groups["head"].Value).Distinct()],
-            receipts.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
+            authors.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
             settings.Roster);
         foreach (var (entry, parts) in names)
         {
             string user = parts["head"].Value[title.Length..];
-            string author = receipts.GetValueOrDefault(parts["head"].Value)?.Name ?? "";
+            string author = authors.GetValueOrDefault(parts["head"].Value)?.Name ?? "";
+            var receipt = receipts[parts["head"].Value].Where(one => one.Time == parts["time"].Value).SelectMany(one => one.Lines);
             bool hasFile = parts["file"].Success;
             yield return new Upload(entry, user, [new Person(author, [new(IdKind.Login, user)])])
             {
                 FileName = hasFile ? parts["file"].Value : null,
                 At = Moment.TryParse(parts["time"].Value),
+                ReceiptAt = TimeIn(receipt),
                 Aside = hasFile || entry.IsContainer ? null : "Blackboard's receipt",
             };
         }
@@ -60,10 +62,18 @@ internal sealed partial class BlackboardPlatform()
             ?? "";
     }
 
+    // The first lines have the author, the assignment and the time. The student's own text comes later.
+    private static string[] LinesOf(ClassEntry receipt) =>
+        [.. TextDecoder.Decode(receipt.File.Read(ReceiptBytesMax) ?? []).Text.Split('\n').Take(3).Select(line => line.TrimEnd())];
+
+    // The line is 'Date Submitted: Thursday, October 15, 2026 9:10:05 PM EDT', in the instructor's language.
+    private static Moment? TimeIn(IEnumerable<string> receipt) => receipt.Skip(1)
+        .Select(line => line.Split([':', '：'], 2)[^1]).Where(text => text.Contains(':'))
+        .Select(text => Moment.TryParse(text.Replace(" o'clock", "", StringComparison.Ordinal))).LastOrDefault(at => at is not null);
+
     // A receipt begins with a line such as 'Name: Ana Rivera (arivera)'.
-    private static (string Name, string User)? AuthorIn(ClassEntry receipt, string head)
+    private static (string Name, string User)? AuthorIn(string line, string head)
     {
-        string line = TextDecoder.Decode(receipt.File.Read(ReceiptBytesMax) ?? []).Text.Split('\n')[0].TrimEnd();
         string user = line.EndsWith(')') ? line[(line.LastIndexOf('(') + 1)..^1] : "";
         if (user.Length == 0 || !head.EndsWith($"_{user}", StringComparison.Ordinal)) return null;
         return (line[..^(user.Length + 1)].TrimEnd('(').Split([':', '：'], 2)[^1].Trim(), user);

@@ -21,7 +21,8 @@ internal sealed partial class BrightspacePlatform()
             string[] who = parts["who"].Value.Split(Separator);
             bool hasFile = parts["file"].Success;
             string time = hasFile || entry.IsFolder ? parts["time"].Value : Path.GetFileNameWithoutExtension(parts["time"].Value);
-            var at = Moment.TryParse(time);
+            // A file's name can't have the colon of a time.
+            var at = Moment.TryParse(TimeAtEnd().Replace(time, "${hour}:${minute}")) ?? Moment.TryParse(time);
             // A group's name comes before the name of the member who handed in.
             string name = who[..^1].Any(settings.Roster.Knows) ? parts["who"].Value : who[^1];
             string id = parts["id"].Value;
@@ -39,6 +40,12 @@ internal sealed partial class BrightspacePlatform()
     /// <inheritdoc/>
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().IsMatch(entry.Name));
+
+    [GeneratedRegex(
+        "(?<=20[0-9]{2}.* )(?<hour>[0-9]{1,2})[_ ]?(?<minute>[0-9]{2})(?=( [AP]M)?$)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex TimeAtEnd();
 
     // The time has a year, and at least four more digits for the day and the time of day.
     [GeneratedRegex(

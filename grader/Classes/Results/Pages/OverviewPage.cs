@@ -34,7 +34,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         var model = new
         {
             Unresolved = rules.Questions(rows).Select(open => $"{open.Problem}. To decide, {open.Fix}.").Concat(Problems).ToArray(),
-            PossibleAuthors = rules.PossibleAuthors().ToArray(),
+            PossibleAuthors = rules.PossibleAuthors(rows).ToArray(),
             Zeros = Zeros().ToArray(),
             Ignored = rows.Where(row => row.Counted.Ignored.Count > 0).Select(row => new { Name = row.Names, Files = row.Counted.Ignored })
                 .ToArray(),

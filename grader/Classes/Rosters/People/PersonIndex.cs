@@ -59,7 +59,10 @@ internal sealed class PersonIndex<T>
                 .Where(row => LikenessOf(person.Name, row) is var other && other > likeness && other >= Likeness.Within)];
         return rivals.Length > 0
             ? Match([only, .. rivals], by, $"the {by} is that of one student, but the name is that of another")
-            : Match(common, by, DoubtAbout(first, isOnlyId ? Likeness.Unknown : likeness, person, _people[only]));
+            : Match(common, by, DoubtAbout(first, isOnlyId ? Likeness.Unknown : likeness, person, _people[only])) with
+            {
+                RestsOnNumber = likeness == Likeness.Partly && hits.Count == 1 && first.Id.Kind <= IdKind.Number,
+            };
     }
 
     /// <summary>Whether a source writes the words of names in another order than the table: most fit only that way.</summary>
@@ -129,7 +132,7 @@ internal sealed class PersonIndex<T>
 
     private PersonMatch<T> FindByName(Person person, bool isTurned)
     {
-        var found = Named(person.Name);
+        var found = Named(person.Name).FindAll(one => LikenessOf(person.Name, one.Row) is Likeness.Same or Likeness.Unknown);
         if (!isTurned && found.Exists(one => !one.IsTurned)) found.RemoveAll(one => one.IsTurned);
         if (found is not [var (row, isOtherOrder)]) return Match(found.Select(one => one.Row), ByName, doubt: null);
         string? doubt = Conflict(person, _people[row]) is { } conflict ? $"the name fits, but the {conflict.KindInWords} differs"
@@ -178,6 +181,9 @@ internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)
 {
     /// <summary>Why the match is only a guess, such as a different student number; null if nothing speaks against it.</summary>
     public string? Doubt { get; init; }
+
+    /// <summary>Whether one number is all that fits, and the names share only a word, as those of relatives do.</summary>
+    public bool RestsOnNumber { get; init; }
 
     /// <summary>Whether it is certain that the student has exactly this row.</summary>
     public bool IsCertain => Rows.Count == 1 && Doubt is null;

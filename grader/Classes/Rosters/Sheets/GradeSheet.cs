@@ -22,7 +22,7 @@ internal abstract class GradeSheet(NamedColumns columns)
     public virtual IEnumerable<(RosterField Field, int? Column)> Fields => [];
 
     /// <summary>The columns whose text may name the end of an extension.</summary>
-    public virtual IEnumerable<int> StatusColumns => [];
+    public virtual IReadOnlyList<int> StatusColumns => [];
 
     /// <summary>Whether the file can't be an ordinary roster that has some of the platform's headings.</summary>
     public virtual bool IsCertain => Assignments.Count > 0;

@@ -46,10 +46,9 @@ internal sealed partial class MoodleSheet : GradeSheet
         (RosterField.Submitted, Times is [.., var submitted, _] ? submitted : null),
     ];
 
-    public override IEnumerable<int> StatusColumns => Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status
-        ? [status]
-        : Enumerable.Range(_id + 1, Math.Max(0, (Assignments is [var grade] ? grade.Index : 0) - _id - 1))
-            .Where(column => column != _email);
+    public override IReadOnlyList<int> StatusColumns => field ??=
+        Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status ? [status]
+        : [.. Enumerable.Range(0, Assignments is [var grade] ? grade.Index : 0).Where(column => column > _id && column != _email)];
 
     public override bool IsCertain => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null
         || Columns.IndexOf(Maximums) is not null || (Times.Length > 1 && _maximum is not null);

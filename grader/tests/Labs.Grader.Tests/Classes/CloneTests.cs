@@ -22,7 +22,7 @@ public sealed class CloneTests
     public void Work_on_the_next_lab_does_not_make_a_submission_late(string lab, string time)
     {
         using var folder = new ScratchFolder();
-        Run(folder, Commits);
+        Run(folder.Path, Commits);
 
         var (_, at) = Clone.HeadOf(folder.Path, [$"labs/{lab}/src"]);
 
@@ -35,7 +35,7 @@ public sealed class CloneTests
     public void Later_work_on_another_branch_is_named(string changed, string day, string? note)
     {
         using var folder = new ScratchFolder();
-        Run(folder, $"""
+        Run(folder.Path, $"""
             {Commits}
             git checkout --quiet --detach && echo more >> labs/{changed}/src/Lab.cs
             GIT_COMMITTER_DATE=2026-10-{day}T08:00:00+02:00 git -c user.name=Ana -c user.email=a commit --quiet --all --message more
@@ -53,7 +53,7 @@ public sealed class CloneTests
     public void A_submodule_a_worktree_and_a_shallow_clone_have_a_time(string command)
     {
         using var folder = new ScratchFolder();
-        Run(folder, $"{Commits}\n{command}");
+        Run(folder.Path, $"{Commits}\n{command}");
 
         var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), ["labs/second/src"]);
 
@@ -62,10 +62,11 @@ public sealed class CloneTests
 
     [TestCase("git init --quiet")]
     [TestCase("echo 'gitdir: ../gone' > .git")]
+    [TestCase("git init --quiet && mkdir .git/reftable && echo 'ref: refs/heads/.invalid' > .git/HEAD")]
     public void A_clone_that_Git_cannot_read_has_a_note_and_no_time(string command)
     {
         using var folder = new ScratchFolder();
-        Run(folder, command);
+        Run(folder.Path, command);
 
         var state = Clone.HeadOf(folder.Path, ["labs/first/src"]);
 
@@ -73,9 +74,10 @@ public sealed class CloneTests
         Assert.That(state.Note, Does.EndWith("so its time is unknown."));
     }
 
-    private static void Run(ScratchFolder folder, string script)
+    /// <summary>Runs a script in a folder.</summary>
+    internal static void Run(string folder, string script)
     {
-        using var bash = Process.Start(new ProcessStartInfo("bash", ["-ec", script]) { WorkingDirectory = folder.Path })!;
+        using var bash = Process.Start(new ProcessStartInfo("bash", ["-ec", script]) { WorkingDirectory = folder })!;
         bash.WaitForExit();
         Assert.That(bash.ExitCode, Is.Zero);
     }

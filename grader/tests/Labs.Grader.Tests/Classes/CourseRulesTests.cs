@@ -111,6 +111,32 @@ public sealed class CourseRulesTests
         Assert.That(page, Does.Not.Contain("no submission"));
     }
 
+    [TestCase("reds", "ana gets no points, but reds may be from the same student")]
+    [TestCase("stranger", "ana gets no points, but stranger may be from the same student")]
+    public void No_points_is_no_final_score_if_another_submission_may_have_the_work(string other, string problem)
+    {
+        var sample = new SampleGradebook([Member("ana", group: "Reds"), Member("ben", group: "Reds")], [Ana, new(other, "")]);
+
+        var row = sample.Rules.Apply(Ana, SampleResult.Of("", points: 10));
+
+        Assert.That((row.FinalScore, row.Hold?.Problem), Is.EqualTo(((decimal?)null, problem)));
+        Assert.That(sample.Rows[0].FinalScore, Is.EqualTo(30));
+    }
+
+    [Test]
+    public void A_bonus_is_no_final_score_while_a_submission_has_no_author() => Assert.That(
+        new SampleGradebook([Member("ana")], [new("stranger", "")], adjustments: "ana,2,,Found a bug.").Column("final_score"),
+        Is.All.Empty);
+
+    [Test]
+    public void Setting_the_score_answers_the_question_about_a_missing_submission()
+    {
+        var sample = new SampleGradebook([Member("ana"), Member("ben", "2026-10-15 08:00")], [Ana], adjustments: "ben,,0,Withdrawn.");
+
+        Assert.That(sample.Rules.Authorship.Unresolved, Has.Exactly(1).Items);
+        Assert.That(sample.Rules.Questions(sample.Rows), Is.Empty);
+    }
+
     [Test]
     public void The_page_shows_results_of_releases_with_different_scenarios()
     {

@@ -71,7 +71,7 @@ public sealed class GradeFileTests
         var (text, file) = Fill(Export, Graded("a@example.edu", 33), Graded("b@example.edu", 20));
 
         Assert.That(text, Does.EndWith("a@example.edu,30,30.00,Yes,-\nParticipant 2,b@example.edu,,30.00,No,-\n"));
-        Assert.That(file.Notes, Has.One.StartsWith("Moodle takes no more than the maximum").And.One.StartsWith("The grade is locked in Moodle"));
+        Assert.That(file.Notes, Has.One.StartsWith("Moodle accepts no score above").And.One.StartsWith("The grade is locked in Moodle"));
     }
 
     [TestCase("Last Name,First Name,Username,Student ID", "Total [Total Pts: up to 1,030 Score] |1", "Lab 2 [Total Pts: 60 Score] |4711")]

@@ -71,6 +71,7 @@ public sealed class MatchingTests
         Assert.That(ImportedClass.Outcomes(imported.Read(Archives(folders))), Is.EqualTo(outcomes));
     }
 
+    [TestCase("Li Nyang", "Yang Lin", "a: no submission | b: Yang Lin | c: no submission | d: no submission")]
     [TestCase("Lin Yang", "Yang Lin", "a: Lin Yang | b: Yang Lin | c: no submission | d: no submission")]
     [TestCase("Alpha Ana", "Beta Ben", "a: no submission | b: no submission | c: Alpha Ana | d: Beta Ben")]
     [TestCase("Ana Alpha", "Beta Ben", "a: no submission | b: no submission | c: Ana Alpha | d: unresolved")]
@@ -126,6 +127,8 @@ public sealed class MatchingTests
 
     [TestCase("Li Wei", "kleinjulia", Likeness.Different)]
     [TestCase("Li Wei", "liuyang", Likeness.Different)]
+    [TestCase("Li Nan", "Lin An", Likeness.Different)]
+    [TestCase("Xiao Ming Wang", "Wang Xiaoming", Likeness.Same)]
     [TestCase("An He", "Anna Herz", Likeness.Different)]
     [TestCase("Ana Rivera", "riveracarlos", Likeness.Partly)]
     [TestCase("Bob Smith", "Smith, Robert", Likeness.Partly)]
@@ -189,7 +192,7 @@ public sealed class MatchingTests
     public void New_questions_replace_old_ones_and_keep_all_that_the_instructor_wrote()
     {
         using var folder = new ScratchFolder();
-        folder.Write(Decisions.FileName, "Student;Submission;Why\nana;'-x;by mail\n;old;\n;open;ask her\n");
+        folder.Write(Decisions.FileName, "Lab 2;;\n\nStudent;Submission;Why\nana;'-x;by mail\n;old;\n;open;ask her\n");
         (string, string)[] questions = [("-x", "?"), ("open", "?"), ("=new", "?")];
 
         byte[] file = Decisions.Read(folder.Path).With(questions)!;
@@ -197,7 +200,7 @@ public sealed class MatchingTests
 
         Assert.That(
             Encoding.UTF8.GetString(file).Replace("\"", "", StringComparison.Ordinal),
-            Is.EqualTo("\uFEFFStudent;Submission;Why\r\nana;'-x;by mail\r\n;open;ask her\r\n;'=new;\r\n"));
+            Is.EqualTo("\uFEFFLab 2;;\r\n\r\nStudent;Submission;Why\r\nana;'-x;by mail\r\n;open;ask her\r\n;'=new;\r\n"));
         Assert.That(Decisions.Read(folder.Path).With(questions), Is.Null, "a file that needs no change isn't written");
     }
 

@@ -55,8 +55,8 @@ public sealed class PlatformTests
 
     [TestCase("team_1_123_456_lab.zip", "s01: no submission | s02: unresolved | s03: unresolved")]
     [TestCase("team_1_999_456_lab.zip", "s01: no submission | s02: no submission | s03: unresolved")]
-    [TestCase("team_2_123_456_lab.zip", "s01: no submission | s02: team_2_123 on time | s03: no submission")]
-    [TestCase("team_1_LATE_123_456_lab.zip", "s01: no submission | s02: team_1_123 late | s03: no submission")]
+    [TestCase("team_2_123_456_lab.zip", "s01: unresolved | s02: team_2_123 on time | s03: unresolved")]
+    [TestCase("team_1_LATE_123_456_lab.zip", "s01: unresolved | s02: team_1_123 late | s03: unresolved")]
     [TestCase("gammacy_1_123_456_lab.zip", "s01: no submission | s02: no submission | s03: gammacy_1 on time")]
     public void A_Canvas_name_with_two_readings_counts_only_if_the_gradebook_settles_it(string file, string outcomes) =>
         Assert.That(Outcomes(Canvas, file), Is.EqualTo(outcomes));

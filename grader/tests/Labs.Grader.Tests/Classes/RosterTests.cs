@@ -30,6 +30,9 @@ public sealed class RosterTests
     [TestCase("login,student number\nana,\"4,006,831\"", "ana|ana|4006831||")]
     [TestCase("login,student number\nana,4.006831E+06", "ana|ana|4006831||")]
     [TestCase("login,groups\nana,Not in a group", "ana|ana|||")]
+    [TestCase("login,groups\nana,\"Tuesday lab, Team 1\"", "ana|ana|||Team 1")]
+    [TestCase("Prénom;Nom;Numéro étudiant;Adresse e-mail\nInès;Martel;901;ines@example.edu", "ines|Inès Martel|901||")]
+    [TestCase("Nombre,Apellido(s),Correo\nAna,Rivera,ana@example.edu", "ana|Ana Rivera|||")]
     [TestCase("login,section\nana,Mo\nANA,Tu", "ana|ana||Mo, Tu|")]
     public void The_tables_of_platforms_and_registrars_are_read(string table, string student) => Assert.That(
         Read(table).Members.Select(member => $"{member.Login}|{member.Name}|{(member.Numbers is [var first, ..] ? first : "")}|{member.Section}|{member.Group}"),
@@ -49,6 +52,20 @@ public sealed class RosterTests
 
         Assert.That(roster.Members.Single().Name, Is.EqualTo(student));
         Assert.That(roster.Facts.Single(), Does.Contain(Encodings.NameOf(encoding)));
+    }
+
+    [Test]
+    public void A_roster_may_be_on_a_later_sheet()
+    {
+        string path = Path.Combine(_folder.Path, "roster.xlsx");
+        File.WriteAllBytes(path, TableTests.Book(Row(1, "login") + Row(2, "ana"), cover: Row(1, "Distributed systems")));
+
+        var roster = Roster.Read(path);
+
+        Assert.That(roster.Members.Single().Login, Is.EqualTo("ana"));
+        Assert.That(roster.Facts.Single(), Does.Contain("sheet 'Class'"));
+
+        static string Row(int line, string text) => $"<row r='{line}'><c r='A{line}' t='inlineStr'><is><t>{text}</t></is></c></row>";
     }
 
     [Test]

@@ -12,6 +12,7 @@ internal sealed class TrueClass
     private static readonly string[] Platforms = ["canvas", "moodle", "gradescope", "blackboard", "brightspace", "git", "folders"];
     private static readonly string[] Givens = ["Li", "Wei", "Julia", "An", "Anna", "Ma", "Maria", "Jürgen", "Lin"];
     private static readonly string[] Families = ["Klein", "He", "Liu", "Yang", "Rivera", "Müller", "Hernández", "van der Berg"];
+    private static readonly string Skeleton = File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/src/EchoServer.cs"));
 
     private readonly Random _random;
     private readonly HashSet<Mishap> _mishaps;
@@ -25,8 +26,15 @@ internal sealed class TrueClass
         Platform = Platforms[seed % Platforms.Length];
         _mishaps = isDisturbed ? [.. _random.GetItems(Enum.GetValues<Mishap>(), _random.Next(1, 4))] : [];
         var names = Enumerable.Range(0, _random.Next(4, 9)).Select(_ => (Given: OneOf(Givens), Family: OneOf(Families))).Distinct();
-        Students = [.. names.Select((name, i) => Draw(name.Given, name.Family, i))];
-        var files = Students.Where(one => one.Passes is not null).SelectMany(FilesOf).ToList();
+        Student[] students = [.. names.Select((name, i) => Draw(name.Given, name.Family, i))];
+        if (Has(Mishap.Team) && Platform != "moodle" && students.Length > 3)
+        {
+            students[2] = students[2] with { Team = "Team 1" };
+            students[3] = students[2] with { Given = students[3].Given, Family = students[3].Family, Id = students[3].Id, HandsIn = false };
+        }
+
+        Students = students;
+        var files = Students.SelectMany(one => DownloadOf(one).Select(file => (Path: FolderOf(one) + file.Path, file.Text))).ToList();
         if (Platform == "gradescope") files.Add(("submission_metadata.yml", Metadata()));
         Files = [.. files.Select(file => (Has(Mishap.OneMoreFolder) ? $"Lab 2/{file.Path}" : file.Path, file.Text))];
         Roster = string.Join('\n', Platform == "moodle" ? Worksheet() : OwnRoster());
@@ -37,6 +45,8 @@ internal sealed class TrueClass
     {
         TypingError, ForeignIds, OtherLanguage, OtherClock, RenamedColumn, OneMoreFolder, Tutorials,
         EarlierAttempt, ReportAfterCode, AttemptTooLate, WorkBesideSkeleton, Backup, SecondCopy, DamagedArchive,
+        Team, FolderPerSection, Relative, WrongTimeInRoster, OnlyDates, RemarkForExtension, OldDownload, OldWorksheet,
+        WorkUnderOtherName, OneFileAgain,
     }
 
     public string Platform { get; }
@@ -73,6 +83,19 @@ internal sealed class TrueClass
         return text.All(char.IsAsciiDigit) ? $"{long.Parse(text, CultureInfo.InvariantCulture) + 1}" : text.Remove(1, 1);
     }
 
+    private string FolderOf(Student student) =>
+        Has(Mishap.FolderPerSection) && Platform is "git" or "folders" ? $"{student.Section}/" : "";
+
+    private IEnumerable<(string Path, string Text)> DownloadOf(Student student)
+    {
+        // A guest of the same family has a number that the roster gives to this student.
+        if (student is { Passes: null, Team: "" } && student.Mishaps.Contains(Mishap.Relative) && Platform is "canvas" or "folders")
+            return [($"{EntryOf(student with { Given = "Oscar" }, student.At)}/EchoServer.cs", "// passes abc 0")];
+        bool isMissing = student is { Id: > 12, Team: "" } && student.Mishaps.Contains(Mishap.OldDownload)
+            && Platform is "moodle" or "git" or "folders" && !Has(Mishap.RenamedColumn) && !Has(Mishap.OtherLanguage);
+        return student is { Passes: not null, HandsIn: true } && !isMissing ? FilesOf(student) : [];
+    }
+
     private IEnumerable<(string Path, string Text)> FilesOf(Student student)
     {
         string work = $"// passes {student.Passes} {student.Number}", worse = $"// passes c {student.Number}";
@@ -84,8 +107,19 @@ internal sealed class TrueClass
         }
         else if (student.Mishaps.Contains(Mishap.WorkBesideSkeleton))
         {
-            yield return ($"{entry}/labs/echo/src/EchoServer.cs", File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/src/EchoServer.cs")));
+            yield return ($"{entry}/labs/echo/src/EchoServer.cs", Skeleton);
             yield return ($"{entry}/{OneOf("labs/echo - Copy/src", "final/labs/echo/src", "my solution")}/EchoServer.cs", work);
+        }
+        else if (student.Mishaps.Contains(Mishap.WorkUnderOtherName) && Platform == "git")
+        {
+            yield return ($"{entry}/labs/echo/src/EchoServer.cs", Skeleton);
+            yield return ($"cs1-echo-coder{student.Id}/labs/echo/src/EchoServer.cs", work);
+        }
+        else if (student.Mishaps.Contains(Mishap.OneFileAgain) && hasAttempts)
+        {
+            yield return ($"{entry}/EchoServer.cs", work);
+            yield return ($"{entry}/Helper.cs", worse);
+            yield return ($"{EntryOf(student, student.At.AddMinutes(2))}/Helper.cs", worse);
         }
         else
         {
@@ -117,22 +151,35 @@ internal sealed class TrueClass
         _ => $"{Typed(student, $"{student.Number}")}_{student.Name}",
     };
 
-    private string Metadata() => string.Concat(Students.Where(one => one.Passes is not null).Select(one =>
+    private string Metadata() => string.Concat(Students.Where(one => one is { Passes: not null, HandsIn: true }).Select(one =>
         $"submission_{one.Id}:\n  :submitters:\n  - :name: {one.Name}\n    :sid: '{Typed(one, $"{one.Number}")}'\n    :email: {one.Login}@uni.example\n"
         + $"  :created_at: {(Has(Mishap.OtherClock) ? $"{one.At.AddHours(-9):yyyy-MM-dd HH:mm:ss} -07:00" : $"{one.At:yyyy-MM-dd HH:mm:ss} +02:00")}\n"));
 
     private IEnumerable<string> OwnRoster()
     {
-        bool hasTimes = Platform is "git" or "folders", isRenamed = Has(Mishap.RenamedColumn);
-        yield return $"login,name,email,student number,id,{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
-            + (isRenamed ? "Nachteilsausgleich,Eingang" : "extension,submitted");
+        bool isRenamed = Has(Mishap.RenamedColumn), isZoneInHeading = Has(Mishap.OtherClock) && _random.Next(2) == 0;
+        yield return $"login,name,email,student number,id,section,{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
+            + (Has(Mishap.Team) ? "Team," : "Remarks,")
+            + (Has(Mishap.RemarkForExtension) ? "Notes," : isRenamed ? "Nachteilsausgleich," : "extension,")
+            + (isRenamed ? "Eingang" : "submitted") + (isZoneInHeading ? " (UTC)" : "");
         foreach (var one in Students)
         {
-            string id = $"{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)}", extension = OneOf($"{one.ExtraDays}", $"{24 * one.ExtraDays}h", $"2026-10-{15 + one.ExtraDays}");
-            string time = !hasTimes || one.Passes is null ? "" : Has(Mishap.OtherClock) ? $"{one.At.AddHours(-2):yyyy-MM-dd HH:mm} UTC" : $"{one.At:yyyy-MM-dd HH:mm}";
-            yield return $"{Typed(one, one.Login)},{Typed(one, one.Name)},{one.Login}@uni.example,{one.Number},{id},Room {one.Id % 2},"
-                + $"{(one.ExtraDays == 0 ? "" : extension)},{time}";
+            string extension = one.ExtraDays == 0 ? ""
+                : Has(Mishap.RemarkForExtension) ? "was ill and got an extension"
+                : OneOf($"{one.ExtraDays}", $"{24 * one.ExtraDays}h", $"2026-10-{15 + one.ExtraDays}");
+            yield return $"{Typed(one, one.Login)},{Typed(one, one.Name)},{one.Login}@uni.example,{one.Number},"
+                + $"{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{one.Section},Room {one.Id % 2},{one.Team},{extension},"
+                + (one is { Passes: not null, HandsIn: true } ? ListedTime(one, isZoneInHeading) : "");
         }
+    }
+
+    private string ListedTime(Student student, bool isZoneInHeading)
+    {
+        if (Platform is not ("git" or "folders"))
+            return student.Mishaps.Contains(Mishap.WrongTimeInRoster) ? $"{student.At.AddDays(OneOf(-1, 1)):yyyy-MM-dd HH:mm}" : "";
+        return Has(Mishap.OtherClock) ? $"{student.At.AddHours(-2):yyyy-MM-dd HH:mm}{(isZoneInHeading ? "" : " UTC")}"
+            : Has(Mishap.OnlyDates) ? $"{student.At:yyyy-MM-dd}"
+            : $"{student.At:yyyy-MM-dd HH:mm}";
     }
 
     private IEnumerable<string> Worksheet()
@@ -141,8 +188,12 @@ internal sealed class TrueClass
         yield return words[0];
         foreach (var one in Students)
         {
-            string time = one.Passes is null ? "-" : $"{one.At.Day} {words[3]} 2026, {one.At:HH:mm}";
-            string status = one.ExtraDays == 0 ? "x" : $"x - {words[2]} {15 + one.ExtraDays} {words[3]} 2026, 23:59 - ";
+            var at = Has(Mishap.OtherClock) ? one.At.AddHours(-2) : one.At;
+            string time = one.Passes is null || (one.Id < 13 && one.Mishaps.Contains(Mishap.OldWorksheet))
+                ? "-"
+                : $"{at.Day} {words[3]} 2026, {at:HH:mm}";
+            string status = (one.Passes is not null && one.DaysLate > one.ExtraDays ? "x - 31 min" : "x")
+                + (one.ExtraDays == 0 ? "" : $" - {words[2]} {15 + one.ExtraDays} {words[3]} 2026, 23:59 - ");
             // Each assignment has its own numbers, so the worksheet of another one has wrong ones.
             yield return $"{words[1]}{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{Typed(one, one.Name)},{one.Login}@uni.example,\"{status}\",,30.00,Yes,\"{time}\",-";
         }
@@ -184,13 +235,23 @@ internal sealed class TrueClass
 
         public Mishap[] Mishaps { get; init; } = [];
 
+        /// <summary>The team; empty if the student works alone.</summary>
+        public string Team { get; init; } = "";
+
+        /// <summary>Whether the student hands in the work, and doesn't leave that to a teammate.</summary>
+        public bool HandsIn { get; init; } = true;
+
+        public string Section => Id < 13 ? "Monday" : "Friday";
+
         public string Name => $"{Given} {Family}";
 
         public string Login => $"{(char)('a' + Id - 11)}{string.Concat(Family.Where(char.IsAsciiLetter)).ToLowerInvariant()}";
 
         public int Number => 4_006_800 + Id;
 
-        public DateTime At => new DateTime(2026, 10, 15, 23, 10, 0, DateTimeKind.Unspecified).AddDays(DaysLate);
+        /// <summary>The time. Work that is one day late is on time by a clock that is two hours behind.</summary>
+        public DateTime At => new DateTime(2026, 10, 15, 23, 10, 0, DateTimeKind.Unspecified)
+            + (DaysLate == 1 ? TimeSpan.FromMinutes(80) : TimeSpan.FromDays(DaysLate));
 
         /// <summary>The right final score; null if there is no work.</summary>
         public int? Score => Passes?.Length * (10 - Math.Max(0, DaysLate - ExtraDays));

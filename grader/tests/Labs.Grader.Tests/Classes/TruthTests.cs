@@ -53,7 +53,10 @@ public sealed class TruthTests
 
                 open++;
                 Assert.That(grade.Score, Is.Null);
-                Assert.That(questions, Has.Some.Contains(grade.Recipient.Submission?.Name ?? grade.Recipient.Name), $"seed {seed}, {truth}");
+                Assert.That(
+                    questions,
+                    Has.Some.Contains(grade.Recipient.Name).Or.Some.Contains(grade.Recipient.Submission?.Name ?? grade.Recipient.Name),
+                    $"seed {seed}, {truth}");
             }
         }
 
@@ -80,16 +83,14 @@ public sealed class TruthTests
             rows.SelectMany(row => row.Grades).Concat(rules.Others(maxScore: 30)).ToDictionary(grade => grade.Recipient.Member!.Place);
         return (
             [.. settings.Roster.Members.Select(member => grades[member.Place])],
-            [.. rules.Questions(rows).Select(question => question.Problem), .. rules.PossibleAuthors()]);
+            [.. rules.Questions(rows).Select(question => question.Problem), .. rules.PossibleAuthors(rows)]);
 
         LabResult ResultOf(Candidate candidate)
         {
             if (candidate.Refusal is { } refusal) return SampleResult.Of("", points: 10) with { Refusal = refusal };
             var files = new SubmissionLocator(Catalog, lab, ["echo"]).Read(candidate.Path).Files;
             Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
-            string passes = files is [var only] && Encoding.UTF8.GetString(only.Content).Split(' ') is ["//", "passes", var names, _]
-                ? names
-                : "";
+            string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
             return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
         }
     }

@@ -25,6 +25,21 @@ public sealed class UnresolvedTests
     [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
     [TestCase(Worksheet, "Inès Martel_501_assignsubmission_file/lab.zip", 0, "^graded .*ines.*2026-10-17 10:12 +2 days late", TestName = "A_French_worksheet_has_the_time")]
     [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 10 %(.*\n)*.* without a known time: Ana Rivera; Ben Okafor", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
+    [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10", TestName = "Times_with_different_penalties_are_a_question")]
+    [TestCase("login,submitted\nana,2026-10-15 22:00\n", OnTime, 0, "^graded ", TestName = "Times_with_the_same_penalty_are_no_question")]
+    [TestCase("id,submitted\n11111,2026-10-15 22:00\n", "ana_LATE_11111_2210_lab.zip", 4, "but Canvas marks it as late", TestName = "A_time_and_Canvas_s_mark_are_compared")]
+    [TestCase("login,submitted (UTC)\nana,2026-10-15 22:30\n", "ana.zip", 0, "1 day late", TestName = "A_heading_may_name_the_zone")]
+    [TestCase("login,submitted,Due date\nana,2026-10-16 08:00,2026-10-15\n", "ana.zip", 0, "1 day late", TestName = "An_unknown_column_that_changes_nothing_is_no_question")]
+    [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 4, "ana is late, but .*'Extended until'", TestName = "A_second_column_of_extensions_is_a_question")]
+    [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no submission, for ben", TestName = "A_time_without_a_submission_is_a_question")]
+    [TestCase(Roster, "1-55 - Ana Rivera - 16 oktober 2026 0930/lab.zip", 0, "^graded .*2026-10-16 09:30 +1 day late", TestName = "Brightspace_may_have_24_hours")]
+    [TestCase("login,section\nana,Mo\nben,Tu\n", "Mo/ana.zip|Tu/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_may_have_a_folder_for_each_section")]
+    [TestCase(Roster, "late/ana.zip|late/ben.zip|cy.zip", 4, "late contains the submissions of several students", TestName = "Another_folder_of_students_is_a_question")]
+    [TestCase(Tutorial, "Tuesday lab.zip", 4, "it is not clear whether Tuesday lab is a team", TestName = "A_folder_of_a_tutorial_shares_no_points")]
+    [TestCase("login,group,team\nana,A,Red\nben,A,Blue\ncy,B,Red\n", "ana.zip", 0, "^graded .*ana; cy as a teammate", TestName = "A_column_of_teams_comes_before_one_of_groups")]
+    [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no sources", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
+    [TestCase("canvas id,name\n11,Ana Rivera\n12,Ben Okafor\n", "team7_11_2210_lab.zip", 4, "no teams for team7_11, whose members may include Ben", TestName = "A_team_that_the_roster_lacks_is_a_question")]
+    [TestCase("canvas id,name\n11,Anna Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the Canvas ID fits, but the name differs", TestName = "A_number_and_a_family_name_are_not_enough")]
     public void The_dry_run_shows_what_will_cost_points(string roster, string entries, int status, string pattern)
     {
         using var echo = ClassOf(roster, entries.Split('|'));
@@ -33,6 +48,43 @@ public sealed class UnresolvedTests
 
         Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
         Assert.That(outcome.Status, Is.EqualTo(status));
+    }
+
+    [TestCase("Thursday, October 15, 2026 9:10:05 PM EDT", "^graded .* 2026-10-15 21:10 -04:00 +1 day late")]
+    [TestCase("Friday, October 16, 2026 8:00:00 AM", "has two times: 2026-10-15 21:10 .the download. and 2026-10-16 08:00 .its receipt.")]
+    public void Blackboard_s_receipt_has_a_time_too(string time, string pattern)
+    {
+        using var echo = ClassOf(Roster, OnTime);
+        Add(echo, $"{OnTime[..^8]}.txt", $"Name: Ana Rivera (ana)\nAssignment: Lab 2\nDate Submitted: {time}\n");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
+    }
+
+    [TestCase("commit 15 && commit 25", "ana is too late for any points, but its commit [0-9a-f]{12} of 2026-10-15 08:00 .02:00 is not")]
+    [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "ana gets no points, but its branch work has later work")]
+    [TestCase("mv labs/echo/src . && commit 15 && echo notes > README && save 25", "^graded .* 2026-10-15 08:00")]
+    [Platform(Exclude = "Win")]
+    public void The_commits_of_a_clone_are_its_attempts(string commits, string pattern)
+    {
+        using var echo = ClassOf(Roster);
+        AddSkeleton(echo, "ana");
+        CloneTests.Run(echo.PathOf("class/ana"), $$"""
+            save() { git add . && GIT_COMMITTER_DATE=2026-10-$1T08:00:00+02:00 git -c user.name=Ana -c user.email=a commit -qm work; }
+            commit() { echo "// $1" >> "$(find . -name EchoServer.cs)" && save $1; }
+            git init --quiet --initial-branch main && {{commits}}
+            """);
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
+    }
+
+    [Test]
+    public void A_date_without_a_time_of_day_is_a_question_on_the_day_of_the_deadline()
+    {
+        using var echo = ClassOf("login,submitted\nana,2026-10-15\n", "ana.zip");
+
+        var outcome = echo.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 17:00 UTC, 20%", "--dry-run");
+
+        Assert.That(outcome.Output, Does.Contain("ana has only a date (roster.csv, line 2), but the penalty depends on the time of day."));
     }
 
     [TestCase("yes", "get points as teammates; if each student works alone, add --teams no: Ben Okafor from ana.")]

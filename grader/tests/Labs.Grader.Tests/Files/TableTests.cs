@@ -96,8 +96,8 @@ public sealed class TableTests
 
     private static Table Parse(string text) => Table.Parse("t.csv", Encoding.UTF8.GetBytes(text));
 
-    // A workbook whose first sheet is empty.
-    private static byte[] Book(string rows)
+    /// <summary>Makes a workbook with two sheets, of which the first is usually empty.</summary>
+    internal static byte[] Book(string rows, string cover = "")
     {
         var content = new MemoryStream();
         using (var zip = new ZipArchive(content, ZipArchiveMode.Create))
@@ -111,7 +111,7 @@ public sealed class TableTests
             Add("xl/styles.xml", $"<styleSheet xmlns='{Spreadsheet}'><numFmts><numFmt numFmtId='164' formatCode='000000'/></numFmts><cellXfs>"
                 + string.Concat(((int[])[0, 164, 2, 9, 14, 22, 31]).Select(id => $"<xf numFmtId='{id}' applyNumberFormat='1'/>"))
                 + "</cellXfs></styleSheet>");
-            Add("xl/worksheets/sheet1.xml", $"<worksheet xmlns='{Spreadsheet}'><sheetData/></worksheet>");
+            Add("xl/worksheets/sheet1.xml", $"<worksheet xmlns='{Spreadsheet}'><sheetData>{cover}</sheetData></worksheet>");
             Add("xl/worksheets/sheet2.xml", $"<worksheet xmlns='{Spreadsheet}'><sheetData>{rows}</sheetData></worksheet>");
 
             void Add(string name, string text)
