@@ -14,8 +14,6 @@ namespace Labs.Grader.Classes;
 /// <param name="isQuiet">Whether to print only the summary.</param>
 internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
 {
-    private const int NamesMax = 20;
-
     // The time to compile a submission and start a worker for it.
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
 
@@ -92,9 +90,8 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     public void PrintOutdated(IReadOnlyList<ClassSubmission> submissions)
     {
         if (submissions.Count == 0) return;
-        string names = string.Join(", ", submissions.Take(NamesMax).Select(submission => submission.Name));
-        string more = submissions.Count > NamesMax ? $" and {submissions.Count - NamesMax} more" : "";
-        Write($"Handed in again and not graded yet: {names}{more}; --resume without --only grades them.");
+        string names = NameList.Of(submissions.Select(submission => submission.Name), ", ");
+        Write($"Handed in again and not graded yet: {names}; --resume without --only grades them.");
     }
 
     /// <summary>Prints the summary line.</summary>

@@ -33,12 +33,12 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         {
             string key = candidate.Hash.Length > 0 ? candidate.Hash : candidate.Label;
             if (graded.TryGetValue(key, out var done)) return done;
-            var hashes = HashesOf(candidate, cancel);
             var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
-            var kept = new[] { known, other }.FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, hashes));
+            var kept = new[] { known, other }
+                .FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, candidate, cancel));
             done = kept is not null
                 ? new Graded(kept)
-                : Grade(submission, candidate, hashes[0], grade => Run(grade, Open(journal, grade.Identity), cancel), cancel);
+                : Grade(submission, candidate, grade => Run(grade, Open(journal, grade.Identity), cancel), cancel);
             if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !ReferenceEquals(done.Result, other))
                 folder.Write(candidate, done.Result);
             return graded[key] = done;
@@ -64,27 +64,24 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     {
         var (folder, candidate) = (results.Of(submission), request.Rules.Choose(submission, _ => null).Counted);
         string journal = folder.Journal();
-        var hashes = HashesOf(candidate, cancel);
-        if (folder.Find() is { } known && IsOf(known, hashes)) return known;
-        return Grade(submission, candidate, hashes[0], grade => RunFew(journal, grade with { Trials = trials }, cancel), cancel).Result;
+        if (folder.Find() is { } known && IsOf(known, candidate, cancel)) return known;
+        return Grade(submission, candidate, grade => RunFew(journal, grade with { Trials = trials }, cancel), cancel).Result;
     }
 
     /// <summary>Whether a submission's result is for older sources.</summary>
     public bool IsOutdated(ClassSubmission submission, CancellationToken cancel) =>
         results.Of(submission).Find() is { } known
-        && !(_kept.Keeps(known)
-            && HasSources(known, HashesOf(request.Rules.Choose(submission, results.Of(submission).Find).Counted, cancel)));
+        && !(_kept.Keeps(known) && HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted, cancel));
 
     // This release tries again to read a submission that it couldn't read.
-    private bool IsOf(LabResult known, IReadOnlyList<string> hashes) =>
-        _kept.Keeps(known) && HasSources(known, hashes) && (hashes[0].Length > 0 || !_kept.IsCurrent(known));
+    private bool IsOf(LabResult known, Candidate candidate, CancellationToken cancel) =>
+        _kept.Keeps(known) && HasSources(known, candidate, cancel) && (candidate.Hash.Length > 0 || !_kept.IsCurrent(known));
 
-    private static bool HasSources(LabResult known, IReadOnlyList<string> hashes) =>
-        hashes.Contains(known.SubmissionHash) || KeptResults.HasUnknownSources(known);
-
-    // The hash of the sources, then those that older releases had for them.
-    private IReadOnlyList<string> HashesOf(Candidate candidate, CancellationToken cancel) =>
-        candidate.Refusal is null ? compiler.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab.Name, cancel) : [""];
+    // Older releases had other hashes for the same sources.
+    private bool HasSources(LabResult known, Candidate candidate, CancellationToken cancel) =>
+        known.SubmissionHash == candidate.Hash || KeptResults.HasUnknownSources(known)
+        || (candidate.Refusal is null && !_kept.IsCurrent(known)
+            && compiler.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab.Name, cancel).Contains(known.SubmissionHash));
 
     private SubmissionChoice ChoiceOf(Candidate candidate) => new(request.Catalog, candidate.Path, request.WithReference);
 
@@ -96,8 +93,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
-    private Graded Grade(
-        ClassSubmission submission, Candidate candidate, string sources, Func<GradeRequest, LabResult> run, CancellationToken cancel)
+    private Graded Grade(ClassSubmission submission, Candidate candidate, Func<GradeRequest, LabResult> run, CancellationToken cancel)
     {
         try
         {
@@ -110,18 +106,15 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             string reason =
                 PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
             var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
-            return new Graded(result with { SubmissionHash = sources });
+            return new Graded(result with { SubmissionHash = candidate.Hash });
         }
     }
 
-    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel) =>
-        Request(LoadedSubmission.Load(compiler, request.Suite, ChoiceOf(candidate), cancel) with { Name = submission.Name });
-
-    private GradeRequest Request(LoadedSubmission submission) => new()
+    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel) => new()
     {
         Suite = request.Suite,
         Scenarios = request.Scenarios,
-        Submission = submission,
+        Submission = LoadedSubmission.Load(compiler, request.Suite, ChoiceOf(candidate), cancel) with { Name = submission.Name },
         BaseSeed = request.BaseSeed,
         Secret = request.Secret,
         Trials = request.Trials,
@@ -160,27 +153,17 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     }
 
     // If the submission has changed, its journal starts again. Problems with a journal are never the student's fault.
-    private static TrialJournal Open(string path, string identity)
+    private static TrialJournal Open(string path, string identity, bool resume = true)
     {
         try
         {
-            return new TrialJournal(path, identity, resume: true);
-        }
-        catch (InputException)
-        {
-            return Begin(path, identity);
-        }
-    }
-
-    private static TrialJournal Begin(string path, string identity)
-    {
-        try
-        {
-            return new TrialJournal(path, identity, resume: false);
+            return new TrialJournal(path, identity, resume);
         }
         catch (InputException error)
         {
-            throw new GraderException($"{error.Message}; does another batch write to the same folder?");
+            return resume
+                ? Open(path, identity, resume: false)
+                : throw new GraderException($"{error.Message}; does another batch write to the same folder?");
         }
     }
 

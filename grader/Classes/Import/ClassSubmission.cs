@@ -9,7 +9,7 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Can
 {
     /// <summary>Makes a submission that is one folder or archive.</summary>
     public ClassSubmission(string name, UserPath path)
-        : this(name, [new Candidate(name, path, new Inspection())])
+        : this(name, [new Candidate(name, path)])
     {
     }
 
@@ -42,8 +42,8 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Can
 internal sealed record Candidate : Inspection
 {
     /// <summary>Makes a version with what was found when it was opened.</summary>
-    public Candidate(string label, UserPath path, Inspection found)
-        : base(found) => (Label, Path) = (label, path);
+    public Candidate(string label, UserPath path, Inspection? found = null)
+        : base(found ?? new Inspection()) => (Label, Path) = (label, path);
 
     /// <summary>The name for messages and decisions: the entry of the download, and the folder in it if it has several.</summary>
     public string Label { get; }

@@ -14,6 +14,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const string InEnglish = "export the file in English";
 
+    private readonly string[]?[] _cells = new string[(int)RosterField.Submitted + 1][];
+
     private static RosterField[] Ids => RosterColumns.Ids;
 
     /// <summary>The line in the file.</summary>
@@ -27,7 +29,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         .FirstOrDefault(Damaged().IsMatch);
 
     /// <summary>The first cell of a field that is not empty.</summary>
-    public string this[RosterField field] => All(field).FirstOrDefault("");
+    public string this[RosterField field] => All(field) is [var first, ..] ? first : "";
 
     /// <summary>Whether the cell in a column has something else than a form of 'none'.</summary>
     public bool HasValue(int column) =>
@@ -60,7 +62,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         CheckShape();
         string name = FullName();
         // Many students have no name on GitHub, and the instructor's identifier for them is often a name.
-        string shown = name.Length > 0 ? name : All(RosterField.Id).FirstOrDefault(id => id.Any(char.IsLetter), login);
+        string shown = name.Length > 0 ? name : Array.Find(All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
         var time = Time(login, order);
         return new RosterStudent(login, shown, this[RosterField.Email], this[RosterField.Section], Group())
         {
@@ -148,8 +150,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
             : new PersonId(columns.KindOf(column), Id(row[column]))),
     ];
 
-    private IEnumerable<string> All(RosterField field) =>
-        columns[field].Select(column => Ids.Contains(field) ? Id(row[column]) : Text(row[column])).Where(cell => cell.Length > 0);
+    private string[] All(RosterField field) => _cells[(int)field] ??= Array.FindAll(
+        Array.ConvertAll(columns[field], column => Ids.Contains(field) ? Id(row[column]) : Text(row[column])), cell => cell.Length > 0);
 
     private string FullName() => (this[RosterField.Name], this[RosterField.FirstName], this[RosterField.LastName]) switch
     {

@@ -62,13 +62,13 @@ internal sealed class SourceInspector
         List<SourceEntry> all = [];
         List<SourceVersion> unread = [];
         Flatten(files, "", ArchiveLimits.NestingMax, all, unread);
+        var alone = usual is [{ IsUnchanged: false } only] && unread.Count == 0 ? only with { IsUsual = true } : null;
+        // Most submissions have one folder with sources, and perhaps the course's other folders.
+        if (alone is not null && all.Count == alone.Own.Count && all.DistinctBy(file => Path.GetDirectoryName(file.Path)).Count() == 1)
+            return [alone];
         var folders = _folders.Among(all);
+        if (alone is not null && folders is [var own] && own.Files.Count == alone.Own.Count) return [alone];
         if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
-        if (usual is [var only] && unread.Count == 0 && !only.IsUnchanged && folders.Count <= 1
-            && folders.Sum(folder => folder.Files.Count) == found[0].Files.Count)
-        {
-            return [only with { IsUsual = true }];
-        }
 
         // Work in another form matters only if nothing else is there.
         if (usual.TrueForAll(version => version.IsUnchanged))

@@ -198,3 +198,41 @@ internal sealed class Download : IDisposable
         _ => true,
     };
 }
+
+/// <summary>A folder, an archive or another file at the top of a download.</summary>
+/// <param name="Name">The entry's name.</param>
+/// <param name="Path">The entry's path on the disk or, if the download is an archive, in the archive.</param>
+/// <param name="IsFolder">Whether it is a folder.</param>
+/// <param name="Files">The entry's files if the download is an archive; null on a disk.</param>
+internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IReadOnlyList<SourceEntry>? Files = null)
+{
+    /// <summary>Whether it is a symbolic link.</summary>
+    public bool IsLink { get; init; }
+
+    /// <summary>Whether it is a folder or an archive, and so can be a whole submission.</summary>
+    public bool IsContainer => IsFolder || Archive.IsArchive(Name);
+
+    /// <summary>The name without an archive's extension.</summary>
+    public string Stem => IsFolder ? Name : Archive.NameOf(Name);
+
+    /// <summary>The entry as a file that can be read while the download is open.</summary>
+    public SourceEntry File => Files is [.., var last] ? last : SourceEntry.OnDisk(Path);
+
+    /// <summary>Whether the grader reads a file of this name.</summary>
+    public static bool IsCode(string name) => name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) || Archive.IsArchive(name);
+
+    /// <summary>Lists the entry's files, without links. Their paths begin with the entry's path.</summary>
+    public IReadOnlyList<SourceEntry> Contents()
+    {
+        if (IsLink) return [];
+        if (Files is not null) return [.. Files.Where(file => !file.IsLink)];
+        if (!IsFolder) return [File];
+        using var folder = OpenOnDisk();
+        var others = folder.All.Where(file => !file.IsLink && !IsCode(file.Path));
+        return [.. folder.Sources.Concat(folder.Archives).Concat(others).Select(file => file with { Path = $"{Path.Full}/{file.Path}" })];
+    }
+
+    /// <summary>Lists the content of a folder or an archive that is on the disk.</summary>
+    /// <exception cref="InputException">The archive is damaged or too large.</exception>
+    public HandedInFiles OpenOnDisk() => HandedInFiles.Open(Path, new ArchiveBudget(ArchiveLimits.Submission));
+}

@@ -22,7 +22,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     private const int NameBytesMax = 230;
     private const int PathBytesMax = 700;
 
-    private readonly Dictionary<string, string> _targets = [];
+    private readonly List<(string Name, IReadOnlyList<Upload> Uploads, bool IsArchive)> _attempts = [];
     private readonly Dictionary<string, byte[]> _contents = [];
     private readonly List<string> _folders = [];
 
@@ -61,10 +61,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     public UserPath Plan(string name, IReadOnlyList<Upload> uploads, bool isArchive)
     {
         if (isArchive) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
-        var files = FilesOf(uploads);
-        if (RefusalOf(name, files) is not null) return PathOf(name);
-        foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path))) _targets[file.Path] = PathOf($"{name}/{path}");
-        if (!isArchive) _folders.Add(PathOf(name));
+        _attempts.Add((name, uploads, isArchive));
         return PathOf(name);
     }
 
@@ -81,12 +78,22 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Write()
     {
-        DeleteOld();
+        var targets = new Dictionary<string, string>();
+        foreach (var (name, uploads, isArchive) in _attempts)
+        {
+            var files = FilesOf(uploads);
+            if (RefusalOf(name, files) is not null) continue;
+            foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path)))
+                targets[file.Path] = PathOf($"{name}/{path}");
+            if (!isArchive) _folders.Add(PathOf(name));
+        }
+
+        DeleteOld(kept: targets.Values.Concat(_contents.Keys));
         // A submission without C# files has no copies, but it is not missing.
         foreach (string own in _folders) OutputFile.CreateFolder(own);
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
-        foreach (var file in (opened?.Files ?? _targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
-            if (_targets.TryGetValue(file.Path, out string? target)) Write(file, target);
+        foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
+            if (targets.TryGetValue(file.Path, out string? target)) Write(file, target);
         foreach (var (target, content) in _contents)
             Write(new SourceEntry(target, content.Length, IsLink: false, () => new MemoryStream(content)), target);
     }
@@ -127,14 +134,14 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         return null;
     }
 
-    private void DeleteOld()
+    private void DeleteOld(IEnumerable<string> kept)
     {
         try
         {
             var old = _folders.Where(Directory.Exists)
                 .SelectMany(own => Directory.GetFiles(own, "*", SearchOption.AllDirectories))
                 .Where(ClassEntry.IsCode)
-                .Except(_targets.Values.Concat(_contents.Keys));
+                .Except(kept);
             foreach (string file in old) File.Delete(file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
