@@ -4,6 +4,7 @@ using System.Text;
 using Labs.Grader.Classes;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -13,6 +14,8 @@ namespace Labs.Grader.Tests;
 public sealed class TruthTests
 {
     private static readonly LabCatalog Catalog = new(LabsProcess.Root);
+    private static readonly Lab Echo = Catalog.LabOf("echo");
+    private static readonly ImportSettings Settings = new ImportSettings().For(Catalog, Echo, withReference: []);
 
     private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,280").Split(',') is var range
         ? Enumerable.Range(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture))
@@ -68,13 +71,11 @@ public sealed class TruthTests
     private static (Grade[] Grades, string[] Questions) Grade(TrueClass truth, int seed)
     {
         using var folder = new ScratchFolder();
-        var lab = Catalog.LabOf("echo");
         folder.Write("roster.csv", truth.Roster);
         string download = Path.Combine(folder.Path, "class");
+        if (seed % 2 == 0) download += ".zip";
         Write(download, truth.Files);
-        if (seed % 2 == 0) ZipFile.CreateFromDirectory(download, download += ".zip");
-        var settings =
-            new ImportSettings { Roster = Roster.Read(Path.Combine(folder.Path, "roster.csv")) }.For(Catalog, lab, withReference: []);
+        var settings = Settings with { Roster = Roster.Read(Path.Combine(folder.Path, "roster.csv")) };
         var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
         import.Listing.Unpacker.Write();
         var rules = new CourseRules(import.Authorship, Deadline.Read(TrueClass.Deadline));
@@ -88,7 +89,7 @@ public sealed class TruthTests
         LabResult ResultOf(Candidate candidate)
         {
             if (candidate.Refusal is { } refusal) return SampleResult.Of("", points: 10) with { Refusal = refusal };
-            var files = new SubmissionLocator(Catalog, lab, ["echo"]).Read(candidate.Path).Files;
+            var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(candidate.Path).Files;
             Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
             string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
             return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
@@ -97,14 +98,38 @@ public sealed class TruthTests
 
     private static void Write(string download, IEnumerable<(string Path, string Text)> files)
     {
-        foreach (var (name, text) in files)
+        if (download.EndsWith(".zip", StringComparison.Ordinal))
         {
-            string[] parts = name.Split(".zip/", 2);
-            string path = Path.Combine(download, parts.Length == 1 ? name : $"{parts[0]}.zip");
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            using var zip = parts.Length == 1 ? null : ZipFile.Open(path, ZipArchiveMode.Update);
-            using var file = new StreamWriter(zip?.CreateEntry(parts[1]).Open() ?? File.Create(path));
-            file.Write(text);
+            File.WriteAllBytes(download, Zip(files));
+            return;
         }
+
+        foreach (var (name, content) in Packed(files))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(download, name))!);
+            File.WriteAllBytes(Path.Combine(download, name), content);
+        }
+    }
+
+    // A folder whose name ends in '.zip' becomes an archive.
+    private static IEnumerable<(string Path, byte[] Content)> Packed(IEnumerable<(string Path, string Text)> files) => files
+        .GroupBy(file => file.Path.Split(".zip/")[0])
+        .Select(same => same.First() is var (path, text) && path == same.Key
+            ? (path, Encoding.UTF8.GetBytes(text))
+            : ($"{same.Key}.zip", Zip(same.Select(file => (file.Path[$"{same.Key}.zip/".Length..], file.Text)))));
+
+    private static byte[] Zip(IEnumerable<(string Path, string Text)> files)
+    {
+        using var bytes = new MemoryStream();
+        using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create))
+        {
+            foreach (var (name, content) in Packed(files))
+            {
+                using var file = zip.CreateEntry(name, CompressionLevel.NoCompression).Open();
+                file.Write(content);
+            }
+        }
+
+        return bytes.ToArray();
     }
 }
