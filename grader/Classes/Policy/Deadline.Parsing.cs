@@ -27,14 +27,8 @@ internal sealed partial record Deadline
     public static Deadline Read(UserPath given)
     {
         bool isFile = File.Exists(given);
-        try
-        {
-            return Parse(isFile ? InputFile.ReadText(given) : given.Shown);
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{(isFile ? given.Shown : "--deadline")}: {error.Message}");
-        }
+        string text = isFile ? InputFile.ReadText(given) : given.Shown;
+        return InputException.OnFormatError($"{(isFile ? given.Shown : "--deadline")}: ", () => Parse(text));
     }
 
     // A date may contain commas, too, so it consists of all terms that are not rules.

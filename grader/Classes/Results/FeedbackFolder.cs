@@ -20,10 +20,9 @@ internal sealed class FeedbackFolder(UserPath folder)
     /// <returns>The number of submissions with a report in the archive for Canvas.</returns>
     /// <exception cref="InputException">A file can't be written, or the folder contains something else.</exception>
     public int Write(
-        IEnumerable<(ClassSubmission ClassSubmission, StudentReport Report)> reports,
-        Func<ClassSubmission, LabResult, IReadOnlyDictionary<string, string>> pictures)
-    {
-        try
+        IEnumerable<(ClassSubmission Submission, StudentReport Report)> reports,
+        Func<ClassSubmission, LabResult, IReadOnlyDictionary<string, string>> pictures) =>
+        InputException.OnFileError($"{folder} can't be written", () =>
         {
             Directory.CreateDirectory(folder);
             int count = 0;
@@ -42,12 +41,7 @@ internal sealed class FeedbackFolder(UserPath folder)
 
             if (count > 0) File.WriteAllBytes(Path.Combine(folder, CommentsName), comments.ToArray());
             return count;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{folder} can't be written: {error.Message}");
-        }
-    }
+        });
 
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {

@@ -30,29 +30,15 @@ internal sealed class ResultsFolder(UserPath path)
     /// <exception cref="InputException">The folder has other files, or has results although none should be kept.</exception>
     public void Open(string settings, bool resume)
     {
-        var file = path.Combine(SettingsFile);
-        try
-        {
-            Directory.CreateDirectory(path);
-            // This comes before the search for the settings, because another share may write them at the same time. Hidden files don't
-            // count: the Finder of macOS adds one to each folder that it shows.
-            bool isEmpty = Directory.EnumerateFileSystemEntries(path)
-                .Select(entry => Path.GetFileName(entry))
-                .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.Early.Contains(name));
-            if (!File.Exists(file))
-            {
-                if (!isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");
-                WriteSettings($"{settings}\n");
-            }
-            else if (!resume)
-            {
-                throw new InputException($"{path} already contains results; add --resume to continue with them");
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{path} can't be written: {error.Message}");
-        }
+        // This comes before the search for the settings, because another share may write them at the same time. Hidden files don't
+        // count: the Finder of macOS adds one to each folder that it shows.
+        bool isEmpty = InputException.OnFileError($"{path} can't be written", () => Directory.CreateDirectory(path)
+            .EnumerateFileSystemInfos().Select(entry => entry.Name)
+            .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.Early.Contains(name)));
+        bool hasBatch = HasBatch;
+        if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
+        if (!hasBatch && !isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");
+        if (!hasBatch) WriteSettings($"{settings}\n");
     }
 
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
@@ -89,11 +75,11 @@ internal sealed class ResultsFolder(UserPath path)
     // Several shares may write the file at the same time.
     private void WriteSettings(string lines)
     {
-        Write(SettingsFile, Encoding.UTF8.GetBytes(lines), $".{Path.GetRandomFileName()}{OutputFile.PartEnding}");
+        Write(SettingsFile, Encoding.UTF8.GetBytes(lines), ending: null);
         _batches = null;
     }
 
-    private void Write(string name, byte[] content, string ending)
+    private void Write(string name, byte[] content, string? ending)
     {
         var file = path.Combine(name);
         try

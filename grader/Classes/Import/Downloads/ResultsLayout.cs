@@ -41,11 +41,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     public bool ContainsOnlyResults(string folder) => ContainsOnlyResults(folder, DepthMax);
 
     /// <summary>Whether the results are inside a folder, directly or deeper.</summary>
-    public bool IsIn(string folder)
-    {
-        char end = Path.DirectorySeparatorChar;
-        return $"{RealPath.Of(path)}{end}".StartsWith($"{RealPath.Of(folder)}{end}", StringComparison.Ordinal);
-    }
+    public bool IsIn(string folder) => RealPath.IsIn(path, folder);
 
     // Has the form of BatchSettings.
     [GeneratedRegex(@"^\S+ suite [0-9a-f]+ framework ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

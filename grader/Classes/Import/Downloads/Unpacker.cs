@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
-using Labs.Runtime;
 
 namespace Labs.Grader.Classes;
 
@@ -34,8 +34,9 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         foreach (var (index, upload) in uploads.Index())
         {
             string own = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
-            if (!used.Add(Safe(own))) own = $"{index}-{own}";
-            files.AddRange(upload.Entry.Contents().Select(file => (file, Safe(own + file.Path[upload.Entry.Path.Full.Length..]))));
+            if (!used.Add(SafeName.OfPath(own))) own = $"{index}-{own}";
+            int above = upload.Entry.Path.Full.Length;
+            files.AddRange(upload.Entry.Contents().Select(file => (file, SafeName.OfPath(own + file.Path[above..]))));
         }
 
         return files;
@@ -68,7 +69,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>Plans a folder with sources that were already read, and returns its path.</summary>
     public UserPath Plan(string name, IReadOnlyList<SourceFile> files)
     {
-        foreach (var file in files) _contents[PathOf(Safe($"{name}/{file.Path}"))] = file.Content;
+        foreach (var file in files) _contents[PathOf(SafeName.OfPath($"{name}/{file.Path}"))] = file.Content;
         _folders.Add(PathOf(name));
         return PathOf(name);
     }
@@ -152,16 +153,12 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
 
     private static void Write(SourceEntry file, string target)
     {
-        // Another share may make the same copy at the same time, perhaps in a container with the same process numbers.
-        string part = $"{target}.{Path.GetRandomFileName()}{OutputFile.PartEnding}";
         try
         {
             if (File.Exists(target) && HashOf(SourceEntry.OnDisk(target)) == HashOf(file)) return;
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            using (var source = Open(file))
-            using (var copy = File.Create(part))
-                source.CopyTo(copy);
-            BusyFile.Move(part, target);
+            using var source = Open(file);
+            OutputFile.Replace(target, source.CopyTo);
         }
         catch (InvalidDataException error)
         {
@@ -170,10 +167,6 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new GraderException($"{target} can't be written: {error.Message}; solve this, then continue with --resume");
-        }
-        finally
-        {
-            if (File.Exists(part)) File.Delete(part);
         }
     }
 
@@ -185,10 +178,4 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         using var stream = Open(file);
         return Convert.ToHexString(SHA256.HashData(stream));
     }
-
-    // Replaces characters that are valid in an archive but not on every disk, and names that would lead out of the folder.
-    private static string Safe(string path) => string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries)
-        .Select(name => name is "." or ".." ? "_" : string.Concat(name.Select(letter => IsSafe(letter) ? letter : '_'))));
-
-    private static bool IsSafe(char letter) => !char.IsControl(letter) && !"<>:\"|?*\\".Contains(letter, StringComparison.Ordinal);
 }

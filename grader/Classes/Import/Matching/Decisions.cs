@@ -82,16 +82,8 @@ internal sealed class Decisions
         string time = _columns.Text(row, "submitted");
         if (students.Length + time.Length == 0) return;
         string place = $"{path}, line {row.Line}";
-        Decision decision;
-        try
-        {
-            decision = new Decision(place, submission, students, time.Length == 0 ? null : Moment.Parse(time, order));
-        }
-        catch (FormatException error)
-        {
-            throw new InputException($"{place}: {error.Message}");
-        }
-
+        var at = time.Length == 0 ? null : InputException.OnFormatError($"{place}: ", () => Moment.Parse(time, order));
+        var decision = new Decision(place, submission, students, at);
         if (!_decisions.TryAdd(submission, decision) && _decisions[submission] with { Place = place } != decision)
             throw new InputException($"{_decisions[submission].Place} and line {row.Line} both decide '{PlainText.Line(submission)}'; keep one line");
     }
