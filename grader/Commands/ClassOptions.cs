@@ -53,12 +53,14 @@ internal sealed class ClassOptions
             Sheet = parsed.GetValue(_sheet),
         };
         var file = context.PathOf(parsed.GetValue(_roster));
-        if (file is null && (options.Columns.Count > 0 || options.Sheet is not null))
+        if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && !gradeFiles.Any())))
             throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
+        // The headings are the roster's. But if that has no extensions, an unknown column of a grade file has none either.
+        var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var roster = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).Aggregate(
             file is null ? Roster.None : Roster.Read(file, options),
-            (known, other) => known.With(Roster.Read(other, new RosterOptions { Encoding = options.Encoding })));
+            (known, other) => known.With(Roster.Read(other, options with { Columns = columns, Sheet = null })));
         return new ImportSettings
         {
             Roster = roster,

@@ -61,12 +61,14 @@ internal sealed class Teams
     /// <param name="absent">The students without a submission.</param>
     public UnresolvedCase? CaseOf(IEnumerable<RosterStudent> absent)
     {
+        bool areAll = _hasTeams == true && _roster.Members.All(member => member.Group.Length == 0);
         // Moodle repeats a group's files for each member.
         ClassSubmission[] teams =
         [
-            .. _claims.Where(claim => _hasTeams != false && claim is { Kind: ClaimKind.Own, Member.Group: "" }
-                && claim.Author?.IdOf(IdKind.Moodle) is null && Names.IsOfGroup(claim.Submission.Name)
-                && !Names.IsOfGroup(claim.Member.Login)).Select(claim => claim.Submission),
+            .. from claim in _claims
+               where _hasTeams != false && claim is { Kind: ClaimKind.Own, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
+               where areAll || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
+               select claim.Submission,
         ];
         RosterStudent[] members = [.. absent.Where(member => member.Group.Length == 0)];
         return teams.Length == 0 || members.Length == 0 ? null : new UnresolvedCase(

@@ -100,6 +100,14 @@ public sealed class UnresolvedTests
     }
 
     [Test]
+    public void Teams_in_an_unknown_column_are_a_question()
+    {
+        using var echo = ClassOf("login,Crew\nana,Red\nben,Red\n", "ana.zip");
+
+        Assert.That(Run(echo, "--dry-run", "--teams", "yes").Output, Does.Contain("no teams for ana, whose members may include ben."));
+    }
+
+    [Test]
     public void An_unchanged_repository_beside_the_teams_work_is_a_question()
     {
         using var echo = ClassOf("login,group\nana,Team 7\nben,Team 7\n", "echo-team-7.zip");
