@@ -37,11 +37,11 @@ internal static class InputFile
     {
         if (stream.CanSeek && stream.Length > bytesMax) return null;
         var content = new MemoryStream(stream.CanSeek ? (int)stream.Length : 0);
-        byte[] buffer = new byte[16 * 1024];
+        Span<byte> buffer = stackalloc byte[8 * 1024];
         for (int count; (count = stream.Read(buffer)) > 0;)
         {
             if (content.Length + count > bytesMax) return null;
-            content.Write(buffer, 0, count);
+            content.Write(buffer[..count]);
         }
 
         return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();

@@ -9,7 +9,8 @@ namespace Labs.Grader;
 internal static class SourceHash
 {
     /// <summary>Returns the SHA-256 hash in hexadecimal.</summary>
-    public static string Of(IEnumerable<SourceFile> files) => Of(files, content => WithLineEnds(content, "\n"));
+    public static string Of(IEnumerable<SourceFile> files) =>
+        Of(files, content => content.AsSpan().Contains((byte)'\r') ? WithLineEnds(content, "\n") : content);
 
     /// <summary>Returns the other hashes that a release before 1.2.0, which hashed line ends, may have stored for these files.</summary>
     /// <remarks>It saw the files as they are, or as Git checks them out on Windows.</remarks>

@@ -13,7 +13,7 @@ internal sealed class SourceLayout
     private readonly string _lab;
     private readonly string _sourceFolder;
     private readonly IReadOnlyList<string> _labs;
-    private readonly Matcher _owned = new(StringComparison.OrdinalIgnoreCase);
+    private readonly Matcher? _owned;
 
     /// <summary>Creates the layout of a lab.</summary>
     /// <param name="lab">The lab's name.</param>
@@ -24,6 +24,9 @@ internal sealed class SourceLayout
         _lab = lab;
         _labs = labs;
         _sourceFolder = owned[0].Split('/')[0];
+        // Matching is slow, and most labs own all C# files of the folder.
+        if (owned.Contains($"{_sourceFolder}/**/*.cs")) return;
+        _owned = new Matcher(StringComparison.OrdinalIgnoreCase);
         _owned.AddIncludePatterns(owned);
     }
 
@@ -100,7 +103,8 @@ internal sealed class SourceLayout
 
     // As in the student's build, 'bin' and 'obj' are ignored only in the project's folder.
     private bool IsOwned(string[] path) =>
-        path.Length > 1 && IsSame(path[0], _sourceFolder) && !IsBuildFolder(path[1]) && _owned.Match(string.Join('/', path)).HasMatches;
+        path.Length > 1 && IsSame(path[0], _sourceFolder) && !IsBuildFolder(path[1])
+        && _owned?.Match(string.Join('/', path)).HasMatches != false;
 
     private bool IsOfLab(string[] path, IReadOnlyList<string> folders) =>
         path.Zip(path.Skip(1)).Any(pair =>
