@@ -125,8 +125,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     }
 
     /// <summary>Prints a line, even if only the summary is wanted.</summary>
-    /// <remarks>The console's own layout would wrap long lines.</remarks>
-    public void Write(string line) => console.Profile.Out.Writer.WriteLine(line);
+    public void Write(string line) => console.Print(line);
 
     private string Outcome(GradedSubmission graded)
     {

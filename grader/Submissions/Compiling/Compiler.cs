@@ -16,11 +16,7 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
     /// than these do.</remarks>
     public static readonly ChildKind Compiling = new(Verb, CompilerJson.Default) { CallsBeforeOptimizing = 10_000 };
 
-    /// <summary>The process that reads submissions with archives, because a damaged archive can fill the memory.</summary>
-    public static readonly ChildKind Unpacking = Compiling with { Access = new SandboxAccess(Readable: null) };
-
     private readonly CompilerProcess _compiler = new(Compiling, limits);
-    private readonly CompilerProcess _unpacker = new(Unpacking, limits);
 
     /// <summary>Creates the compiler for a command on one submission, which reuses the work of the user's earlier commands.</summary>
     public static Compiler For(SubmissionChoice choice)
@@ -48,11 +44,7 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
         SubmissionCheck.HashesOf(() => Read(new ReadOrder(choice.ToAbsolute(), lab), cancel));
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _compiler.Dispose();
-        _unpacker.Dispose();
-    }
+    public void Dispose() => _compiler.Dispose();
 
     private CompileReport Compile(CompileJob job, CancellationToken cancel)
     {
@@ -67,7 +59,10 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
     private ReadSubmission Read(ReadOrder order, CancellationToken cancel)
     {
         if (order.IsPlainFolder()) return order.Read();
-        var report = _unpacker.Ask(new CompilerRequest(Read: order), cancel);
+        // A damaged archive can fill the memory. Each submission has its own process, which can't read any other.
+        var (confined, access) = order.Confined();
+        using var unpacker = new CompilerProcess(Compiling with { Access = access }, limits);
+        var report = unpacker.Ask(new CompilerRequest(Read: confined), cancel);
         return report.Read ?? throw ErrorOf(report);
     }
 

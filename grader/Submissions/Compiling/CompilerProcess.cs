@@ -30,7 +30,8 @@ internal sealed class CompilerProcess(ChildKind kind, CompilerLimits limits) : I
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (_process is { } process) KeptProcesses.Release(process, (kind, limits));
+        if (_process is { } process && kind == Compiler.Compiling) KeptProcesses.Release(process, (kind, limits));
+        else _process?.Dispose();
         _process = null;
     }
 

@@ -1,3 +1,4 @@
+using Labs.Grader.Processes;
 using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
@@ -20,6 +21,22 @@ internal sealed record ReadOrder(SubmissionChoice Choice, string Lab)
         {
             return false;
         }
+    }
+
+    /// <summary>Returns the order for a process in a sandbox, and the access that it needs.</summary>
+    public (ReadOrder Order, SandboxAccess Access) Confined()
+    {
+        var (catalog, below) = (Choice.Catalog, Choice.Catalog.LabOf(Lab).BuildsOn);
+        if (below.Count + Choice.WithReference.Count > 0) catalog = catalog with { KnownSolutions = catalog.SolutionsFolder };
+        string[] readable =
+        [
+            Choice.Folder,
+            catalog.LabsFolder,
+            // The submission may be 'labs/kv-raft' or its folder 'src', beside 'labs/raft'.
+            .. below.SelectMany(lab => (string[])[Path.Combine(Choice.Folder, "..", lab), Path.Combine(Choice.Folder, "../..", lab)]),
+            .. Choice.WithReference.Select(lab => Path.Combine(catalog.SolutionsFolder, lab)),
+        ];
+        return (this with { Choice = Choice with { Catalog = catalog } }, SandboxAccess.Reading(readable));
     }
 
     /// <summary>Reads the sources in this process.</summary>

@@ -43,7 +43,11 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>The folder of the reference solutions, which does not exist in a student's repository.</summary>
     /// <exception cref="GraderException">There are several such folders.</exception>
     [JsonIgnore]
-    public string SolutionsFolder => Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
+    public string SolutionsFolder =>
+        KnownSolutions ?? Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
+
+    /// <summary>The same folder, for a process that may not list the repository; null to search for it.</summary>
+    public string? KnownSolutions { get; init; }
 
     /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
     /// folder.</summary>

@@ -147,18 +147,23 @@ public sealed class SandboxTests
 
     [Test]
     [Platform("Linux")]
-    public void The_compiler_cannot_open_the_files_of_a_course_but_the_unpacker_can()
+    public void The_compiler_cannot_open_the_files_of_a_course_and_the_unpacker_only_its_own_submission()
     {
         using var course = new KeeperCourse();
-        var request = new CompilerRequest(Read: new ReadOrder(new SubmissionChoice(new LabCatalog(course.Root), null, []), "keeper"));
+        using var other = new ScratchFolder();
+        other.Write("Work.cs", "class Work;");
+        var (order, access) = new ReadOrder(new SubmissionChoice(new LabCatalog(course.Root), null, []), "keeper").Confined();
+        var foreign = order with { Choice = order.Choice with { Given = other.Path } };
         using var compiler = new CompilerProcess(Compiler.Compiling, CompilerLimits.Default);
-        using var unpacker = new CompilerProcess(Compiler.Unpacking, CompilerLimits.Default);
+        using var unpacker = new CompilerProcess(Compiler.Compiling with { Access = access }, CompilerLimits.Default);
 
-        var report = compiler.Ask(request, CancellationToken.None);
+        CompileReport[] reports = [Ask(compiler, order), Ask(unpacker, foreign)];
 
-        Assert.That(unpacker.Ask(request, CancellationToken.None).Read!.Labs[0].Files, Is.Not.Empty);
-        if (ThisKernel.Landlock >= 1) Assert.That(report.Broken, Does.Contain("denied"));
-        else Assert.That(report.Read, Is.Not.Null);
+        Assert.That(Ask(unpacker, order).Read!.Labs[0].Files, Is.Not.Empty);
+        if (ThisKernel.Landlock >= 1) Assert.That(reports.Select(report => report.Broken ?? report.Refused), Is.All.Contain("denied"));
+        else Assert.That(reports.Select(report => report.Read), Is.All.Not.Null);
+
+        static CompileReport Ask(CompilerProcess process, ReadOrder read) => process.Ask(new(Read: read), CancellationToken.None);
     }
 
     [Test]
