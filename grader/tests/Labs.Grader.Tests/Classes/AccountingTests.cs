@@ -7,6 +7,7 @@ namespace Labs.Grader.Tests;
 public sealed class AccountingTests
 {
     [Test]
+    [Category("Thorough")]
     public void Each_entry_and_each_row_ends_in_one_place_and_points_go_only_to_the_author() => Seeded.Check(
         GeneratedClass.Any.Where(generated => generated.Students.Count(pupil => pupil.Files.Length > 0) > 1),
         generated =>

@@ -36,6 +36,7 @@ public sealed class TruthTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void In_a_disturbed_class_each_score_is_true_or_is_empty_and_a_question_names_the_student()
     {
         int students = 0, open = 0;
