@@ -61,7 +61,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
 
     private static bool IsOnDisk(Upload[] uploads) => uploads is [{ Entry: { Files: null, IsContainer: true } }];
 
-    // The course's files beside 'src' may change after the deadline. A place that is no path is the top of the clone.
+    // The course's files beside 'src' may change after the deadline. A place that isn't a path is the top of the clone.
     private static string SourcesIn(string clone, string place) => place.Length == 0 ? ""
         : Array.Find([$"{place}/src", place], path => Path.Exists(Path.Combine(clone, path))) ?? "";
 
