@@ -99,7 +99,7 @@ class Overview {
     const top = row * height;
     pen.textAlign = 'right';
     pen.fillStyle = colors.soft;
-    if (row % Math.ceil(8 / height) === 0) pen.fillText(run.shortNameOf(node).slice(-13), this.left - 8, top + height / 2);
+    if (row % Math.ceil(8 / height) === 0) pen.fillText(run.shortNameOf(node).slice(-13), this.left - 8, Math.max(4, top + height / 2));
     const stretches = run.stretches.get(node);
     pen.save();
     pen.beginPath();
