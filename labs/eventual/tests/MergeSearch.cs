@@ -36,7 +36,7 @@ internal sealed class MergeSearch : ReplicaSearch
             _count(cluster.Servers[0], -4);
             Time.Wait(300.Milliseconds());
         });
-        new StoreEndings(cluster, () => Operations).Define(Endings);
+        new StoreEndings(cluster, () => Operations, hasPuts: false).Define(Endings);
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 

@@ -77,15 +77,15 @@ internal static class Rules
         "same-values",
         "B",
         "Within {} of the last put, or of the end of all faults, all servers return the put with the highest stamp for each key. A deleted "
-            + "key stays deleted, however long a server was cut off.",
+            + "key stays deleted, however long a server was cut off. Servers that reach each other agree even while others are away.",
         5.Seconds(),
         "different-values");
 
     public static readonly Rule Stamps = Rule.Safety(
         "stamps",
         "B",
-        "If a client or server had seen one put when it made another, the new put has the higher stamp, even after a crash. No two puts "
-            + "have the same stamp, and a get returns the value and the stamp of a put that was made once.");
+        "If a client or server had seen one put of a key when it made another, the new put has the higher stamp, even after a crash. No "
+            + "two puts of a key have the same stamp, and a get returns the value and the stamp of a put that was made once.");
 
     public static readonly AmountRule BytesPerPut = Rule.AtMost(
         "bytes-per-put", "B", "A put of a short value costs at most {} bytes more, whatever else the servers have.", 1_000, "budget") with

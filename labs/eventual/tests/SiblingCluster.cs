@@ -45,8 +45,10 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             return;
         var returned = HistoryOf(key).Begin(server.Id, value, seen);
         var written = await TryAsync(server, key, what, store => Write(store, key, value, seen.Context), _ => "done");
-        if (written is not null)
-            returned();
+        if (written is null)
+            return;
+        returned();
+        Rules.Alone.Check(written.Values.Contains(value), $"{what}, but a read on that server doesn't show the value");
     }
 
     /// <summary>Reads a key on one server, and replaces what was found on another one.</summary>
@@ -109,7 +111,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     private static Siblings Write(ISiblingStore store, string key, string value, string context)
     {
         store.Write(key, value, context);
-        return new Siblings([], "");
+        return store.Read(key);
     }
 
     // Returns null if the server went down before it answered.

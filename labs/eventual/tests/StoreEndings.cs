@@ -3,7 +3,8 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The checks of the endings that the searches of parts A to C share.</summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="operations">Returns the operations that are under way.</param>
-internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operations)
+/// <param name="hasPuts">Whether the solution has the store of part B.</param>
+internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operations, bool hasPuts)
 {
     // With this many elements, servers that keep sending all their data exceed the budget.
     private const int Elements = 100;
@@ -40,6 +41,15 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
             $"the connected servers to have each other's elements {how}",
             cluster.Name(servers),
             () => servers.All(server => server.Elements is { } all && servers.All(other => all.Contains($"of {other} {how}"))));
+        if (!hasPuts)
+            return;
+        foreach (var server in servers)
+            await cluster.PutAsync(server, $"of {server} {how}", "x");
+        await cluster.UntilAsync(
+            rule == Rules.SameSet ? Rules.SameValues : rule,
+            $"the connected servers to have each other's puts {how}",
+            cluster.Name(servers),
+            () => servers.All(server => servers.All(other => server.Find($"of {other} {how}")?.Stamp > 0)));
     }
 
     private async Task StayQuietAsync()

@@ -46,7 +46,7 @@ internal sealed class StoreSearch : ReplicaSearch
             cluster.Servers.Select(server => server.Find(key)?.Stamp).Where(stamp => stamp > 0).Distinct().Count() > 1));
         if (clients > 0)
             Sometimes("a session meets a server that is behind", _ => _wasBehind);
-        new StoreEndings(cluster, () => Operations).Define(Endings);
+        new StoreEndings(cluster, () => Operations, hasPuts: true).Define(Endings);
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 

@@ -12,6 +12,8 @@ internal sealed class MachineLimits(MachineCluster cluster)
         // The limits are for a group. A single server may commit only at its next heartbeat, and may have no idle work to compare with.
         if (cluster.Servers.Count == 1)
             return;
+        await cluster.PassAsync(Limits.LateMessages);
+        await cluster.LeaderAsync();
         var idle = await cluster.CountIdleTurnsAsync();
         var snapshots = cluster.Servers.Sum(server => server.Snapshots);
         var leader = await cluster.LeaderAsync();

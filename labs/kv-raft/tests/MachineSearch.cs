@@ -74,6 +74,8 @@ internal sealed class MachineSearch : GroupSearch
         EndFaults();
         await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Rules.Agreement, "after the end of all faults");
         await _cluster.ConvergeAsync();
+        if (Endings.ChecksHealth)
+            return;
         // What the callers were told must be on the disks.
         _cluster.CrashAll();
         await _cluster.ConvergeAsync();

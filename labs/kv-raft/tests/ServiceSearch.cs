@@ -102,9 +102,13 @@ internal sealed class ServiceSearch : GroupSearch
         }
 
         await _cluster.ReturnAsync("all clients", Operations);
-        // What the clients were told must be on the disks.
-        _cluster.CrashAll();
-        _cluster.RestartAll();
+        if (!Endings.ChecksHealth)
+        {
+            // What the clients were told must be on the disks.
+            _cluster.CrashAll();
+            _cluster.RestartAll();
+        }
+
         _cluster.PatienceRule = Rules.AfterFaults;
         await _clerks.ReadAllAsync(_cluster.Clients[0]);
         _cluster.History.Check(SequentialModel.VersionedKv);

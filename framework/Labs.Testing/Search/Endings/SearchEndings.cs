@@ -21,6 +21,10 @@ public sealed class SearchEndings
 
     internal SearchEndings(SearchParts search) => (_search, _dice) = (search, new Dice(search.World.RandomFor("ending")));
 
+    /// <summary>Whether the limits without faults are checked after the usual end. That end should then restart no server, because a
+    /// restart would clear what the faults have left behind.</summary>
+    public bool ChecksHealth => _last is not null;
+
     /// <summary>Defines the ending in which no new operation begins after the repair.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be

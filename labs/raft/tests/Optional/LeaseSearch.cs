@@ -31,6 +31,7 @@ internal sealed class LeaseSearch : PlanSearch
             cluster.UseLeases();
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 100.Milliseconds()) };
         Faults.Allow(Harm.All, _all);
+        cluster.DemandCopies(onDisk: true);
 
         var server = StepWord.OneOf(_all);
         _overtake = Steps.Define(
@@ -110,7 +111,7 @@ internal sealed class LeaseSearch : PlanSearch
     {
         // An order to begin an election may still be under way.
         await _cluster.PassAsync(SlowMessage);
-        await EndChecks.HealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases : []);
+        await EndChecks.HealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases(_hasTransfers) : []);
     }
 
     private bool HasHeldRequests(RaftServer server) => Messages.Held.Any(request => request.From == server.Node);

@@ -18,7 +18,7 @@ internal sealed class MemberSearch : HandoverSearch
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
             _cluster.Leaders is [var old, .., var newest] && !old.Members.SequenceEqual(newest.Members));
-        // No node can stay away, because the members that count may be those of any uncommitted change.
+        // Nodes stay away only in the healthy ending. Before it, the members that count may be those of any uncommitted change.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.MembersQuietAsync(cluster));
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.MembersHealthyAsync(cluster));
         Scale.Allow(Dimensions.All, Odds.Trial.Large('G'));

@@ -50,6 +50,9 @@ public sealed partial class RaftServer
             Rules.TransferAnswers.Check(
                 raft.Propose(Commands.Bytes("too late")) is null || !isAlive(),
                 $"{this} accepted a command during its transfer to server {target}");
+            Rules.SafeChange.Check(
+                !HasMembers || !isAlive() || ((IRaftMembership)raft).ChangeMembers(members.Except([target]).ToHashSet()) is null,
+                $"{this} accepted a change of the members during its transfer to server {target}");
             return true;
         });
 

@@ -10,6 +10,7 @@ internal sealed class ReadSearch : HandoverSearch
             "an old leader has a read under way, and a confirmation is held for it",
             _ => _cluster.PendingReads > 0 && _cluster.Leaders is [var old, _, ..]
                 && Messages.Held.Any(message => message is { IsReply: true, IsAwaited: true } && message.To == old.Node));
+        cluster.DemandCopies(onDisk: true);
         DefineEndings(HealthyChecks.Of('E'), Odds.Ending.Healthy('E'));
         Scale.Allow(Dimensions.All, Odds.Trial.Large('E'));
     }
@@ -18,6 +19,16 @@ internal sealed class ReadSearch : HandoverSearch
     {
         Repair();
         return _cluster.ResumeReadsAsync();
+    }
+
+    // A round of confirmations that began before the faults ended may first have to time out.
+    protected override async Task WorksAsync(IReadOnlyList<RaftServer> among)
+    {
+        await base.WorksAsync(among);
+        if (_cluster.Leaders.LastOrDefault(among.Contains) is not { } leader)
+            return;
+        var rule = Rules.Read.Plus(Rules.ReadAfterFaults.Limit);
+        await _cluster.WithinAsync(rule, "the answer to a read while a minority stays away", $"{leader}", _cluster.ReadAsync(leader));
     }
 
     protected override void Lead(RaftServer leader)

@@ -17,6 +17,7 @@ internal sealed class TransferSearch : HandoverSearch
             "{} sends {} rounds of requests that reach no other server", StepWord.OneOf(_all), StepWord.Number(1, BeatsMax), Beat);
         Sometimes("a request of a transfer is held, and its target is in a later term", _ => _orders.Exists(
             order => order[0].IsHeld && _all[order[0].To.Id].Term > _all[order[0].From.Id].Term));
+        cluster.DemandCopies(onDisk: true);
         DefineEndings(HealthyChecks.Of('F'), Odds.Ending.Healthy('F'));
         Scale.Allow(Dimensions.All, Odds.Trial.Large('F'));
     }

@@ -15,8 +15,12 @@ internal static class EndChecks
     // The time in which the followers hear from their leader again, and the last replies arrive.
     private static readonly TimeSpan Calming = 1.Seconds();
 
-    /// <summary>Demands a leader, and that the others catch up with it without a new command.</summary>
-    public static async Task QuietAsync(RaftCluster cluster) => await CatchUpAsync(cluster, await cluster.LeaderAsync(Rules.LongElection));
+    /// <summary>Demands a leader, and that the others catch up with it without a new command. Reads must return, too.</summary>
+    public static async Task QuietAsync(RaftCluster cluster)
+    {
+        await CatchUpAsync(cluster, await cluster.LeaderAsync(Rules.LongElection));
+        await cluster.ReadsReturnAsync();
+    }
 
     /// <summary>Demands the same if the members change. Removed servers may stay in any term, so they need not agree on a leader.</summary>
     public static async Task MembersQuietAsync(RaftCluster cluster)
@@ -24,6 +28,7 @@ internal static class EndChecks
         await cluster.PassAsync(Calming);
         if (cluster.Leaders is [.., var leader])
             await CatchUpAsync(cluster, leader);
+        await cluster.ReadsReturnAsync();
     }
 
     /// <summary>Checks the limits of a group without faults: for a command, for one of the given scenarios or some idle seconds, and for an
@@ -36,6 +41,13 @@ internal static class EndChecks
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
         List<HealthyCheck> fitting = [new(0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
         var chosen = fitting[cluster.World.RandomFor("healthy").Next(fitting.Count)];
+        if (chosen.NeedsShortLog)
+        {
+            cluster.SnapshotEvery(1);
+            await cluster.AgreeAsync();
+            await cluster.PassAsync(Calming);
+        }
+
         if (chosen.Servers > 0)
             cluster.World.Tell($"the scenario {chosen.Name} begins");
         await chosen.Run(cluster);
@@ -44,14 +56,23 @@ internal static class EndChecks
             await ReplaceLeaderAsync(cluster, leader);
     }
 
-    /// <summary>Demands that a healthy leader can remove itself in time.</summary>
+    /// <summary>Demands that a majority of the members works without the others, and that a healthy leader can remove itself in
+    /// time.</summary>
     public static async Task MembersHealthyAsync(RaftCluster cluster)
     {
+        if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] away)
+        {
+            cluster.Isolate(away);
+            await cluster.MembersAgreeAsync(cluster.Except(away));
+            cluster.EndFaults();
+        }
+
         await cluster.PassAsync(Calming);
         var leader = await cluster.MembersAgreeAsync();
         if (cluster.Members.Count < 2)
             return;
         var change = await cluster.AcceptsChangeAsync(leader, cluster.Members.Except([leader]));
+        await cluster.ProposeAsync(leader);
         await cluster.UntilAsync(
             Rules.OwnRemoval,
             "a leader to commit its own removal and step down",

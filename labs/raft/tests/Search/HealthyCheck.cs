@@ -8,17 +8,21 @@ namespace Labs.RaftLab.Tests;
 /// <param name="Code">The source text of <paramref name="Run"/>, which the compiler fills in.</param>
 internal sealed record HealthyCheck(int Servers, Func<RaftCluster, Task> Run, [CallerArgumentExpression(nameof(Run))] string Code = "")
 {
+    /// <summary>Whether a snapshot must first replace the entries that the plan has left.</summary>
+    public bool NeedsShortLog { get; init; }
+
     public string Name => Code[(Code.LastIndexOf('.') + 1)..];
 }
 
 /// <summary>The staged scenarios that each search may run after its faults.</summary>
 internal static class HealthyChecks
 {
-    public static HealthyCheck[] Leases =>
-    [
-        new(3, new LeaseScenarios().A_leader_with_a_lease_answers_at_once),
-        new(5, new LeaseScenarios().A_leader_without_a_majority_lets_its_follower_go),
-    ];
+    // A leader that has begun a transfer may do without a lease for the rest of its term.
+    public static HealthyCheck[] Leases(bool hasTransfers)
+    {
+        HealthyCheck letsGo = new(5, new LeaseScenarios().A_leader_without_a_majority_lets_its_follower_go);
+        return hasTransfers ? [letsGo] : [new(3, new LeaseScenarios().A_leader_with_a_lease_answers_at_once), letsGo];
+    }
 
     public static HealthyCheck[] Of(char part) => part switch
     {
@@ -31,7 +35,7 @@ internal static class HealthyChecks
         ],
         'D' =>
         [
-            new(3, new SnapshotScenarios().Snapshots_keep_the_log_short),
+            new(3, new SnapshotScenarios().Snapshots_keep_the_log_short) { NeedsShortLog = true },
             new(3, new SnapshotFaultScenarios().A_snapshot_is_sent_only_once_and_only_if_needed),
             new(3, new SnapshotRaceScenarios().Servers_that_are_up_to_date_get_no_snapshot),
         ],

@@ -40,6 +40,6 @@ internal abstract class StoppedClockSearch : PlanSearch
     }
 
     /// <summary>Waits until these servers have applied a new command or, in part A, agree on a leader.</summary>
-    protected Task WorksAsync(IReadOnlyList<RaftServer> among) =>
+    protected virtual Task WorksAsync(IReadOnlyList<RaftServer> among) =>
         _steps.HasCommands ? _cluster.AgreeAsync(among) : _cluster.LeaderAsync(Rules.LongElection, among);
 }
