@@ -86,7 +86,7 @@ public abstract partial class Cluster
                 throw timedOut();
             }
 
-            await PassAsync(PollInterval);
+            await PassAsync(NextPoll(start));
         }
 
         Done(what, start, within);
@@ -132,9 +132,14 @@ public abstract partial class Cluster
 
             if (World.Now - start >= Limit(within))
                 throw timedOut(answer);
-            await PassAsync(PollInterval);
+            await PassAsync(NextPoll(start));
         }
     }
+
+    // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited.
+    private TimeSpan NextPoll(TimeSpan start) => Grace == TimeSpan.Zero
+        ? PollInterval
+        : TimeSpan.FromTicks(Math.Max(PollInterval.Ticks, (World.Now - start).Ticks / 20));
 
     private void Done(string what, TimeSpan start, TimeSpan within)
     {

@@ -94,6 +94,8 @@ internal sealed class CounterSearch : PlanSearch
     {
         Steps.Define("say {} and {}", StepWord.Text, StepWord.Text, (one, other) => World.Tell($"{one} {other}"));
         Steps.Define("tell the grace", () => World.Tell($"the grace is {cluster.Grace.TotalSeconds} s"));
+        Steps.Define(
+            "look in vain", () => World.Tester.Start(() => cluster.UntilAsync(1.Seconds(), "a miracle", "all", () => false, "")));
         Endings.Quiet(20, () => AddAfterAsync("quiet"));
         Endings.WithoutMinority(20, [_server], away => away.Count == 1, _ => AddAfterAsync("without"));
         Endings.OverBadLinks(20, [_server], 1.Seconds(), async _ =>

@@ -68,6 +68,17 @@ public sealed class LargeTrialTests
     }
 
     [Test]
+    public void A_large_trial_that_waits_in_vain_fails_after_little_work()
+    {
+        var run = Run(
+            Plan("crash client/0 forever", "repeat the last step 3000 times, with the same texts", "look in vain", "wait 2000 s"),
+            isWide: true);
+
+        Assert.That(run.Failure?.Reason, Does.StartWith("timed out after 1201 s"));
+        Assert.That(run.Events, Is.LessThan(1000));
+    }
+
+    [Test]
     public void A_sleep_of_all_nodes_does_not_make_a_trial_large_even_if_one_restarts()
     {
         var run = Run(Plan("crash client/0 for 1 s", "let 7200 s pass, in which these nodes sleep: server/0, client/0"), isWide: true);
