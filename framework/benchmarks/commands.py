@@ -28,6 +28,7 @@ SET_CHILD_SUBREAPER = 36
 LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
 GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
+EDITS = 5
 # The caller's tuning of the runtime would hide that of the commands.
 TUNING = ("DOTNET_Tiered", "DOTNET_TC_", "DOTNET_gc", "DOTNET_GC", "DOTNET_EnableWriteXorExecute", "LABS_")
 
@@ -119,12 +120,17 @@ class Side:
         return handout
 
     def edited_handout(self) -> Path:
-        """Returns a handout that was graded, and then got an edit that no cache has seen."""
+        """Returns a handout that was graded, and then edited."""
         handout = self.fresh_handout()
         self.run(handout, GRADE)
-        with min((handout / "labs" / LAB / "src").glob("*.cs")).open("a") as source:
-            source.write(f"// {uuid.uuid4()}\n")
+        edit(handout)
         return handout
+
+
+def edit(handout: Path) -> None:
+    """Makes a change to the solved lab that no cache has seen."""
+    with min((handout / "labs" / LAB / "src").glob("*.cs")).open("a") as source:
+        source.write(f"// {uuid.uuid4()}\n")
 
 
 def replay(side: Side) -> Cost:
@@ -132,6 +138,33 @@ def replay(side: Side) -> Cost:
     handout = side.edited_handout()
     side.run(handout, GRADE)
     return side.run(handout, ["./lab", "replay", LAB, "--scenario", SCENARIO, "--seed", "0x1"])
+
+
+def watch(side: Side) -> Cost:
+    """Saves a file while watch is idle, and waits for the result of the first trials. Returns the median of several edits."""
+    handout = side.fresh_handout()
+    command = ["./lab", "watch", LAB, "--part", "A"]
+    process = subprocess.Popen(
+        command, cwd=handout, env=side.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+    )
+
+    def wait_for(text: str) -> None:
+        for line in process.stdout or []:
+            if line.startswith(text):
+                return
+            if line.startswith("Save a file"):
+                break
+        sys.exit(f"{' '.join(command)} did not print '{text}' at {side.commit}.")
+
+    costs = []
+    for _ in range(EDITS):
+        wait_for("Each scenario passes")
+        wait_for("Save a file")
+        before, start = processor_time(), time.monotonic()
+        edit(handout)
+        wait_for("One trial of each scenario passes")
+        costs.append(Cost(processor_time() - before, time.monotonic() - start))
+    return Cost(statistics.median(cost.processor for cost in costs), statistics.median(cost.elapsed for cost in costs))
 
 
 def first_command(side: Side) -> Cost:
@@ -143,6 +176,7 @@ def first_command(side: Side) -> Cost:
 ROWS: dict[str, Callable[[Side], Cost]] = {
     "grade": lambda side: side.run(side.edited_handout(), GRADE),
     "replay": replay,
+    "watch": watch,
     "handout-test": lambda side: side.run(side.fresh_handout(), ["dotnet", "test", "-e", "LABS_TRIALS=1"]),
     "first-command": first_command,
     "clone-test": lambda side: side.run(side.fresh_clone(), ["dotnet", "test"]),
@@ -161,7 +195,7 @@ def measure(row: str, sides: list[Side], rounds: int) -> None:
     line = f"{row:<14}"
     for times in (lambda cost: cost.processor, lambda cost: cost.elapsed):
         old, new = (statistics.median(map(times, costs[side])) for side in sides)
-        line += f"{old:>12.1f}{new:>8.1f}{new / old:>7.2f}"
+        line += f"{old:>12.2f}{new:>8.2f}{new / old:>7.2f}"
     print(line, flush=True)
 
 
