@@ -53,7 +53,7 @@ internal sealed class WorkerProcess : IDisposable
     public WorkerProcess(WorkerJob job, long memory, ConcurrentBag<ChildProcess<TrialReport>> former, bool isLong = false)
     {
         (_memory, _former) = (memory, former);
-        _key = (job.Suite.Assembly, job.Suite.Lab, job.RequiredSandbox, memory, isLong);
+        _key = (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, isLong);
         if (KeptProcesses.Take(_key, former) is { } kept)
         {
             _process = kept;

@@ -1,3 +1,5 @@
+using System.Text;
+using Labs.Grader.Submissions;
 using Labs.Testing;
 
 namespace Labs.Grader.Tests;
@@ -7,6 +9,8 @@ namespace Labs.Grader.Tests;
 [Category("Thorough")]
 public sealed class ExerciseTests
 {
+    private const string Passed = nameof(Verdict.Passed);
+
     private static readonly string Root = Repository.RootAbove(AppContext.BaseDirectory)!;
     private static readonly string Solutions = Path.Combine(Root, "solutions-private");
     private static readonly string Guide = Path.Combine(Root, "labs", "SCENARIOS.md");
@@ -19,13 +23,9 @@ public sealed class ExerciseTests
     {
         bool isTrue = File.ReadAllText(ClaimOf(lab)).Contains("The handout's claim is true.", StringComparison.Ordinal);
 
-        string output = GradeMine(lab, File.ReadAllText(ClaimOf(lab)));
+        string[] results = RunMine(lab, File.ReadAllText(ClaimOf(lab)));
 
-        Assert.That(output, isTrue ? Does.Contain("2 of your 2 tests passed") : Does.Contain("1 of your 2 tests passed"));
-        if (isTrue) return;
-        string claim = File.ReadLines(ClaimOf(lab)).First(line => line.Contains(" Task ", StringComparison.Ordinal)).Split("Task ")[1];
-        Assert.That(output, Does.Contain($"Start here: {claim.Split('(')[0].Replace('_', ' ')} (part "));
-        Assert.That(output, Does.Contain(")\n  safety: "));
+        Assert.That(results, Is.EqualTo([Passed, isTrue ? Passed : "Safety"]));
     }
 
     [Test]
@@ -33,9 +33,9 @@ public sealed class ExerciseTests
     {
         string scenario = File.ReadAllText(Guide).Split("```")[1]["csharp".Length..];
 
-        string output = GradeMine("kv-server", $"using Labs.KvServerLab.Tests; public sealed class Guide {{ {scenario} }}");
+        string[] results = RunMine("kv-server", $"using Labs.KvServerLab.Tests; public sealed class Guide {{ {scenario} }}");
 
-        Assert.That(output, Does.Contain("2 of your 2 tests passed"));
+        Assert.That(results, Is.EqualTo([Passed, Passed]));
     }
 
     [Test]
@@ -47,7 +47,7 @@ public sealed class ExerciseTests
                 .Where(code => code.EndsWith(';') || code.EndsWith(')')).Select(code => $"{code.TrimEnd(';').Replace("...", "")};"),
         ];
 
-        string output = GradeMine("raft", $$"""
+        string[] results = RunMine("raft", $$"""
             using Labs.RaftLab.Tests;
             static class Guide
             {
@@ -62,32 +62,30 @@ public sealed class ExerciseTests
             """);
 
         Assert.That(calls, Has.Length.GreaterThan(20));
-        Assert.That(output, Does.Contain("1 of your 1 test passed"));
+        Assert.That(results, Is.EqualTo([Passed]));
     }
 
-    // Grades the lab's example and one more file.
-    private static string GradeMine(string lab, string source)
+    // Runs the lab's example and one more file, and returns the result of each scenario, the example's first.
+    private static string[] RunMine(string name, string source)
     {
-        using var course = new ScratchFolder();
-        foreach (string original in Directory.EnumerateDirectories(Path.Combine(Root, "labs")))
-        {
-            string copy = Directory.CreateDirectory(Path.Combine(course.Path, "labs", Path.GetFileName(original))).FullName;
-            File.Copy(Path.Combine(original, Lab.FileName), Path.Combine(copy, Lab.FileName));
-            foreach (string built in (string[])["api", "tests"])
-                Directory.CreateSymbolicLink(Path.Combine(copy, built), Path.Combine(original, built));
-        }
+        var lab = BuiltLab.All.Single(one => one.Name == name);
+        SourceFile[] files =
+        [
+            new("MyScenarios.cs", File.ReadAllBytes(Path.Combine(Root, "labs", name, MyTests.Folder, "MyScenarios.cs"))),
+            new("Added.cs", Encoding.UTF8.GetBytes(source)),
+        ];
 
-        string mine = Directory.CreateDirectory(Path.Combine(course.Path, "labs", lab, MyTests.Folder)).FullName;
-        File.Copy(Path.Combine(Root, "labs", lab, MyTests.Folder, "MyScenarios.cs"), Path.Combine(mine, "MyScenarios.cs"));
-        File.WriteAllText(Path.Combine(mine, "Added.cs"), source);
+        var compiled = SubmissionCheck.Run(new MyTestsSources(new LabCatalog(Root).Open(name).Files, files).ToJob());
 
-        var outcome = LabsProcess.RunWith(
-            [("LABS_ROOT", course.Path)], course.Path, "grade", lab, "--mine", "--submission", Solutions, "--jobs", "1");
-
-        Assert.That(outcome.Error, Is.Empty);
-        Assert.That(outcome.Output, Does.Not.Contain("warning"));
-        return outcome.Output;
+        Assert.That(compiled.Violations.Concat(compiled.Warnings), Is.Empty);
+        return [.. new MyTests(compiled.Images[0], []).Load(lab.Suite).Scenarios.Select(scenario => ResultOf(lab, scenario))];
     }
+
+    // The trials are those of a grade. The first one that doesn't pass decides.
+    private static string ResultOf(BuiltLab lab, Scenario scenario) => Enumerable.Range(0, scenario.Trials)
+        .Select(trial => TrialRunner.Run(scenario, lab.Subject, Seeds.Derive(Seeds.OfLab(lab.Name), scenario.SeedName, trial)))
+        .Select(result => result.Run.Failure?.Kind.ToString() ?? result.Verdict.ToString())
+        .FirstOrDefault(result => result != Passed, Passed);
 
     private static string ClaimOf(string lab) => Path.Combine(Solutions, lab, "claim", "Claim.cs");
 }

@@ -22,13 +22,10 @@ public sealed class MyTestsTests
 
     private KeeperCourse _course = null!;
 
-    [OneTimeSetUp]
+    [SetUp]
     public void MakeCourse() => _course = new KeeperCourse();
 
-    [SetUp]
-    public void ResetCourse() => _course.Reset();
-
-    [OneTimeTearDown]
+    [TearDown]
     public void RemoveCourse() => _course.Dispose();
 
     [Test]

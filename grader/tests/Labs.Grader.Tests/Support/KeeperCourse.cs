@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Labs.Grader.Tests;
 
 /// <summary>A student's repository with the lab <c>keeper</c> and a solution, in a temporary folder.</summary>
@@ -9,16 +11,19 @@ internal sealed class KeeperCourse : IDisposable
     /// <summary>The path of the file that <see cref="WriteMine"/> writes.</summary>
     public const string Mine = "labs/keeper/my-tests/Mine.cs";
 
-    private readonly ScratchFolder _folder = new();
+    // Workers are kept for one path, so a course that takes the folder of an earlier one also gets its workers.
+    private static readonly ConcurrentStack<ScratchFolder> Unused = [];
 
-    public KeeperCourse() => Reset();
+    private readonly ScratchFolder _folder;
 
-    /// <summary>The repository's root.</summary>
-    public string Root => _folder.Path;
-
-    /// <summary>Removes all changes. Workers are kept for one path, so tests that share a course also share them.</summary>
-    public void Reset()
+    static KeeperCourse() => AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     {
+        foreach (var folder in Unused) folder.Dispose();
+    };
+
+    public KeeperCourse()
+    {
+        _folder = Unused.TryPop(out var folder) ? folder : new ScratchFolder();
         Directory.Delete(Root, recursive: true);
         string lab = Path.Combine(LabsProcess.Root, "labs", "keeper");
         Write("labs/keeper/lab.json", File.ReadAllText(Path.Combine(lab, "lab.json")));
@@ -27,6 +32,9 @@ internal sealed class KeeperCourse : IDisposable
         foreach (string file in Directory.EnumerateFiles(Path.Combine(LabsProcess.Root, "solutions-private", "keeper", "src"), "*.cs"))
             Write($"labs/keeper/src/{Path.GetFileName(file)}", File.ReadAllText(file));
     }
+
+    /// <summary>The repository's root.</summary>
+    public string Root => _folder.Path;
 
     /// <summary>Returns the full path of a file.</summary>
     public string PathOf(string path) => Path.Combine(Root, path);
@@ -49,5 +57,5 @@ internal sealed class KeeperCourse : IDisposable
     public LabsProcess.Outcome Grade(params string[] options) => Run(["grade", "keeper", "--jobs", "1", .. options]);
 
     /// <inheritdoc/>
-    public void Dispose() => _folder.Dispose();
+    public void Dispose() => Unused.Push(_folder);
 }
