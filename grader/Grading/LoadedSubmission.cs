@@ -95,11 +95,11 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         BuiltSuite suite, string name, IReadOnlyList<SourceFile> files, IReadOnlyList<CompiledSubmission> below, bool hasRules = false)
     {
         var compiled = SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
-        if (hasRules && Verifier.Check(compiled, CancellationToken.None).Violations is { Count: > 0 } violations)
-            throw BrokenRules.Refusal(violations);
+        var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
+        if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
         var job = new WorkerJob(suite.Files, [compiled.Image, .. below.Select(one => one.Image)]);
         var replay = new ReplayLine(suite.Suite.Lab.Name, name, []);
-        return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay);
+        return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };
     }
 
     /// <summary>Compiles the reference solutions of the labs that a lab builds on.</summary>

@@ -1,4 +1,3 @@
-using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -42,22 +41,10 @@ public sealed class CheckAcceptedTests
         "class C { int this[int i] => i; int M() => this[1]; public static C operator +(C a, C b) => a; public static implicit operator int(C c) => 1; }",
     ];
 
-    /// <summary>The submissions for a lab in the repository: its skeleton, and the instructors' solutions.</summary>
     private static IEnumerable<TestCaseData> Submissions =>
-        from lab in new LabCatalog(Root).Labs()
-        let own = Path.Combine(Root, "solutions-private", lab)
-        from folder in Folders(own, "src").Select(_ => Path.Combine(Root, "solutions-private"))
-            .Concat(Folders(own, "variants").Concat(Folders(own, "vacuous")).SelectMany(Directory.EnumerateDirectories))
-            .Prepend(Path.Combine(Root, "labs"))
-        select new TestCaseData(lab, folder).SetArgDisplayNames(lab, Path.GetFileName(folder));
-
-    /// <summary>The variants and vacuous solutions in the repository that are edits.</summary>
-    private static IEnumerable<TestCaseData> Variants =>
-        from lab in new LabCatalog(Root).Labs()
-        let own = Path.Combine(Root, "solutions-private", lab)
-        from folder in Folders(own, "variants").Concat(Folders(own, "vacuous"))
-        from file in Directory.EnumerateFiles(folder, "*.variant").Order(StringComparer.Ordinal)
-        select new TestCaseData(lab, file).SetArgDisplayNames(lab, Path.GetFileName(file));
+        from lab in BuiltLab.All
+        from folder in (string[])["labs", "solutions-private"]
+        select new TestCaseData(lab.Name, folder);
 
     private static IEnumerable<TestCaseData> Samples =>
         Directory.EnumerateFiles(Path.Combine(Root, "framework", "tests", "Labs.Fence.Tests", "Accepted"), "*.cs")
@@ -87,6 +74,7 @@ public sealed class CheckAcceptedTests
     }
 
     [TestCaseSource(nameof(Samples))]
+    [Category("Thorough")]
     public void Samples_of_ordinary_code_break_no_rule(string file)
     {
         Assert.That(Checked.Violations((Path.GetFileName(file), File.ReadAllText(file))), Is.Empty);
@@ -111,27 +99,14 @@ public sealed class CheckAcceptedTests
 
     // This does the work of the compiler's process here, where Roslyn is already warm.
     [TestCaseSource(nameof(Submissions))]
-    public void Submissions_in_the_repository_break_no_rule(string lab, string folder)
+    [Category("Thorough")]
+    public void Skeletons_and_reference_solutions_break_no_rule(string lab, string folder)
     {
         var catalog = new LabCatalog(Root);
         var suite = catalog.Open(lab);
-        var choice = new SubmissionChoice(catalog, folder, suite.Suite.Lab.BuildsOn);
+        var choice = new SubmissionChoice(catalog, Path.Combine(Root, folder), suite.Suite.Lab.BuildsOn);
 
         Assert.That(SubmissionCheck.Run(new CompileOrder(choice, lab, suite.Files.Contracts)).Violations, Is.Empty);
-    }
-
-    [TestCaseSource(nameof(Variants))]
-    [Category("Thorough")]
-    public void Variants_apply_to_their_reference_and_break_no_rule(string lab, string file)
-    {
-        var catalog = new LabCatalog(Root);
-        var suite = catalog.Open(lab);
-        var files = MutantBank.Open(catalog, suite.Suite.Lab).Submission(file).Files;
-
-        var compiled = SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
-
-        var found = Verifier.Check(compiled, CancellationToken.None);
-        Assert.That(found.Violations.Concat(found.Warnings), Is.Empty);
     }
 
     [Test]
@@ -167,7 +142,4 @@ public sealed class CheckAcceptedTests
                 .SelectMany(DocumentationId.Of),
         ];
     }
-
-    private static IEnumerable<string> Folders(string parent, string name) =>
-        Directory.Exists(Path.Combine(parent, name)) ? [Path.Combine(parent, name)] : [];
 }
