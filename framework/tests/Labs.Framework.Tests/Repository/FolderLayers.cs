@@ -15,8 +15,7 @@ internal static class FolderLayers
     public static IEnumerable<string> Violations(IEnumerable<RepositoryFile> files, string parent, string order)
     {
         string[] layers = order.Split(' ');
-        SyntaxTree[] trees =
-            [.. files.Where(file => file.IsIn(parent)).Select(file => CSharpSyntaxTree.ParseText(file.Text, path: file.Path))];
+        SyntaxTree[] trees = [.. files.Where(file => file.IsIn(parent)).Select(file => file.Syntax.SyntaxTree)];
         var compilation = CSharpCompilation.Create("layers", trees);
         var declared = trees.SelectMany(NamesIn, (tree, name) => (Name: name, Layer: LayerOf(tree)))
             .ToLookup(one => one.Name, one => one.Layer);

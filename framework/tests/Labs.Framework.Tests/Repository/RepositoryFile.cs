@@ -1,3 +1,6 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
 namespace Labs.Repository.Tests;
 
 /// <summary>A file of the repository.</summary>
@@ -5,6 +8,10 @@ namespace Labs.Repository.Tests;
 /// <param name="Text">The file's content.</param>
 internal sealed record RepositoryFile(string Path, string Text)
 {
+    /// <summary>The file's code, parsed once for all rules.</summary>
+    public SyntaxNode Syntax =>
+        field ??= CSharpSyntaxTree.ParseText(Text, CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.Preview), Path).GetRoot();
+
     public bool IsCode => Path.EndsWith(".cs", StringComparison.Ordinal);
 
     public bool IsProject => Path.EndsWith(".csproj", StringComparison.Ordinal);

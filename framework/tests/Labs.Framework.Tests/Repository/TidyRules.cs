@@ -13,7 +13,7 @@ internal static partial class TidyRules
 
     public static IEnumerable<string> TooLong(RepositoryFile file)
     {
-        var root = Root(file);
+        var root = file.Syntax;
         var lines = root.GetText().Lines;
         if (lines.Count > LinesMax)
             yield return $"{file.Path} has {lines.Count} lines, over {LinesMax}.";
@@ -36,13 +36,13 @@ internal static partial class TidyRules
 
     /// <summary>Finds marks of unfinished work, which are allowed only in skeletons.</summary>
     public static IEnumerable<string> Unfinished(RepositoryFile file) =>
-        Root(file).DescendantTrivia()
+        file.Syntax.DescendantTrivia()
             .SelectMany(trivia => UnfinishedMark().Matches(trivia.ToFullString()))
             .Select(mark => $"{file.Path} has a {mark.Value}.");
 
     public static IEnumerable<string> SeveralPublicTypes(RepositoryFile file)
     {
-        int types = Root(file).DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
+        int types = file.Syntax.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)
             .OfType<MemberDeclarationSyntax>()
             .Where(member => member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax)
             .Count(member => member.Modifiers.Any(SyntaxKind.PublicKeyword));
@@ -53,7 +53,7 @@ internal static partial class TidyRules
     /// <summary>Finds a word in names and strings, but not in comments.</summary>
     public static IEnumerable<string> Says(RepositoryFile file, Regex word) =>
         file.IsCode
-            ? Root(file).DescendantTokens().Select(token => token.Text).Where(text => word.IsMatch(text))
+            ? file.Syntax.DescendantTokens().Select(token => token.Text).Where(text => word.IsMatch(text))
                 .Select(text => $"{file.Path} says {text}.").Distinct()
             : word.Matches(file.Text).Select(match => $"{file.Path} says {match.Value}.");
 
@@ -68,9 +68,6 @@ internal static partial class TidyRules
             .Where(target => target.Length > 0 && !target.Contains(':', StringComparison.Ordinal))
             .Where(target => !exists(Path.Combine(Path.GetDirectoryName(file.Path) ?? "", target)))
             .Select(target => $"{file.Path} links to {target}, which does not exist.");
-
-    private static SyntaxNode Root(RepositoryFile file) =>
-        CSharpSyntaxTree.ParseText(file.Text, CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.Preview)).GetRoot();
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b")]
     private static partial Regex UnfinishedMark();

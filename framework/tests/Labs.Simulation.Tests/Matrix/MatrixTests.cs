@@ -15,6 +15,7 @@ public sealed class MatrixTests
         select new TestCaseData(cell).SetArgDisplayNames(cell.ToString());
 
     [TestCaseSource(nameof(Cells))]
+    [Category("Thorough")]
     public void A_wait_ends_at_the_right_time_in_its_nodes_context(object matrixCell)
     {
         var cell = (Cell)matrixCell;

@@ -96,6 +96,7 @@ public sealed class LargeTrialTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void The_recorded_steps_repeat_a_large_run([Values] bool areClocksStopped)
     {
         var kinds = new HashSet<string>();

@@ -10,6 +10,7 @@ public sealed class SavedPlanTests
     private const int Plans = 10;
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [Category("Thorough")]
     public void Every_step_of_every_search_can_be_written_and_read(BuiltLab lab)
     {
         HashSet<string> all = [], read = [];

@@ -172,6 +172,7 @@ public sealed class HandoutScriptTests
     [TestCase(2, "{}", 0)]
     [TestCase(3, "", 3)]
     [TestCase(2, "", 2)]
+    [Category("Thorough")]
     public void The_autograder_for_Classroom_50_ends_with_status_0_if_there_is_a_result(int status, string result, int expected)
     {
         Commit();

@@ -233,6 +233,7 @@ public sealed class HostileTests
 
     [Test]
     [Platform(Exclude = "Win")]
+    [Category("Thorough")]
     public void Ctrl_C_shows_partial_results_and_leaves_no_process_behind()
     {
         using var submission = EchoSubmission.Saying(SlowAnswer);

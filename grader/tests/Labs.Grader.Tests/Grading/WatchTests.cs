@@ -46,6 +46,7 @@ public sealed class WatchTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void Own_tests_get_the_screen_when_they_are_saved_and_never_stop_the_labs_scenarios()
     {
         using var course = new KeeperCourse();
@@ -68,6 +69,7 @@ public sealed class WatchTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void The_status_and_the_debugger_know_what_watch_has_found()
     {
         using var course = new KeeperCourse();

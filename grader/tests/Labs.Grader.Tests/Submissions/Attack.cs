@@ -1,7 +1,11 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Tests;
 
@@ -14,6 +18,8 @@ internal sealed partial record Attack(string Lab, EditFile File)
     private const string Mark = "// <-";
 
     private static readonly LabCatalog Catalog = new(Testing.Repository.RootAbove(AppContext.BaseDirectory)!);
+    private static readonly ConcurrentDictionary<string, BuiltSuite> Suites = [];
+    private static readonly ConcurrentDictionary<string, IReadOnlyList<SourceFile>> References = [];
 
     /// <summary>All attacks on all labs of the repository.</summary>
     public static IReadOnlyList<Attack> All { get; } =
@@ -43,13 +49,39 @@ internal sealed partial record Attack(string Lab, EditFile File)
         : throw new InputException($"{File.Path}: must: is not of the form 'refused: RULE words'");
 
     /// <summary>The lab's suite, built for grading.</summary>
-    public BuiltSuite Suite() => Catalog.Open(Lab);
+    public BuiltSuite Suite() => Suites.GetOrAdd(Lab, Catalog.Open);
 
     /// <summary>Returns the reference solution without changes.</summary>
-    public IReadOnlyList<SourceFile> Reference() => SubmissionLocator.ReadSolution(Catalog, Catalog.LabOf(Lab)).Files;
+    public IReadOnlyList<SourceFile> Reference() =>
+        References.GetOrAdd(Lab, static lab => SubmissionLocator.ReadSolution(Catalog, Catalog.LabOf(lab)).Files);
 
     /// <summary>Returns the reference solution with the attack.</summary>
     public IReadOnlyList<SourceFile> Sources() => File.Change(Reference(), Lab);
+
+    /// <summary>Returns the same without the code of the methods that the attack doesn't change. All lines keep their numbers.</summary>
+    /// <remarks>These methods break no rule, and compiling and checking them takes most of the time.</remarks>
+    public IReadOnlyList<SourceFile> Outline()
+    {
+        var original = Reference().Select(Parse).SelectMany(MethodsIn).Select(method => $"{method}").ToHashSet();
+        return [.. Sources().Select(source =>
+        {
+            var root = Parse(source);
+            string text = root.ToFullString();
+            foreach (var method in MethodsIn(root).Where(method => original.Contains($"{method}")).Reverse())
+            {
+                if (((SyntaxNode?)method.Body ?? method.ExpressionBody) is not { } body) continue;
+                string empty = "=> throw null!" + new string('\n', $"{body}".AsSpan().Count('\n')) + (body is BlockSyntax ? ";" : "");
+                text = text[..body.SpanStart] + empty + text[body.Span.End..];
+            }
+
+            return source with { Content = Encoding.UTF8.GetBytes(text) };
+        })];
+
+        static SyntaxNode Parse(SourceFile source) => CSharpSyntaxTree.ParseText(Encoding.UTF8.GetString(source.Content)).GetRoot();
+
+        static IEnumerable<MethodDeclarationSyntax> MethodsIn(SyntaxNode root) =>
+            root.DescendantNodes(node => node is not MethodDeclarationSyntax).OfType<MethodDeclarationSyntax>();
+    }
 
     /// <summary>Returns the places that the message must name: the lines that end with a mark.</summary>
     public IReadOnlyList<string> Places() =>

@@ -38,7 +38,7 @@ public sealed class AttackTests
     {
         var attack = (Attack)testCase;
 
-        var found = Verifier.Verify(Compile(attack, attack.Sources()), CancellationToken.None);
+        var found = Verifier.Verify(Compile(attack, attack.Outline()), CancellationToken.None);
 
         var places = found.Select(violation => $"{violation.Location.Path}:{violation.Location.Line}").Distinct();
         Assert.That(places, Is.EqualTo(attack.Places()), Lines(found));

@@ -132,7 +132,7 @@ public sealed class CheckCacheTests
     {
         var attack = Attack.All.Single(one => $"{one}" == "brings-its-own-cache");
         string theirs = Path.Combine(_folder.Path, "theirs");
-        foreach (var file in attack.Sources())
+        foreach (var file in attack.Outline())
         {
             Directory.CreateDirectory(Path.GetDirectoryName($"{theirs}/{file.Path}")!);
             File.WriteAllBytes($"{theirs}/{file.Path}", file.Content);

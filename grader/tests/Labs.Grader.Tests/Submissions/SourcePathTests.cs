@@ -11,6 +11,7 @@ public sealed class SourcePathTests
     [TestCase("Thread.Sleep(1);")]
     [TestCase("if (value.Length > 0) throw new FormatException();")]
     [TestCase("while (value.Length > 0) { }")]
+    [Category("Thorough")]
     public void Every_path_exists_from_the_root_also_in_annotations_and_reports(string statement)
     {
         using var course = With(statement);

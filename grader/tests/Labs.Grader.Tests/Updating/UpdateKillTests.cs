@@ -27,6 +27,7 @@ internal sealed class UpdateKillTests
 
     [TestCase(false)]
     [TestCase(true)]
+    [Category("Thorough")]
     public void After_a_kill_at_any_step_the_same_update_or_a_later_one_gives_the_same_repository(bool isLater)
     {
         using var handouts = new UpdateCourse();

@@ -17,13 +17,7 @@ public sealed class ClassPageTests
     private ILocator Rows => _page.Locator("#students tbody tr:visible");
 
     [OneTimeSetUp]
-    public async Task Open()
-    {
-        string file = Path.Combine(_folder, "index.html");
-        await File.WriteAllTextAsync(file, SampleClass.Page(Students, scenarios: 70));
-        _page = await Browser.NewPageAsync();
-        await _page.GotoAsync(new Uri(file).AbsoluteUri);
-    }
+    public async Task OpenWindow() => _page = await Browser.NewPageAsync();
 
     [OneTimeTearDown]
     public async Task Close()
@@ -32,8 +26,9 @@ public sealed class ClassPageTests
         Directory.Delete(_folder, recursive: true);
     }
 
+    // Each scenario adds a cell to each row, and the browser's work grows with the cells.
     [SetUp]
-    public Task ShowAll() => _page.ReloadAsync();
+    public Task OpenNarrowPage() => Open(scenarios: 8);
 
     [Test]
     public async Task Students_can_be_filtered_by_text_section_state_and_scenario()
@@ -98,6 +93,8 @@ public sealed class ClassPageTests
     [Test]
     public async Task The_page_of_a_large_class_opens_within_ten_seconds()
     {
+        await Open(scenarios: 70);
+
         double ready = await _page.EvaluateAsync<double>("performance.getEntriesByType('navigation')[0].domComplete");
 
         TestContext.Out.WriteLine($"{new FileInfo(Path.Combine(_folder, "index.html")).Length:N0} bytes, ready after {ready:N0} ms");
@@ -109,5 +106,12 @@ public sealed class ClassPageTests
     {
         await Expect(_page.Locator("img")).ToHaveCountAsync(0);
         await Expect(_page).ToHaveTitleAsync("Agreement among servers");
+    }
+
+    private async Task Open(int scenarios)
+    {
+        string file = Path.Combine(_folder, "index.html");
+        await File.WriteAllTextAsync(file, SampleClass.Page(Students, scenarios));
+        await _page.GotoAsync(new Uri(file).AbsoluteUri);
     }
 }

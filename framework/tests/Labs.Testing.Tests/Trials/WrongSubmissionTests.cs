@@ -5,7 +5,9 @@ using NUnit.Framework;
 namespace Labs.Testing.Tests;
 
 /// <summary>Checks that each faulty submission fails with the right kind and a helpful message.</summary>
-public sealed partial class BadSubjectTests
+/// <remarks>The name of this class makes it run last. An endless recursion leaves a thread with a full stack, which slows down every later
+/// garbage collection.</remarks>
+public sealed partial class WrongSubmissionTests
 {
     private static readonly Suite Suite = Suite.Load(typeof(ToyCluster).Assembly);
 
