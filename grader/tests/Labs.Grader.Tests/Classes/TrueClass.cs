@@ -176,7 +176,13 @@ internal sealed class TrueClass
     private string ListedTime(Student student, bool isZoneInHeading)
     {
         if (Platform is not ("git" or "folders"))
-            return student.Mishaps.Contains(Mishap.WrongTimeInRoster) ? $"{student.At.AddDays(OneOf(-1, 1)):yyyy-MM-dd HH:mm}" : "";
+        {
+            bool isWrong = student.Mishaps.Contains(Mishap.WrongTimeInRoster);
+            string time = isWrong ? $"{student.At.AddDays(OneOf(-1, 1)):yyyy-MM-dd HH:mm}" : "";
+            // Nothing shows that a time is wrong if it is the only one that can be read.
+            return Platform == "brightspace" && Has(Mishap.OtherLanguage) ? "" : time;
+        }
+
         return Has(Mishap.OtherClock) ? $"{student.At.AddHours(-2):yyyy-MM-dd HH:mm}{(isZoneInHeading ? "" : " UTC")}"
             : Has(Mishap.OnlyDates) ? $"{student.At:yyyy-MM-dd}"
             : $"{student.At:yyyy-MM-dd HH:mm}";

@@ -25,13 +25,15 @@ public sealed class UnresolvedTests
     [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
     [TestCase(Worksheet, "Inès Martel_501_assignsubmission_file/lab.zip", 0, "^graded .*ines.*2026-10-17 10:12 +2 days late", TestName = "A_French_worksheet_has_the_time")]
     [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 10 %(.*\n)*.* without a known time: Ana Rivera; Ben Okafor", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
-    [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10", TestName = "Times_with_different_penalties_are_a_question")]
+    [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10",
+        TestName = "Times_with_different_penalties_are_a_question")]
     [TestCase("login,submitted\nana,2026-10-15 22:00\n", OnTime, 0, "^graded ", TestName = "Times_with_the_same_penalty_are_no_question")]
     [TestCase("id,submitted\n11111,2026-10-15 22:00\n", "ana_LATE_11111_2210_lab.zip", 4, "but Canvas marks it as late", TestName = "A_time_and_Canvas_s_mark_are_compared")]
     [TestCase("login,submitted (UTC)\nana,2026-10-15 22:30\n", "ana.zip", 0, "1 day late", TestName = "A_heading_may_name_the_zone")]
     [TestCase("login,submitted,Due date\nana,2026-10-16 08:00,2026-10-15\n", "ana.zip", 0, "1 day late", TestName = "An_unknown_column_that_changes_nothing_is_no_question")]
     [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 4, "ana is late, but .*'Extended until'", TestName = "A_second_column_of_extensions_is_a_question")]
-    [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no submission, for ben", TestName = "A_time_without_a_submission_is_a_question")]
+    [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no submission, for ben",
+        TestName = "A_time_without_a_submission_is_a_question")]
     [TestCase(Roster, "1-55 - Ana Rivera - 16 oktober 2026 0930/lab.zip", 0, "^graded .*2026-10-16 09:30 +1 day late", TestName = "Brightspace_may_have_24_hours")]
     [TestCase("login,section\nana,Mo\nben,Tu\n", "Mo/ana.zip|Tu/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_may_have_a_folder_for_each_section")]
     [TestCase(Roster, "late/ana.zip|late/ben.zip|cy.zip", 4, "late contains the submissions of several students", TestName = "Another_folder_of_students_is_a_question")]
