@@ -6,19 +6,28 @@ internal static class FileLock
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Waits until the lock is free, and holds it until the result is disposed.</summary>
-    public static IDisposable Take(string path, TimeSpan patience)
+    /// <param name="path">The lock's file.</param>
+    /// <param name="patience">The longest wait.</param>
+    /// <param name="waiting">Called once if the lock is not free.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The lock; null if it has not become free in time.</returns>
+    public static IDisposable? TryTake(string path, TimeSpan patience, Action waiting, CancellationToken cancel)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        for (var waited = TimeSpan.Zero; ; waited += Pause)
+        for (var waited = TimeSpan.Zero; waited <= patience; waited += Pause)
         {
+            cancel.ThrowIfCancellationRequested();
             try
             {
                 return File.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             }
-            catch (IOException) when (File.Exists(path) && waited < patience)
+            catch (IOException) when (File.Exists(path))
             {
+                if (waited == TimeSpan.Zero) waiting();
                 Thread.Sleep(Pause);
             }
         }
+
+        return null;
     }
 }

@@ -1,53 +1,46 @@
-using System.Globalization;
+using System.Security.Cryptography;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The build of a suite in a clone of Labs, where the framework can change, too.</summary>
+/// <summary>The build of a suite in a clone of Labs, where the framework can change, and any build of the solution writes it.</summary>
 /// <param name="catalog">The course.</param>
 /// <param name="lab">The lab's name.</param>
-/// <param name="output">The folder of the build.</param>
-internal sealed class CloneBuild(LabCatalog catalog, string lab, string output)
+/// <param name="clone">The clone that contains the course.</param>
+internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 {
-    // labs/Suites.targets writes this file at the end of a build. It has the time at which the build began, in ticks, and
-    // then the lab's C# files, one on each line.
-    private const string Stamp = "build.stamp";
+    /// <summary>The file that <c>labs/Suites.targets</c> writes at the end of a build.</summary>
+    /// <remarks>Its first line names the labs that the lab builds on. Each other line has a file's hash, a space and its path.</remarks>
+    public const string Stamp = "build.stamp";
 
-    /// <summary>The clone that contains the course; null if the course has only copies of builds.</summary>
-    public string? Clone { get; } =
+    /// <summary>Finds the clone that contains a course; returns null if the course has only copies of builds.</summary>
+    public static string? CloneOf(LabCatalog catalog) =>
         Testing.Repository.RootAbove(catalog.Course) is { } root && Directory.Exists(Path.Combine(root, "framework")) ? root : null;
 
-    /// <summary>Whether the build is newer than its sources, the build files, and the members of the framework.</summary>
-    public bool IsCurrent()
+    /// <summary>Whether the build in a folder has the present sources, build files and members of the framework.</summary>
+    public bool IsCurrent(string output)
     {
         var stamp = new FileInfo(Path.Combine(output, Stamp));
-        if (Clone is null) return true;
         string[] lines = stamp.Exists ? File.ReadAllLines(stamp.FullName) : [];
-        if (!long.TryParse(lines.FirstOrDefault(), CultureInfo.InvariantCulture, out long begin)) return false;
+        if (lines.FirstOrDefault()?.TrimEnd(',') != $"buildsOn={string.Join(',', catalog.LabOf(lab).BuildsOn)}") return false;
 
-        string[] sources = [.. SuiteInputs.FilesOf(catalog.LabsFolder, lab)];
-        var buildFiles = new[] { Clone, Path.Combine(Clone, "labs") }
+        string tests = Path.Combine(catalog.LabsFolder, lab, "tests");
+        var built = lines.Skip(1).Select(line => line.Split(' ', 2)).ToLookup(line => Path.GetFullPath(line[^1], tests), line => line[0]);
+        string[] folders = [.. SuiteInputs.PlacesOf(catalog.LabsFolder, lab).Select(place => place + Path.DirectorySeparatorChar)];
+        var sources = built.Select(file => file.Key)
+            .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
+            .Union(SuiteInputs.FilesOf(catalog.LabsFolder, lab));
+        var buildFiles = new[] { clone, Path.Combine(clone, "labs") }
             .SelectMany(Directory.EnumerateFiles)
             .Where(path => Path.GetExtension(path) is ".props" or ".targets");
-        string own = Path.Combine(catalog.LabsFolder, lab) + Path.DirectorySeparatorChar;
-        var listed = lines.Skip(1).Select(path => Path.GetFullPath(path, Path.Combine(own, "tests"))).ToHashSet();
-        // The framework may have been built after this build began.
-        return listed.SetEquals(sources.Where(path => path.StartsWith(own, StringComparison.Ordinal) && Path.GetExtension(path) == ".cs"))
-            && sources.Concat(buildFiles).All(path => File.GetLastWriteTimeUtc(path).Ticks <= begin)
-            && ReferenceAssemblies(Clone).All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
+        return sources.Concat(buildFiles).All(path => File.Exists(path) && built[path].Contains(HashOf(path)))
+            && ReferenceAssemblies().All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);
     }
 
-    /// <summary>Runs a build, and returns whether it has reached its end. MSBuild can report success after a signal has stopped
-    /// it.</summary>
-    public bool Run(Action build)
-    {
-        var stamp = new FileInfo(Path.Combine(output, Stamp));
-        if (stamp.Exists) stamp.Delete();
-        build();
-        return File.Exists(stamp.FullName);
-    }
+    /// <summary>Hashes a file in the same way as MSBuild.</summary>
+    public static string HashOf(string path) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
 
     // The compiler rewrites a reference assembly only if the members of its project change.
-    private static IEnumerable<string> ReferenceAssemblies(string clone) =>
+    private IEnumerable<string> ReferenceAssemblies() =>
         from project in Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs.*")
         let built = Path.Combine(project, "obj", SuiteBuild.Configuration, new DirectoryInfo(AppContext.BaseDirectory).Name)
         select Path.Combine(built, "ref", Path.GetFileName(project) + ".dll");

@@ -8,7 +8,11 @@ internal static class Dotnet
 {
     /// <summary>Runs a command to its end.</summary>
     /// <returns>What went wrong; null if the command has succeeded.</returns>
-    public static string? Run(string folder, params string[] arguments)
+    public static string? Run(string folder, params string[] arguments) => Run(folder, arguments, CancellationToken.None);
+
+    /// <inheritdoc cref="Run(string, string[])"/>
+    /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
+    public static string? Run(string folder, string[] arguments, CancellationToken cancel)
     {
         var start = new ProcessStartInfo("dotnet", arguments)
         {
@@ -26,9 +30,11 @@ internal static class Dotnet
         try
         {
             using var process = Process.Start(start)!;
-            var error = process.StandardError.ReadToEndAsync();
+            using var stop = cancel.Register(process.Kill);
+            var error = process.StandardError.ReadToEndAsync(CancellationToken.None);
             string output = process.StandardOutput.ReadToEnd();
             process.WaitForExit();
+            cancel.ThrowIfCancellationRequested();
             return process.ExitCode == 0 ? null : (error.Result + output).Trim();
         }
         catch (Win32Exception error)

@@ -20,6 +20,10 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     [JsonIgnore]
     public TextWriter Progress { get; init; } = TextWriter.Null;
 
+    /// <summary>The token that interrupts the build of a suite.</summary>
+    [JsonIgnore]
+    public CancellationToken Cancel { get; init; }
+
     /// <summary>The cache of the user who runs the command; null if there is none.</summary>
     [JsonIgnore]
     public CheckCache? Cache { get; init; }
@@ -51,8 +55,13 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 
     /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
     /// folder.</summary>
-    public static LabCatalog Find(CommandContext context) =>
-        Locate(context) with { Here = context.Folder, Progress = context.Error, Cache = CheckCache.OfUser(context.Variable) };
+    public static LabCatalog Find(CommandContext context) => Locate(context) with
+    {
+        Here = context.Folder,
+        Progress = context.Error,
+        Cancel = context.Cancel,
+        Cache = CheckCache.OfUser(context.Variable),
+    };
 
     /// <summary>Lists the names of all labs.</summary>
     /// <remarks>A copy of a lab, such as <c>labs/raft-old</c>, is left out.</remarks>

@@ -1,10 +1,12 @@
 using System.Reflection;
+using System.Security.Cryptography;
 using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
 /// <summary>Finds the build of a lab's suite that belongs to its present sources, and builds the suite if there is none.</summary>
+/// <remarks>Commands use a copy of the build in <c>.labs/suites</c>, which stays as it is while the next build runs.</remarks>
 /// <param name="catalog">The course.</param>
 /// <param name="lab">The lab's name.</param>
 internal sealed class SuiteBuild(LabCatalog catalog, string lab)
@@ -12,7 +14,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
     private const int HashLength = 16;
     private const int ErrorsMax = 20;
 
-    // A command that is still running may use an older build.
+    // A command that is still running may use a build that was replaced.
     private static readonly TimeSpan KeptFor = TimeSpan.FromDays(2);
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
 
@@ -22,37 +24,51 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private string Tests => Path.Combine(catalog.LabsFolder, lab, "tests");
 
-    /// <summary>Whether the suites are built with the sources of the framework, as in a clone, and not with its packages.</summary>
-    public static bool IsInClone(LabCatalog catalog) => !Installation.IsPackage && CourseLayout.VersionIn(catalog.Course) is null;
+    private string? Version => CourseLayout.VersionIn(catalog.Course);
+
+    // Whether the suites are built with the sources of the framework, and not with its packages.
+    private bool IsInClone => !Installation.IsPackage && Version is null;
+
+    private string? Clone => IsInClone ? CloneBuild.CloneOf(catalog) : null;
+
+    private string Builds => Path.Combine(Clone ?? catalog.Root, ".labs", "suites");
+
+    private string Output => Path.Combine(Tests, "bin", "grading", IsInClone ? Configuration : "Release");
 
     /// <summary>Returns the files of the build.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
+    /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public SuiteFiles Find()
     {
-        if (IsInClone(catalog)) return InClone();
-        string? version = CourseLayout.VersionIn(catalog.Course);
-        if (version?.Split('-')[0] is { } release && Release.IsLater(release))
+        if (Version?.Split('-')[0] is { } release && Release.IsLater(release))
             throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
+        if (Existing() is { } existing) return existing;
 
+        // Suites share the builds of their contracts.
+        using var turn = FileLock.TryTake(Path.Combine(Builds, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
+            ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
+        if (Existing() is { } builtMeanwhile) return builtMeanwhile;
         while (true)
         {
             string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
-            if ((HandedOut(hash) ?? Built(hash, version ?? Release.Current)) is { } files) return files;
+            var files = Build();
+            // A source may have been saved during the build.
+            if (SuiteInputs.HashOf(catalog.LabsFolder, lab) == hash) return IsInClone ? KeepInClone(files) : Keep(files, CopyOf(hash));
         }
+
+        void SayWaiting() => catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
     }
 
-    private SuiteFiles InClone()
+    private SuiteFiles? Existing()
     {
-        var build = new CloneBuild(catalog, lab, Output(Configuration));
-        if (!build.IsCurrent())
+        if (!IsInClone)
         {
-            // Suites share the builds of their contracts.
-            using var turn = FileLock.Take(Path.Combine(build.Clone!, ".labs", "suites", "build.lock"), BuildTimeMax);
-            if (!build.IsCurrent() && !build.Run(() => Build(Configuration, $"-p:IsFrameworkBuilt={build.Clone == Installation.Folder}")))
-                throw new InputException($"the build of the suite of {lab} was interrupted; run the command again");
+            string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
+            return HandedOut(hash) ?? FilesIn(CopyOf(hash));
         }
 
-        return FilesIn(Output(Configuration)) ?? throw NotWritten(Configuration);
+        if (Clone is not { } clone) return FilesIn(Output) ?? throw new InputException($"{Project()} has written no suite to {Output}");
+        return new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? KeepInClone(files) : null;
     }
 
     private SuiteFiles? HandedOut(string hash) => (
@@ -62,27 +78,24 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         where File.Exists(stamp) && File.ReadAllText(stamp).Trim() == hash
         select FilesIn(folder)).FirstOrDefault(files => files is not null);
 
-    // Returns null if the sources have changed during the build.
-    private SuiteFiles? Built(string hash, string version)
-    {
-        string folder = Path.Combine(catalog.Root, ".labs", "suites", lab, $"{hash[..HashLength]}-{version}");
-        if (FilesIn(folder) is { } earlier) return earlier;
-
-        Build("Release");
-        if (SuiteInputs.HashOf(catalog.LabsFolder, lab) != hash) return null;
-        Keep(FilesIn(Output("Release")) ?? throw NotWritten("Release"), folder);
-        return FilesIn(folder) ?? throw new InputException($"{folder} is damaged; delete it");
-    }
-
-    private void Build(string configuration, params string[] options)
+    private SuiteFiles Build()
     {
         catalog.Progress.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
-        string[] arguments = ["build", Project(), "-c", configuration, "-p:ForGrading=true", "-v", "q", .. options];
-        if (Dotnet.Run(catalog.Course, arguments) is { } output)
-            throw new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
-    }
+        // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
+        if (Directory.Exists(Output)) Directory.Delete(Output, recursive: true);
+        string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
+        if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={clone == Installation.Folder}"];
+        if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
+        {
+            // This is NuGet's code for a feed that can't be reached.
+            throw output.Contains("error NU1301", StringComparison.Ordinal)
+                ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
+                : new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
+        }
 
-    private InputException NotWritten(string configuration) => new($"{Project()} has written no suite to {Output(configuration)}");
+        return FilesIn(Output)
+            ?? throw new InputException($"the build of {Project()} has written no suite to {Output}; if it was interrupted, run the command again");
+    }
 
     // MSBuild prints each error twice, and its project after it.
     private static string Errors(string output)
@@ -94,8 +107,26 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         return string.Join('\n', errors.Distinct().Take(ErrorsMax).DefaultIfEmpty(output));
     }
 
-    // The copy stays as it is while the next build runs, and appears at once.
-    private static void Keep(SuiteFiles files, string folder)
+    private string CopyOf(string hash) => Path.Combine(Builds, lab, $"{hash[..HashLength]}-{Version ?? Release.Current}");
+
+    // In a clone, a build also depends on the framework, so its copy is named after the assemblies.
+    private SuiteFiles KeepInClone(SuiteFiles files)
+    {
+        byte[] hashes = [.. files.Contracts.Prepend(files.Assembly).SelectMany(path => SHA256.HashData(File.ReadAllBytes(path)))];
+        string folder = CopyOf(Convert.ToHexStringLower(SHA256.HashData(hashes)));
+        try
+        {
+            return FilesIn(folder) ?? Keep(files, folder);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The clone may be read-only.
+            return files;
+        }
+    }
+
+    // The copy appears at once.
+    private SuiteFiles Keep(SuiteFiles files, string folder)
     {
         var builds = Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         var part = builds.CreateSubdirectory(Path.GetRandomFileName());
@@ -103,13 +134,16 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         try
         {
             part.MoveTo(folder);
-            foreach (var old in builds.GetDirectories().Where(build => DateTime.UtcNow - build.LastWriteTimeUtc > KeptFor))
-                old.Delete(recursive: true);
+            // The newest of the old builds may have been replaced only now.
+            var old = builds.GetDirectories().Where(build => DateTime.UtcNow - build.LastWriteTimeUtc > KeptFor);
+            foreach (var build in old.OrderByDescending(build => build.LastWriteTimeUtc).Skip(1)) build.Delete(recursive: true);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException && Directory.Exists(folder))
         {
-            // Another command has built the same sources, or still uses an old build.
+            // Another command has copied the same build, or still uses an old one.
         }
+
+        return FilesIn(folder) ?? throw new InputException($"{folder} is damaged; delete it");
     }
 
     private SuiteFiles? FilesIn(string built)
@@ -128,8 +162,6 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
             .Order(StringComparer.Ordinal);
         return new SuiteFiles(Path.Combine(catalog.LabsFolder, lab, Lab.FileName), assembly, [.. contracts]);
     }
-
-    private string Output(string configuration) => Path.Combine(Tests, "bin", "grading", configuration);
 
     private string Project() => Directory.Exists(Tests) && Directory.GetFiles(Tests, "*.csproj") is [var only]
         ? only

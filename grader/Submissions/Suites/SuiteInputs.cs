@@ -7,6 +7,8 @@ namespace Labs.Grader.Submissions;
 internal static partial class SuiteInputs
 {
     private static readonly string[] SuiteFolders = ["api", "tests"];
+
+    // labs/Suites.targets has the same list.
     private static readonly string[] Extensions = [".cs", ".csproj", ".json", ".plan", ".props", ".targets", ".txt"];
 
     /// <summary>Lists the folders in <c>labs/</c> that a lab's projects need, directly or not, beginning with its own.</summary>
@@ -21,6 +23,10 @@ internal static partial class SuiteInputs
     /// <summary>Lists the sources of a suite, and those that it may use from other labs. Points are not among them.</summary>
     public static IEnumerable<string> FilesOf(string labs, string lab) =>
         FoldersOf(labs, lab).SelectMany(folder => FilesIn(Path.Combine(labs, folder)));
+
+    /// <summary>Lists the places that contain the files of <see cref="FilesOf"/>. They don't have to exist.</summary>
+    public static IEnumerable<string> PlacesOf(string labs, string lab) =>
+        FoldersOf(labs, lab).SelectMany(folder => PlacesIn(Path.Combine(labs, folder)));
 
     /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
     public static string HashOf(string labs, string lab) => SourceHash.Of(
@@ -40,12 +46,11 @@ internal static partial class SuiteInputs
     }
 
     // A folder that is not a lab contains code that labs share.
-    private static IEnumerable<string> FilesIn(string folder)
-    {
-        if (File.Exists(folder)) return [folder];
-        bool isLab = File.Exists(Path.Combine(folder, Lab.FileName));
-        return (isLab ? SuiteFolders.Select(name => Path.Combine(folder, name)) : [folder]).Where(Directory.Exists).SelectMany(Walk);
-    }
+    private static IEnumerable<string> PlacesIn(string folder) =>
+        File.Exists(Path.Combine(folder, Lab.FileName)) ? SuiteFolders.Select(name => Path.Combine(folder, name)) : [folder];
+
+    private static IEnumerable<string> FilesIn(string folder) =>
+        File.Exists(folder) ? [folder] : PlacesIn(folder).Where(Directory.Exists).SelectMany(Walk);
 
     private static IEnumerable<string> Walk(string folder) => new DirectoryInfo(folder).EnumerateFileSystemInfos()
         .Where(entry => !entry.Name.StartsWith('.') && !SourceList.BuildOutput.Contains(entry.Name))
