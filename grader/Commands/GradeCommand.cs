@@ -48,6 +48,9 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             throw new InputException($"your own tests give no points, so they have no result for {other.Name}; remove that option or --mine");
         _files.Check(parsed);
         var choice = ChoiceOf(parsed);
+        // An instructor's grade trusts nothing that an earlier command has left.
+        if (Inputs.FirstGiven(parsed, _seedSecret, _requireIsolation, _verify) is not null)
+            choice = choice with { Catalog = Catalog with { Cache = null } };
         var saved = ReadSaved(parsed);
         var suite = OpenLab(parsed);
         var check = saved is null ? null : new ResultCheck(saved, suite, Context.Output);

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Labs.Grader.Processes;
+using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
@@ -18,15 +20,8 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     private const int SocketPathMax = 100;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    // An answer names the sandbox of the machine that gave it, and several machines may share a home folder.
-    private static readonly Lazy<byte[]> Program = new(() => SHA256.HashData(
-    [
-        .. ProgramFiles().SelectMany(path => SHA256.HashData(File.ReadAllBytes(path))),
-        .. Encoding.UTF8.GetBytes($"{Environment.Version} {Environment.MachineName}"),
-    ]));
-
-    /// <summary>The folder with the files.</summary>
-    public string Folder => folder;
+    /// <summary>The grader whose answers these are.</summary>
+    public ProgramFiles Program { get; init; } = ProgramFiles.Own;
 
     /// <summary>The path at which the <see cref="CompilerServer"/> of this program listens; null if it can't have one.</summary>
     /// <remarks>On Windows, a running program can't be replaced or deleted, so no process stays.</remarks>
@@ -35,9 +30,8 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         get
         {
             if (OperatingSystem.IsWindows()) return null;
-            // A build changes the files of a server that is running, even if a later build brings their content back.
-            var files = ProgramFiles().Select(path => $"{path} {File.GetLastWriteTimeUtc(path).Ticks}");
-            byte[] hash = HMACSHA256.HashData(Program.Value, Encoding.UTF8.GetBytes(string.Join('\n', files)));
+            // Several machines may share a home folder.
+            byte[] hash = HMACSHA256.HashData(Program.Hash, Encoding.UTF8.GetBytes($"{Environment.MachineName} {Program.Times}"));
             string path = Path.Combine(folder, Convert.ToHexStringLower(hash.AsSpan(0, 8)));
             return Encoding.UTF8.GetByteCount(path) <= SocketPathMax ? path : null;
         }
@@ -52,6 +46,12 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         return above is not null && Path.IsPathFullyQualified(above) ? new CheckCache(Path.Combine(above, "checked")) : null;
     }
 
+    /// <summary>Whether the cache lies in a submission, or in a repository that contains the submission.</summary>
+    /// <remarks>This happens, for example, in a container that has the student's repository as its home folder.</remarks>
+    public bool CameWith(string submission) =>
+        new[] { Path.GetFullPath(submission), RealPath.Of(submission) }.Distinct()
+            .SelectMany(RepositoriesAround).Prepend(submission).Any(place => RealPath.IsIn(folder, place));
+
     /// <summary>Returns the answer to a job; null if it has not been kept.</summary>
     public CompileReport? Find(CompileJob job)
     {
@@ -64,7 +64,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
             byte[] content = file[Math.Min(SHA256.HashSizeInBytes, file.Length)..];
             if (!file.AsSpan().StartsWith(HMACSHA256.HashData(key, content))) return null;
             File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
-            return JsonSerializer.Deserialize(content, CompilerJson.Default.CompileReport);
+            var report = JsonSerializer.Deserialize(content, CompilerJson.Default.CompileReport);
+            // No compiler has run for this command, so only the sandbox of its workers counts.
+            return report?.Submission is { } kept ? new CompileReport(kept with { Sandbox = ~SandboxFeatures.None }) : report;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -92,13 +94,14 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     }
 
     /// <summary>Creates the folder if it is missing, and returns whether it can be used.</summary>
+    /// <remarks>After a build of the grader, a new compiler's answers don't belong to the hash of the program that is running.</remarks>
     public bool TryCreate()
     {
         try
         {
             if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
             else Directory.CreateDirectory(folder, OnlyOwner);
-            return IsPrivate();
+            return IsPrivate() && !Program.HaveChanged;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -113,18 +116,27 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         return variable("HOME") is { } home ? Path.Combine(home, OperatingSystem.IsMacOS() ? "Library/Caches" : ".cache", "labs") : null;
     }
 
-    // The code and the lists of rules. The list of dependencies stands for the other libraries.
-    private static IEnumerable<string> ProgramFiles() => ((string[])["labs.dll", "Labs.*.dll", "labs.deps.json", "*.txt"])
-        .SelectMany(pattern => Directory.GetFiles(AppContext.BaseDirectory, pattern))
-        .Order(StringComparer.Ordinal);
+    // A student can add files that mark a root, so all roots count. An upload may have none, but it still has the folder 'labs'.
+    private static IEnumerable<string> RepositoriesAround(string path)
+    {
+        for (var at = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path)); at.Parent is { } above; at = above)
+        {
+            string here = at.FullName;
+            if (Path.Exists(Path.Combine(here, ".git")) || File.Exists(Path.Combine(here, CourseLayout.Solution))) yield return here;
+            else if (at.Name == "labs") yield return above.FullName;
+        }
+    }
 
-    private static byte[] KeyOf(CompileJob job) =>
-        HMACSHA256.HashData(Program.Value, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));
+    private byte[] KeyOf(CompileJob job) =>
+        HMACSHA256.HashData(Program.Hash, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));
 
     private string PathOf(byte[] key) => Path.Combine(folder, Convert.ToHexStringLower(key) + Extension);
 
     // Someone else may have made the folder, for example in /tmp. Git and archives create folders that others can read.
-    private bool IsPrivate() => OperatingSystem.IsWindows() || (File.GetUnixFileMode(folder) & ~UnixFileMode.SetGroup) == OnlyOwner;
+    // Only root can open such a folder of another user.
+    private bool IsPrivate() => OperatingSystem.IsWindows()
+        || ((File.GetUnixFileMode(folder) & ~UnixFileMode.SetGroup) == OnlyOwner
+            && (!Environment.IsPrivilegedProcess || FileOwner.IsRoot(folder)));
 
     private void Trim()
     {

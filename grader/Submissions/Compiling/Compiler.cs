@@ -21,8 +21,7 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
     /// <summary>Creates the compiler for a command on one submission, which reuses the work of the user's earlier commands.</summary>
     public static Compiler For(SubmissionChoice choice)
     {
-        // A cache inside the submission came with it, for example if a container has the student's repository as its home folder.
-        var cache = choice.Catalog.Cache is { } found && !RealPath.IsIn(found.Folder, choice.Folder) ? found : null;
+        var cache = choice.Catalog.Cache is { } found && !found.CameWith(choice.Folder) ? found : null;
         // Only students compile again and again. After the grade of someone else's work, no process stays.
         return new Compiler(CompilerLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
     }

@@ -20,11 +20,12 @@ internal static class CompilerServer
     // The time for the server to start, and for a command to send its job or to take the answer.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>Answers jobs until none has come for a while, or until the socket's file is deleted.</summary>
+    /// <summary>Answers jobs until none has come for a while, the socket's file is deleted, or the grader's files change.</summary>
     /// <param name="path">The socket's file.</param>
     public static int Run(string path)
     {
         DetachedProcess.Detach();
+        var program = ProgramFiles.Own;
         using var claim = TryClaim(path);
         if (claim is null) return ChildExit.Done;
         using var listener = NewSocket();
@@ -34,7 +35,7 @@ internal static class CompilerServer
         listener.Listen();
         using var compiler = new CompilerProcess(Compiler.Compiling, CompilerLimits.Default);
         var idle = Stopwatch.StartNew();
-        while (idle.Elapsed < IdleTime && File.Exists(path))
+        while (idle.Elapsed < IdleTime && File.Exists(path) && !program.HaveChanged)
         {
             if (!listener.Poll(CheckPeriod, SelectMode.SelectRead)) continue;
             Answer(listener.Accept(), compiler);
@@ -48,7 +49,7 @@ internal static class CompilerServer
     /// <param name="path">The socket's file.</param>
     /// <param name="job">The job.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <returns>The answer; null if the server has given none, or if the wait was canceled.</returns>
+    /// <returns>The answer; null if the server has given none or is broken, or if the wait was canceled.</returns>
     public static CompileReport? TryAsk(string path, CompileJob job, CancellationToken cancel)
     {
         try
@@ -59,7 +60,11 @@ internal static class CompilerServer
             using var stop = cancel.Register(socket.Dispose);
             var frames = Frames(stream);
             frames.Write(job);
-            return frames.Read<CompileReport>();
+            var report = frames.Read<CompileReport>();
+            if (report?.Broken is null) return report;
+            // For example, the grader's folder was deleted and restored, and the old sandbox can't read the new one.
+            File.Delete(path);
+            return null;
         }
         catch (Exception error) when (IsOfConnection(error) || error is Win32Exception)
         {

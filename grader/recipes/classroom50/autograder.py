@@ -105,6 +105,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         course = Path(folder) / "course"
         os.environ["GIT_TERMINAL_PROMPT"] = "0"
+        os.environ["LABS_CACHE"] = "off"
         if MANIFEST.exists():
             copy_course(course)
         elif run("git", "clone", "--quiet", "--depth", "1", COURSE, course) != 0:

@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
+using Labs.Grader.Grading;
+using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
@@ -102,6 +105,84 @@ public sealed class CheckCacheTests
         if (OperatingSystem.IsWindows()) return;
         File.SetUnixFileMode(CacheFolder, File.GetUnixFileMode(CacheFolder) | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute);
         Assert.That(open.Find(Job(1)), Is.Null);
+    }
+
+    [Test]
+    public void No_answer_is_kept_after_the_grader_was_rebuilt()
+    {
+        _folder.Write("labs.dll", "old");
+        File.SetLastWriteTimeUtc(Path.Combine(_folder.Path, "labs.dll"), DateTime.UnixEpoch);
+        var cache = new CheckCache(CacheFolder) { Program = new ProgramFiles(_folder.Path) };
+        cache.Keep(Job(1), Answer);
+
+        _folder.Write("labs.dll", "new");
+        cache.Keep(Job(2), Answer);
+
+        Assert.That((cache.Find(Job(1)), cache.Find(Job(2))), Is.EqualTo((Answer, (CompileReport?)null)));
+    }
+
+    [TestCase("home", "", true)]
+    [TestCase("home/labs", "", true)]
+    [TestCase("home/labs/raft/src", "", true)]
+    [TestCase("home/work/raft", "home/.git", true)]
+    [TestCase("home/work/raft", "home/Labs.sln home/work/Labs.sln", true)]
+    [TestCase("home/course/labs", "home/course/Labs.sln", false)]
+    [TestCase("home/labs/labs", "home/labs/Labs.sln", false)]
+    [TestCase("home/alice", "", false)]
+    public void A_cache_in_a_repository_around_the_submission_came_with_it(string submission, string files, bool cameWith)
+    {
+        Directory.CreateDirectory(Path.Combine(_folder.Path, submission));
+        foreach (string file in files.Split(' ', StringSplitOptions.RemoveEmptyEntries)) _folder.Write(file, "");
+
+        var cache = new CheckCache(Path.Combine(_folder.Path, "home/.cache/labs/checked"));
+
+        Assert.That(cache.CameWith(Path.Combine(_folder.Path, submission)), Is.EqualTo(cameWith));
+    }
+
+    [TestCase("--seed-secret secret", true)]
+    [TestCase("--require-isolation", true)]
+    [TestCase("--quiet", false)]
+    public void An_instructors_grade_does_not_use_the_cache(string options, bool isInstructors)
+    {
+        using var submission = EchoSubmission.Of("class {");
+        var catalog = new LabCatalog(LabsProcess.Root);
+        var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
+        var order = new CompileOrder(choice, "echo", catalog.Open("echo").Files.Contracts);
+        new CheckCache(CacheFolder).Keep(order.Prepare(read => read.Read()).Job, Answer);
+        _folder.Write("secret", "0123456789abcdef0123456789abcdef");
+
+        string[] arguments = ["grade", "echo", "--submission", submission.PathOf(""), .. options.Split(' ')];
+        var outcome = LabsProcess.RunWith([(CheckCache.Variable, _folder.Path)], _folder.Path, arguments);
+
+        Assert.That(outcome.Error, Does.Contain(isInstructors ? "does not compile" : "the kept answer"));
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task A_broken_server_is_ended_and_the_command_compiles_by_itself()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        var catalog = new LabCatalog(LabsProcess.Root);
+        string path = Path.Combine(_folder.Path, "socket");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        listener.Listen();
+        var server = Task.Factory.StartNew(AnswerOnce, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        using var compiler = new Compiler(CompilerLimits.Default, new CheckCache(CacheFolder), path);
+
+        var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
+        var loaded = LoadedSubmission.Load(compiler, catalog.Open("echo"), choice, CancellationToken.None);
+
+        Assert.That((loaded.Name, File.Exists(path)), Is.EqualTo((EchoSubmission.Name, false)));
+        await server;
+
+        void AnswerOnce()
+        {
+            using var stream = new NetworkStream(listener.Accept(), ownsSocket: true);
+            var frames = new FrameStream(stream, new byte[FrameStream.KeyLength], CompilerJson.Default);
+            frames.Read<CompileJob>();
+            frames.Write(new CompileReport(Broken: "its folder is gone"));
+        }
     }
 
     [Test]
