@@ -31,7 +31,7 @@ internal sealed class ServiceSearch : GroupSearch
 
     protected override bool IsAllAnswered => _underWay == 0;
 
-    private string LastKey => _cluster.History.Operations.Last().Key;
+    private string LastKey => _cluster.History.Operations[^1].Key;
 
     protected override void DrawStyle()
     {

@@ -158,7 +158,7 @@ internal sealed class Authorship
         string names = NameList.Of(listed.Select(member => member.Label));
         return listed.Length == 0 ? null : new UnresolvedCase(
             $"the roster has the time of a submission, but the download has no submission, for {names}",
-            $"download the submissions again, or set these students' scores in {AdjustmentFile.Name}",
+            $"download the submissions again, or set these students' scores in {ResultsLayout.Adjustments}",
             [],
             listed);
     }
