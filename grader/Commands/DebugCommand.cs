@@ -37,7 +37,7 @@ internal sealed class DebugCommand(CommandContext context)
 
         if (Catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
         Context.Print($"Building {tests} ...");
-        return Dotnet.Run(Catalog.Root, "build", tests, "-t:BuildForDebugger") is { } errors
+        return Dotnet.Run(Catalog.Root, ["build", tests, "-t:BuildForDebugger"], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;
     }

@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Rows)
 {
     /// <summary>The file's name.</summary>
-    public const string Name = "adjustments.csv";
+    public const string Name = ResultsLayout.Adjustments;
 
     /// <summary>The content of a new file. Without the byte order mark, Excel would save it in a code page.</summary>
     public const string Empty = $"\uFEFF{Header}\r\n";

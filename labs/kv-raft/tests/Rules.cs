@@ -47,8 +47,8 @@ internal static class Rules
     public static readonly TimeRule Answer = Rule.Within(
         "fast-answer",
         "A",
-        "While nothing is wrong, or only a minority of followers is slow, a command is answered within {}. So are 200 commands at once, "
-        + "and 50 if a round trip between servers takes 30 ms.",
+        "While nothing is wrong, or only a minority of followers is slow, a command is answered within {}. The same limit holds for "
+        + "200 commands at once. If a round trip between servers takes 30 ms, it holds for 50 commands at once.",
         1.Seconds(),
         "no-answer");
 

@@ -62,8 +62,8 @@ internal static class Rules
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",
-        "A task goes to {} worker, and to one more each time its ten seconds are over. A task that is done is not given out again. A crash "
-            + "may cost three maps.",
+        "A task goes to {} worker, and to one more each time its ten seconds are over. A task that is done is not given out again. After a "
+            + "crash, three more maps may run.",
         1,
         "budget");
 

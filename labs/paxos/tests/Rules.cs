@@ -228,7 +228,8 @@ internal static class Rules
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
-        "Ten short operations and three seconds after the last long one, the saved state without the snapshot has at most {} bytes.",
+        "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
+        + "{} bytes, without the snapshot.",
         20_000,
         "saved-state");
 

@@ -95,8 +95,8 @@ internal static class Rules
     public static readonly TimeRule CatchUp = Rule.Within(
         "catch-up",
         "B",
-        "Without a new command, all servers apply the commands that their leader has applied, or has accepted in its term. They have {}, "
-        + "and in a search 20 s more for every 50 commands or part of them.",
+        "Without a new command, all servers apply the commands that their leader has applied, or has accepted in its term. They have {} "
+        + "for that. A search adds 20 s, and another 20 s for every 50 commands that it has proposed.",
         10.Seconds(),
         "no-agreement");
 
@@ -160,8 +160,8 @@ internal static class Rules
     public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
         "needless-snapshot",
         "D",
-        "A follower that can be served from the log gets no snapshot. The tests then allow as many bytes as {} large snapshot has, and up "
-        + "to four times as many in their longer checks.",
+        "A follower that can be served from the log gets no snapshot. To check this, the tests count bytes: the group may send as many "
+        + "as {} large snapshot has. Longer checks allow up to four times as many.",
         1,
         "budget");
 

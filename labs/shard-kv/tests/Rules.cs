@@ -125,7 +125,11 @@ internal static class Rules
 
     // 2.8 s
     public static readonly TimeRule OldLocks = Rule.Within(
-        "old-locks", "D", "A client can use up to six keys that a silent client has locked within {} in all.", 30.Seconds(), "no-answer");
+        "old-locks",
+        "D",
+        "If a silent client has locked up to six keys, another client can use all of them within {}.",
+        30.Seconds(),
+        "no-answer");
 
     public static readonly AmountRule CallsForLocks = Rule.AtMost(
         "lock-requests", "D", "While a client waits for locked keys, all nodes send at most {} requests a second.", 1000, "budget");

@@ -6,6 +6,9 @@ namespace Labs.Grader.Classes;
 /// <param name="path">The folder.</param>
 internal sealed partial class ResultsLayout(UserPath path)
 {
+    /// <summary>The name of the file with the instructor's adjustments.</summary>
+    public const string Adjustments = "adjustments.csv";
+
     /// <summary>The gradebook's name.</summary>
     public const string GradebookName = "gradebook.csv";
 
@@ -20,7 +23,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     private const string CopiesName = "submissions";
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
-    public static readonly string[] Early = ["matching.csv", Decisions.FileName, "adjustments.csv", "adjustments.xlsx"];
+    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved = [SettingsFile, "index.html", GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
 
