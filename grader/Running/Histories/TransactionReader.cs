@@ -15,7 +15,7 @@ internal static class TransactionReader
         long? returned = line.Number("return");
         string steps = line.Text("txn") ?? throw new FormatException("txn is missing");
         ListStep[] read = Steps(steps, returned is not null);
-        return new Transaction(line.Required( "client"), read, line.Required( "call"), returned)
+        return new Transaction(line.Required("client"), read, line.Required("call"), returned)
         {
             IsAborted = line.Text("ok") is "false",
         };

@@ -70,7 +70,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "B",
-        "While nothing is wrong, an operation returns within {}, even if a reply of the backup takes 100 ms.",
+        "While nothing is wrong, an operation returns within {}, even if a reply of the backup takes 100 ms. In asynchronous mode, it "
+        + "does so even if the primary and the client can reach only each other.",
         1.Seconds(),
         "no-answer");
 
