@@ -124,7 +124,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             moves.Add(GiveAwayAllShards);
         _outagesLeft = Dice.Chance(_odds.Outage) ? 1 : 0;
         _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
-        (_moves, _movesMeanwhile, _firstMeanwhile) = (moves, meanwhile, Dice.OneOf(Write, change, null));
+        // A lock that a move has lost shows only if a rival follows the move.
+        var first = Has.Transactions ? Dice.OneOf(Write, change + Write, null) : Dice.OneOf(Write, change, null);
+        (_moves, _movesMeanwhile, _firstMeanwhile) = (moves, meanwhile, first);
         _interruptions = DrawInterruptions();
     }
 
