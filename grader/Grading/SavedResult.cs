@@ -66,8 +66,8 @@ internal sealed class SavedResult
         var certain = complete.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
         foreach (var tests in new[] { complete, certain })
         {
-            if (tests.All(pair => pair.First.Trials == pair.Second.Trials)) return null;
-            int[] run = [.. tests.Select(pair => pair.First.Trials).Distinct()];
+            if (tests.All(pair => StatedTrials(pair.First) == pair.Second.Trials)) return null;
+            int[] run = [.. tests.Select(pair => StatedTrials(pair.First)).Distinct()];
             if (run is [> 0 and var trials]) return trials;
         }
 
@@ -100,6 +100,10 @@ internal sealed class SavedResult
             return kept.EnumerateArray().Zip(now.EnumerateArray()).SelectMany((pair, i) => Compare($"{at}[{i}]", pair.First, pair.Second));
         return kept.ValueKind == now.ValueKind && JsonElement.DeepEquals(kept, now) ? [] : [$"{at}: {Short(kept)} in the file, {Short(now)} now"];
     }
+
+    // The record adds its counts up, so a forged count would also change the number of trials to repeat.
+    private int StatedTrials(TestResult test) => _root.GetProperty("tests").EnumerateArray()
+        .First(stated => stated.GetProperty("name").ValueEquals(test.Name)).GetProperty("trials").GetInt32();
 
     private static bool IsAbandoned(TestResult test) =>
         test.Failures.Count(failure => Costly.Contains(failure.Kind)) >= TrialQueue.CostlyMax;
