@@ -34,7 +34,7 @@ public sealed class StallPageTests
         await Open(Run(), _folder);
 
         await Expect(Selected).ToContainTextAsync("server/2 receive ← server/0 count 4");
-        await Expect(_page.Locator(".clues li").First).ToContainTextAsync("its count is 4, but that of most servers is 3");
+        await Expect(_page.Locator(".clues li").First).ToContainTextAsync("the count of server/2 has been 4, but most servers have 3");
         await Expect(_page.Locator(".excerpt mark")).ToHaveTextAsync("2return new Heard(count); // <img src=x>");
         string? link = await _page.GetByRole(AriaRole.Link, new() { Name = "Server.cs:2" }).First.GetAttributeAsync("href");
         Assert.That(link, Does.StartWith("vscode://file/").And.Contain("labs-viewer%20%23").And.EndWith("/Server.cs:2"));
