@@ -36,7 +36,7 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
     public bool PassesWithoutFaults(Bug bug) => Earlier.Concat(chosen).All(scenario =>
     {
         ulong seed = (ulong)random.NextInt64();
-        return !Shows(runner.Try(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), Calm), keepTrace: false));
+        return !Shows(bug, runner.Try(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), Calm), keepTrace: false));
     });
 
     /// <summary>Whether a bug passes a trial of each scenario of the earlier parts, and more trials of their searches.</summary>
@@ -48,10 +48,12 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
         return searches.Count == 0
             || !Enumerable.Range(0, TrialsMax).TakeWhile(_ => runner.Events < end).Any(trial => Fails(searches[trial % searches.Count]));
 
-        bool Fails(Scenario scenario) => Shows(runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
+        bool Fails(Scenario scenario) => Shows(bug, runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
     }
 
-    // A run that the student's own code fails says nothing about the change.
-    private bool Shows(Run changed) =>
-        changed.Result.Verdict == Verdict.Failed && runner.Repeat(runner.Code.Job, changed).Result.Verdict != Verdict.Failed;
+    // A run that the student's own code fails says nothing about the change. The changed code may also have been stopped only because the
+    // scenario is longer than all before it, so it runs once more after the student's code has raised the limit of events.
+    private bool Shows(Bug bug, Run changed) => changed.Result.Verdict == Verdict.Failed
+        && runner.Repeat(runner.Code.Job, changed).Result.Verdict != Verdict.Failed
+        && runner.Repeat(bug.Job, changed).Result.Verdict == Verdict.Failed;
 }
