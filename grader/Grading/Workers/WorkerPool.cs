@@ -22,6 +22,10 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     // The number of crashes of the runtime in one trial after which the command gives up.
     private const int CrashesMax = 3;
 
+    // Starting a worker costs more than this many trials. So one worker runs them alone, unless it needs longer than its head start.
+    private const int FewTrials = 20;
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(5);
+
     private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former = [];
     private readonly TimeBudget _budget = new(limits.TotalTime);
@@ -39,7 +43,8 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     {
         do
         {
-            Threads.Run(size, (place, stop) => Work(queue, place, stop), cancel);
+            using var mayStart = new ManualResetEventSlim(queue.Orders.Count > FewTrials);
+            Threads.Run(size, (place, stop) => Work(queue, place, mayStart, stop), cancel);
             // Runs after all others, because the trial may have been slow only because the machine was busy.
             while (queue.NextEnded() is { } ended)
                 queue.Settle(ended.Index, Retry(ended.Result, queue.Job, queue.Orders[ended.Index], cancel));
@@ -89,10 +94,12 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
         Array.Clear(_workers);
     }
 
-    private void Work(TrialQueue queue, int place, CancellationToken cancel)
+    private void Work(TrialQueue queue, int place, ManualResetEventSlim mayStart, CancellationToken cancel)
     {
+        if (place > 0 && _workers[place] is null) mayStart.Wait(HeadStart, cancel);
         while (queue.Next(_workers[place]) is { } index)
             queue.Finish(index, Run(place, queue.Job, queue.Orders[index], cancel), _workers[place]);
+        mayStart.Set();
     }
 
     private TrialResult Run(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>
