@@ -51,9 +51,9 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
         bool Fails(Scenario scenario) => Shows(bug, runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
     }
 
-    // A run that the student's own code fails says nothing about the change. The changed code may also have been stopped only because the
-    // scenario is longer than all before it, so it runs once more after the student's code has raised the limit of events.
+    // A run that the student's own code doesn't pass says nothing about the change. The changed code may also have been stopped only
+    // because the scenario is longer than all before it, so it runs once more after the student's code has raised the limit of events.
     private bool Shows(Bug bug, Run changed) => changed.Result.Verdict == Verdict.Failed
-        && runner.Repeat(runner.Code.Job, changed).Result.Verdict != Verdict.Failed
+        && runner.Repeat(runner.Code.Job, changed).Passes
         && runner.Repeat(bug.Job, changed).Result.Verdict == Verdict.Failed;
 }
