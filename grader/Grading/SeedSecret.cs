@@ -26,7 +26,7 @@ internal sealed class SeedSecret
     /// <param name="seed">The seed on the command line; null for none.</param>
     /// <param name="lab">The lab's name.</param>
     /// <param name="errors">The writer for the warning.</param>
-    /// <returns>The secret; null if there is no file.</returns>
+    /// <returns>The secret; null if no file was given.</returns>
     /// <exception cref="InputException">A seed is given as well, or the file can't be read, or is not a secret.</exception>
     public static SeedSecret? Choose(UserPath? path, ulong? seed, string lab, TextWriter errors)
     {

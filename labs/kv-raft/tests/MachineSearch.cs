@@ -87,7 +87,7 @@ internal sealed class MachineSearch : GroupSearch
         return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
     }
 
-    // A new leader commits the commands of earlier terms only with one of its own term, so its machine may lag behind.
+    // A new leader commits older commands only together with a new one. Until then, its machine may lag behind.
     private Task CatchUpAsync()
     {
         EndFaults();

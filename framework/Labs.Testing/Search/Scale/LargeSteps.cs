@@ -13,7 +13,7 @@ internal sealed class LargeSteps
     // A caller sends again after the default timeout of a call at the latest.
     private static readonly TimeSpan Silence = 12.Seconds();
 
-    // Faults can happen at the points of a run of the clocks that is no longer than this.
+    // If stopped clocks run for longer than this, no faults are drawn during that time.
     private static readonly TimeSpan WatchedRun = 2.Seconds();
 
     // The wait for a repeated operation. It can't depend on the drawn style, which a saved plan doesn't have.

@@ -35,6 +35,7 @@ public sealed class SearchScale
     public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
 
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
+    /// <remarks>Without this call, the methods that draw a size or a time do nothing.</remarks>
     /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
     /// <param name="percent">The share of the trials that are large.</param>
     public void Allow(Dimensions dimensions, int percent)
