@@ -32,6 +32,8 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     /// <summary>The time of the return; <see cref="TimeSpan.MaxValue"/> until then, and forever if the client crashes first.</summary>
     public TimeSpan Returned { get; set; } = TimeSpan.MaxValue;
 
+    public bool IsAnswered => Returned != TimeSpan.MaxValue;
+
     /// <summary>The meaning of its result; <see langword="null"/> for none, as when a transaction was hindered.</summary>
     public Claim? Claims { get; set; }
 
@@ -59,7 +61,7 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     }
 
     public override string ToString() =>
-        $"{Text} ({TraceText.Time(Called)}{(Returned == TimeSpan.MaxValue ? ", without an answer" : $" to {TraceText.Time(Returned)}")})";
+        $"{Text} ({TraceText.Time(Called)}{(IsAnswered ? $" to {TraceText.Time(Returned)}" : ", without an answer")})";
 
     private IReadOnlyDictionary<string, Put> Execute(IReadOnlyDictionary<string, Put> keys)
     {

@@ -7,6 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 /// unique values.</remarks>
 internal sealed class KeyOrder
 {
+    private const int StatesMax = 100_000;
+
     private readonly IReadOnlyList<KeyOperation> _operations;
 
     // A key's last write is the one with the highest version, so the operations that have written determine the state.
@@ -26,6 +28,7 @@ internal sealed class KeyOrder
     public IReadOnlyDictionary<string, Put> Keys { get; private set; } = new Dictionary<string, Put>();
 
     /// <summary>Orders operations, which are listed by the times of their calls.</summary>
+    /// <exception cref="InconclusiveException">There are too many orders to try.</exception>
     public static KeyOrder Of(IEnumerable<KeyOperation> operations)
     {
         var order = new KeyOrder([.. operations.Where(operation => operation.Claims is not null)]);
@@ -38,16 +41,18 @@ internal sealed class KeyOrder
     {
         if (!_tried.Add((done, written)))
             return false;
+        if (_tried.Count > StatesMax)
+            throw new InconclusiveException($"the check for one order of all operations is undecided: it has tried {StatesMax:N0} states");
         var (candidates, due) = Candidates();
         // The operations of crashed clients need no place.
-        if (due is null || due.Returned == TimeSpan.MaxValue)
+        if (due is not { IsAnswered: true })
             return true;
         if (Blocked is null || (due.Returned, _order.Count).CompareTo((Blocked.Returned, Longest.Count)) > 0)
             (Blocked, Longest, Keys) = (due, [.. _order], keys);
-        foreach (int i in candidates.TakeWhile(i => _operations[i].Called < due.Returned))
+        foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].Called < due.Returned)]))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
-            if (operation.Apply(keys) is not { } next || (next == keys && operation.Returned == TimeSpan.MaxValue))
+            if (operation.Apply(keys) is not { } next || (next == keys && !operation.IsAnswered))
                 continue;
             _order.Add(operation);
             _isDone[i] = true;
@@ -58,6 +63,21 @@ internal sealed class KeyOrder
         }
 
         return false;
+    }
+
+    // An operation without an answer can wait until one with an answer depends on its keys, perhaps through others that have none.
+    // Even then it is tried last. Otherwise each subset of many such operations would be tried.
+    private IEnumerable<int> WorthTrying(List<int> candidates)
+    {
+        HashSet<int> chosen = [.. candidates.Where(i => _operations[i].IsAnswered)];
+        for (int before = 0; before < chosen.Count && chosen.Count < candidates.Count;)
+        {
+            before = chosen.Count;
+            HashSet<string> keys = [.. chosen.SelectMany(i => _operations[i].Puts, (_, put) => put.Key)];
+            chosen.UnionWith(candidates.Where(i => _operations[i].Puts.Any(put => keys.Contains(put.Key))));
+        }
+
+        return candidates.Where(chosen.Contains).OrderBy(i => !_operations[i].IsAnswered);
     }
 
     // Finds the operation without a place that returns first, and those that may come before it.

@@ -342,7 +342,7 @@ internal abstract class ShardSteps : PlanSearch
         Sometimes("a client asks a group that has left", point => IsCall(point, Clients)
             && GroupOf(point!.Node) is { } group && Changes.IsOutside(group));
         Sometimes("a put returns Maybe", point => point is null && _history.Operations.Any(
-            operation => operation is { Claims: KeyOperation.Claim.Either } && operation.Returned < TimeSpan.MaxValue));
+            operation => operation is { Claims: KeyOperation.Claim.Either } && operation.IsAnswered));
         if (Has.Recovery)
             Sometimes("a controller repeats the orders of a crashed one", point => Changes.NeedsRecovery && IsCall(point, Controllers));
         if (Has.Rivals)
@@ -352,7 +352,7 @@ internal abstract class ShardSteps : PlanSearch
         Sometimes("a shard moves while a transaction's client is paused", point => IsCall(point, Controllers) && Stalled().Any());
         Sometimes("a client uses a key of a transaction whose client is paused", point => point is null && Stalled().Any(stalled =>
             _history.Operations.Any(other =>
-                other.Called > stalled.Called && other.Returned < TimeSpan.MaxValue && stalled.Uses(other.Puts[0].Key))));
+                other.Called > stalled.Called && other.IsAnswered && stalled.Uses(other.Puts[0].Key))));
 
         IEnumerable<KeyOperation> Stalled() => _history.Operations.Where(
             operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.Returned == TimeSpan.MaxValue);

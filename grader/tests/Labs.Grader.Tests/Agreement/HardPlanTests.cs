@@ -1,0 +1,32 @@
+using Labs.Simulation;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that a reference solution passes plans that are hard for a suite's checks, and that the checks come to an end.</summary>
+public sealed class HardPlanTests
+{
+    [TestCase("Search_in_moves")]
+    [TestCase("Search_in_transactions")]
+    public void Many_puts_that_never_arrive_are_no_reason_to_try_each_subset_of_them(string search)
+    {
+        var run = Run(
+            "shard-kv",
+            search,
+            "controller-1/0 lets group 1 join",
+            "wait 1 s",
+            "cut off client/1 forever",
+            "client/1 puts a new key in shard 3",
+            "repeat the last step 60 times, with new clients",
+            "crash client/1 for a moment");
+
+        Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.None)));
+    }
+
+    private static RunResult Run(string name, string search, params string[] steps)
+    {
+        var lab = BuiltLab.All.Single(lab => lab.Name == name);
+        var plan = new Schedule([.. steps.Select((text, i) => new PlanStep(i + 1, text).Key)]);
+        return TrialRunner.Run(lab.Suite.Find(search)!, lab.Subject, 1, new TrialOptions { Schedule = plan, Servers = 1 }).Run;
+    }
+}
