@@ -11,6 +11,7 @@ internal sealed class SoakCommands(CommandContext context)
 {
     private const int TrialsMax = 100_000_000;
     private const int CountMax = 100_000;
+    private const int GradesMax = 1000;
 
     private readonly Argument<string> _lab = Inputs.Lab();
     private readonly Argument<string> _file = new("FILE") { Description = "The file with the trace hashes" };
@@ -22,6 +23,7 @@ internal sealed class SoakCommands(CommandContext context)
     public Command MakeSoak()
     {
         var trials = Inputs.Count("--trials", "The number of trials for each scenario (default: 200)", TrialsMax);
+        var grades = Inputs.Count("--grades", "Instead of --trials: run each scenario as often as this many grades would", GradesMax);
         var seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one (default: 0x1)");
         var part = Inputs.Part();
         var pattern = Inputs.Value("--scenario", "PATTERN", "Only scenarios whose name contains this; * matches any text");
@@ -31,17 +33,18 @@ internal sealed class SoakCommands(CommandContext context)
             "--servers", "Use only this many servers, as a shrunk failure does; skips scenarios that have no more", 1024);
         var command = new Command("soak", "Runs many trials of a correct solution, and shows how near it came to each limit.")
         {
-            _lab, _submission, part, pattern, trials, seed, subsets, servers, _jobs,
+            _lab, _submission, part, pattern, trials, grades, seed, subsets, servers, _jobs,
         };
         command.SetAction(parsed =>
         {
+            var trialsOf = TrialsOf(parsed.GetValue(trials), parsed.GetValue(grades));
             var (suite, load) = Open(parsed);
             int? count = parsed.GetValue(servers);
             var scenarios = ScenarioChoice.Choose(suite, parsed.GetValue(part), parsed.GetValue(pattern) is { } text ? $"*{text}*" : null)
                 .Where(scenario => count is null || count < scenario.Servers)
                 .ToList();
             if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");
-            var soak = new Soak(load(), parsed.GetValue(trials) ?? 200, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
+            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
             return Status(() => soak.Run(scenarios, Threads(parsed)));
         });
         return command;
@@ -88,6 +91,13 @@ internal sealed class SoakCommands(CommandContext context)
         command.SetAction(parsed => Status(() => Recording(parsed).Compare(context.PathOf(parsed.GetRequiredValue(_file)))));
         return command;
     }
+
+    private static Func<Scenario, int> TrialsOf(int? trials, int? grades) => (trials, grades) switch
+    {
+        (not null, not null) => throw new InputException("--trials and --grades both set the number of trials; give only one of them"),
+        (_, { } times) => scenario => (int)Math.Min((long)times * scenario.Trials, TrialsMax),
+        _ => _ => trials ?? 200,
+    };
 
     private static int Status(Func<bool> passes)
     {

@@ -7,11 +7,11 @@ namespace Labs.Grader.Authoring;
 /// <summary>Runs many trials of scenarios, and prints how near they came to each limit.</summary>
 /// <remarks>A correct solution must pass all trials.</remarks>
 /// <param name="Subject">The solution.</param>
-/// <param name="Trials">The number of trials of each scenario.</param>
+/// <param name="TrialsOf">The number of trials of a scenario.</param>
 /// <param name="Seed">The base seed.</param>
 /// <param name="Subsets">The number of times that each trial is repeated without some of its deviations.</param>
 /// <param name="Servers">The number of servers; null for the number that each scenario asks for.</param>
-internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets, int? Servers)
+internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong Seed, int Subsets, int? Servers)
 {
     private const int PlansMax = 100;
 
@@ -33,9 +33,14 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
             long start = Stopwatch.GetTimestamp();
             try
             {
-                threads.Run($"Scenario {index + 1} of {scenarios.Count}", Trials, trial =>
+                threads.Run($"Scenario {index + 1} of {scenarios.Count}", TrialsOf(scenario), trial =>
                 {
-                    foreach (var result in Runs(scenario, Seeds.Derive(Seed, scenario.SeedName, trial))) tally.Add(result);
+                    long begun = Stopwatch.GetTimestamp();
+                    foreach (var result in Runs(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
+                    {
+                        tally.Add(result, Stopwatch.GetElapsedTime(begun));
+                        begun = Stopwatch.GetTimestamp();
+                    }
                 });
             }
             finally
@@ -52,8 +57,8 @@ internal sealed record Soak(Subject Subject, int Trials, ulong Seed, int Subsets
     private bool CanSavePlans(TextWriter output, Scenario search)
     {
         var check = new PlanCheck(search, Subject);
-        string? problem =
-            check.Run([.. Enumerable.Range(0, Math.Min(Trials, PlansMax)).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
+        int plans = Math.Min(TrialsOf(search), PlansMax);
+        string? problem = check.Run([.. Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
         foreach (string step in check.Unchecked.Where(_ => problem is null))
             output.WriteLine($"  this step was not checked, because no trial drew it and one of its words has no Examples: {step}");

@@ -13,18 +13,20 @@ internal sealed class SoakTally
     private readonly Dictionary<(string What, long Limit, bool IsTime), Margin> _worst = [];
     private readonly SortedDictionary<string, long> _situations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
+    private (TimeSpan Time, ulong Seed) _slowest;
     private long _runs;
     private long _passed;
 
     /// <summary>Whether all trials have passed.</summary>
     public bool HavePassed => _passed == _runs;
 
-    /// <summary>Adds a trial; any thread may call it.</summary>
-    public void Add(TrialResult result)
+    /// <summary>Adds a trial, and the real time that it took; any thread may call it.</summary>
+    public void Add(TrialResult result, TimeSpan time)
     {
         lock (_lock)
         {
             _runs++;
+            if (time > _slowest.Time) _slowest = (time, result.Seed);
             if (result.Verdict == Verdict.Passed) _passed++;
             else _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
             if (_firstFailures.Count > ShownMax) _firstFailures.Remove(_firstFailures.Last());
@@ -47,6 +49,9 @@ internal sealed class SoakTally
         {
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
+            // A soak has no time limit, but a grade takes a trial that is too slow for a hang.
+            string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
+            if (_runs > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
             foreach (var (end, trials) in _largeTrials)
                 output.WriteLine($"  large trials that {Describe(end)}: {trials:N0}");
             foreach (var margin in _worst.Values.OrderBy(margin => margin.What, StringComparer.Ordinal).ThenBy(margin => margin.Limit))

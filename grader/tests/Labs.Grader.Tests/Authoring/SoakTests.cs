@@ -1,3 +1,7 @@
+using Labs.Grader.Authoring;
+using Labs.Simulation;
+using Labs.Testing;
+
 namespace Labs.Grader.Tests;
 
 public sealed class SoakTests
@@ -9,6 +13,41 @@ public sealed class SoakTests
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(outcome.Output, Does.StartWith("It_comes_back_within_a_second: 7 of 7 passed").And.Contain("\n  worst "));
+    }
+
+    [Test]
+    public void A_soak_can_have_the_trials_of_several_grades()
+    {
+        var outcome = LabsProcess.Run("soak", "echo", "--grades", "2");
+        var both = LabsProcess.Run("soak", "echo", "--grades", "2", "--trials", "7");
+
+        Assert.That(outcome.Output, Does.Contain("hears: 50 of 50 passed").And.Contain("second: 80 of 80 passed"));
+        Assert.That((both.Status, both.Error.TrimEnd()), Is.EqualTo((2, "labs: --trials and --grades both set the number of trials; give only one of them")));
+    }
+
+    [Test]
+    public void A_soak_names_its_slowest_trial_and_counts_the_large_trials_that_were_not_checked_to_their_end()
+    {
+        var tally = new SoakTally();
+        using var output = new StringWriter();
+        EarlyEnd[] ends = [EarlyEnd.Cap, EarlyEnd.None, EarlyEnd.Cap, EarlyEnd.Undecided];
+
+        foreach (var (index, end) in ends.Index())
+        {
+            var run = new RunResult(null, null, TimeSpan.Zero, 0, 0, 0, 0, [], []) { Search = new() { IsLarge = true, EarlyEnd = end } };
+            tally.Add(new TrialResult((ulong)index, Verdict.Passed, run, ""), TimeSpan.FromSeconds(index == 2 ? 41 : 1));
+        }
+
+        tally.Print(output, "Search_it", TimeSpan.FromSeconds(44));
+
+        Assert.That(output.ToString().ReplaceLineEndings("\n").TrimEnd().Split('\n'), Is.EqualTo(
+        [
+            "Search_it: 4 of 4 passed in 44.0 s",
+            "  slowest trial: 0x0000000000000002 took 41.0 s; a grade allows 30 s of processor time",
+            "  large trials that were checked to their end: 1",
+            "  large trials that ended early at the cap on their work: 2",
+            "  large trials that passed only because they could not be decided: 1",
+        ]));
     }
 
     [Test]
