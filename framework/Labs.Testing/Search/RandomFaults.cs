@@ -8,9 +8,6 @@ namespace Labs.Testing;
 /// change the style at any time while it draws.</remarks>
 public sealed class RandomFaults
 {
-    private const int IdlePercent = 3;
-    private const int AmbushedMax = 12;
-
     private static readonly Harm[] Kinds =
     [
         Harm.Crash, Harm.Crash, Harm.Pause, Harm.Cut, Harm.Lose, Harm.Lose, Harm.Hold, Harm.Hold, Harm.Duplicate, Harm.Duplicate,
@@ -65,7 +62,8 @@ public sealed class RandomFaults
         Harms = allowed.Length == 0 ? [] : _dice.SomeOf(allowed);
         _lengths = _dice.SomeOf(
             Length.Moment, Length.Short, Length.Timeout, Length.Long, Length.UntilPoint, Length.UntilPoint, Length.Forever);
-        (PerMille, Left, _chainPercent) = (_dice.OneOf(15, 40, 80, 200), _dice.OneOf(2, 3, 5, 8, 12, 20), _dice.OneOf(0, 20, 50));
+        (PerMille, Left) = (_dice.Pick(FaultOdds.FaultsPerMille), _dice.Pick(FaultOdds.FaultCounts));
+        _chainPercent = _dice.Pick(FaultOdds.SameNodeAgain);
         _weights.Clear();
         _ambush = default;
     }
@@ -76,16 +74,15 @@ public sealed class RandomFaults
         ArgumentNullException.ThrowIfNull(point);
         if (point.Message is { IsTaken: false } message && message.To == _ambush.To)
             AmbushAt(message, point.IsIdle);
-        if (point.IsIdle && !_dice.Chance(IdlePercent))
+        if (point.IsIdle && !_dice.Chance(FaultOdds.AtIdlePoint))
             return;
         EndDue();
         if (Left <= 0 || PerMille == 0 || Harms.Count == 0)
             return;
         var kind = (point.What, point.Message is { IsReply: true });
         if (!_weights.TryGetValue(kind, out int weight))
-            _weights[kind] = weight = _dice.OneOf(0, 1, 1, 2, 8);
-        int odds = PerMille * weight * (Touches(point, Pivot) ? 3 : 1) / 2;
-        // Bugs hide in the recovery from a fault, so the next one often hits the same node soon.
+            _weights[kind] = weight = _dice.Pick(FaultOdds.WeightsOfPoint);
+        int odds = PerMille * weight * (Touches(point, Pivot) ? FaultOdds.PivotFactor : 1) / 2;
         if (Touches(point, _victim) && _chainLeft-- > 0)
             odds = Math.Max(odds, 10 * _chainPercent);
         if (_dice.Random.Next(1000) < odds && Inject(_dice.Pick(Harms), point))
@@ -97,13 +94,14 @@ public sealed class RandomFaults
     public void HarmNode(SimulatedNode? node = null)
     {
         node ??= _dice.Pick(_world.Nodes);
-        var harm = _dice.Chance(80) && Harms.Where(one => (one & Harm.Messages) == Harm.None).ToList() is { Count: > 0 } usual
+        var harm = _dice.Chance(FaultOdds.HarmOfStyle) && Harms.Where(one => (one & Harm.Messages) == Harm.None).ToList() is [_, ..] usual
             ? _dice.Pick(usual)
             : _dice.OneOf(Harm.Crash, Harm.Pause, Harm.Cut, Harm.Drift, Harm.Jump);
+        const int Most = FaultOdds.DriftPercentMax;
         if (harm == Harm.Drift && _faults.Allows(harm, node))
-            _faults.Drift(node, _dice.OneOf(-10, 10, _dice.Between(-10, 10)));
+            _faults.Drift(node, _dice.OneOf(-Most, Most, _dice.Between(-Most, Most)));
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
-            _faults.Jump(node, _dice.OneOf(-3600, -15, -1, 1, 15, 3600));
+            _faults.Jump(node, _dice.Pick(FaultOdds.JumpSeconds));
         else if (harm is Harm.Crash or Harm.Pause or Harm.Cut)
             HarmNode(harm, node, null);
     }
@@ -111,7 +109,7 @@ public sealed class RandomFaults
     /// <summary>Holds the messages from one node to another, and lets them arrive right after the next new request of a third
     /// node.</summary>
     /// <remarks>So the receiver learns something in the middle of its work on that request.</remarks>
-    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushLeft) = ((from, to), AmbushedMax);
+    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushLeft) = ((from, to), FaultOdds.AmbushedMax);
 
     /// <summary>Draws the duration of a fault, which may be <see cref="SearchFaults.Forever"/>.</summary>
     public TimeSpan Duration() => TimeOf(_dice.Pick(_lengths));
@@ -163,7 +161,9 @@ public sealed class RandomFaults
     {
         if ((harm & Harm.Messages) == Harm.None)
         {
-            var node = _dice.Chance(10) ? _dice.Pick(_world.Nodes) : point.Message is { } sent && _dice.Chance(40) ? sent.From : point.Node;
+            var node = _dice.Chance(FaultOdds.HitsAnyNode) ? _dice.Pick(_world.Nodes)
+                : point.Message is { } sent && _dice.Chance(FaultOdds.HitsSender) ? sent.From
+                : point.Node;
             return HarmNode(harm, node, point.Message);
         }
 
@@ -177,7 +177,7 @@ public sealed class RandomFaults
             _messages.Lose();
         else
             (harm == Harm.Hold ? _messages.Hold : _messages.Duplicate)(duration);
-        if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(25))
+        if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(FaultOdds.AmbushAfterHold))
             Ambush(message.From, message.To);
         Follow(message.Caller, length, () => message.IsHeld, () => _messages.Deliver(message));
         return true;
@@ -190,18 +190,19 @@ public sealed class RandomFaults
         var other = message is null ? _dice.Pick(_world.Nodes) : message.To == node ? message.From : message.To;
         if (harm != Harm.Cut)
             (harm == Harm.Crash ? _faults.Crash : _faults.Pause)(node, duration);
-        else if (other == node || _dice.Chance(40))
+        else if (other == node || _dice.Chance(FaultOdds.CutOfAllLinks))
             _faults.CutOff(node, duration);
-        else if (_dice.Chance(40))
-            _faults.Separate(
-                [node], _dice.Chance(50) ? [other] : [.. _world.Nodes.Where(one => one != node && one.Group == node.Group)], duration);
-        else if (_dice.Chance(50))
+        else if (_dice.Chance(FaultOdds.CutOfBothDirections))
+            _faults.Separate([node], _dice.Chance(FaultOdds.CutFromOneNode) ? [other] : [.. PeersOf(node)], duration);
+        else if (_dice.Chance(FaultOdds.CutOfOwnMessages))
             _faults.CutLink(node, other, duration);
         else
             _faults.CutLink(other, node, duration);
         Follow(node, length, () => _faults.InForce.Any(fault => (fault.Harm, fault.Node) == (harm, node)), () => _faults.Recover(node));
         return true;
     }
+
+    private IEnumerable<SimulatedNode> PeersOf(SimulatedNode node) => _world.Nodes.Where(one => one != node && one.Group == node.Group);
 
     private (Length Length, TimeSpan Duration)? DrawDuration(Harm harm, SimulatedNode node)
     {
@@ -218,7 +219,8 @@ public sealed class RandomFaults
     private TimeSpan TimeOf(Length length) => length switch
     {
         Length.Moment => TimeSpan.Zero,
-        Length.Short => _dice.Between(1.Milliseconds(), TimeSpan.FromTicks(Timeout.Ticks / _dice.OneOf(50, 10, 3)) + 1.Milliseconds()),
+        Length.Short => _dice.Between(
+            1.Milliseconds(), TimeSpan.FromTicks(Timeout.Ticks / _dice.Pick(FaultOdds.ShortFaultsPerTimeout)) + 1.Milliseconds()),
         Length.Timeout => _dice.Between(Timeout / 2, Timeout + (Timeout / 2)),
         Length.Long => _dice.Between(Timeout + (Timeout / 2), 3 * Timeout),
         Length.UntilPoint => 4 * Timeout,
@@ -227,12 +229,13 @@ public sealed class RandomFaults
 
     private void Follow(SimulatedNode victim, Length length, Func<bool> lasts, Action end)
     {
-        (_victim, _chainLeft) = (victim, _dice.OneOf(2, 4, 8));
+        (_victim, _chainLeft) = (victim, _dice.Pick(FaultOdds.PointsOfSameNode));
         if (length != Length.UntilPoint)
             return;
-        // The fault ends in the middle of other work: soon, or when the others have begun to react to it.
-        var earliest = _time.AreClocksStopped || _dice.Chance(40) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
-        _endings.Add(new Ending(_world.Now + earliest, lasts, end) { PointsLeft = _dice.Between(1, _dice.OneOf(3, 10, 30, 100)) });
+        // The fault ends in the middle of other work.
+        var earliest = _time.AreClocksStopped || _dice.Chance(FaultOdds.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
+        int points = _dice.Between(1, _dice.Pick(FaultOdds.PointsUntilEndMax));
+        _endings.Add(new Ending(_world.Now + earliest, lasts, end) { PointsLeft = points });
     }
 
     private void EndDue()

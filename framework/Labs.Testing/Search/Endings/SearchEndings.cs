@@ -10,6 +10,9 @@ public sealed class SearchEndings
 {
     private const int LossPercentMax = 50;
 
+    // The other bad links are lossy.
+    private const int SlowLinkPercent = 60;
+
     private static readonly (string Text, Harm Harm)[] Absences = [("cut off", Harm.Cut), ("down", Harm.Crash), ("paused", Harm.Pause)];
 
     private readonly SearchParts _search;
@@ -79,7 +82,7 @@ public sealed class SearchEndings
 
         void Draw()
         {
-            if (_dice.Chance(60))
+            if (_dice.Chance(SlowLinkPercent))
                 slow(_dice.Pick(nodes), _dice.Between(delayMax / 8, delayMax));
             else
                 lossy(_dice.Pick(nodes), _dice.OneOf(10, 20, LossPercentMax));

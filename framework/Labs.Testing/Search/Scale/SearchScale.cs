@@ -34,8 +34,11 @@ public sealed class SearchScale
     /// history.</summary>
     public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
 
+    private LargeSteps Steps => _steps ?? throw new InvalidOperationException(
+        "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
+
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
-    /// <remarks>Without this call, the methods that draw a size or a time do nothing.</remarks>
+    /// <remarks>It defines the steps that <see cref="DrawRepetitions"/>, <see cref="DrawSleep"/> and <see cref="DrawRun"/> need.</remarks>
     /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
     /// <param name="percent">The share of the trials that are large.</param>
     public void Allow(Dimensions dimensions, int percent)
@@ -65,23 +68,27 @@ public sealed class SearchScale
     /// it.</summary>
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
     public void DrawRepetitions(int most) =>
-        _steps?.Repeat(1, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
+        Steps.Repeat(1, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="most">The longest time. The shortest is a hundredth of it.</param>
-    public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => _steps?.Linger(LargeTrial.DrawTime(_dice, most), nodes);
+    public void DrawSleep(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => Steps.Linger(LargeTrial.DrawTime(_dice, most), nodes);
 
     /// <summary>Draws a time for which the stopped clocks of some nodes run, and in which these nodes reach only each other. It finds
     /// timers that were left behind, and state that expires while all seems well. Any trial may have it.</summary>
     /// <inheritdoc cref="DrawSleep"/>
-    public void DrawRun(IReadOnlyList<SimulatedNode> nodes, TimeSpan most) => _steps?.Run?.Invoke(nodes, LargeTrial.DrawTime(_dice, most));
+    public void DrawRun(IReadOnlyList<SimulatedNode> nodes, TimeSpan most)
+    {
+        var run = Steps.Run ?? throw new InvalidOperationException("Scale.DrawRun is for stopped clocks; call StopClocks before Scale.Allow");
+        run(nodes, LargeTrial.DrawTime(_dice, most));
+    }
 
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)
     {
-        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, _steps!, _dice, Drawn, RepetitionsMax);
+        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
         _search.Run.Around = _trial is null ? null : _trial.Around;
         draw();
         _search.Run.Around = null;
