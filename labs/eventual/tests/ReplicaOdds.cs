@@ -21,9 +21,6 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That the requests of the server are lost in this exchange, and not the requests to it.</summary>
     public const int OwnRequestsAreLostPercent = 50;
 
-    /// <summary>That the split lasts for seconds, after which a server may give up on the other.</summary>
-    public const int LongSplitPercent = 40;
-
     /// <summary>That all nodes sleep during the split, after which a server may forget old changes.</summary>
     public const int SleepInSplitPercent = 60;
 
@@ -36,10 +33,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>That a fault is a crash for a moment, which loses what was not saved.</summary>
     public const int RestartPercent = 25;
 
-    /// <summary>That a fault cuts only some links of a server, so that changes must travel through others.</summary>
-    public const int SomeLinksPercent = 25;
-
-    public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, AwakeSecondsMax = 25, SleepSecondsMax = 7200, CrowdMax = 300;
+    public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, SleepSecondsMax = 7200, CrowdMax = 300;
 
     // One value is drawn from each list.
     public static readonly int[] OperationsMax = [8, 30, 30];

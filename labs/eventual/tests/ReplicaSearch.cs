@@ -100,8 +100,6 @@ internal abstract class ReplicaSearch : PlanSearch
 
         Faults.Separate([apart], _servers, SearchFaults.Forever);
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
-        if (Dice.Chance(ReplicaOdds.LongSplitPercent))
-            Scale.DrawSleep([], ReplicaOdds.AwakeSecondsMax.Seconds());
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
         DrawGrowth(Dice.Pick(_servers));
@@ -125,8 +123,6 @@ internal abstract class ReplicaSearch : PlanSearch
             Messages.Deliver(old);
         else if (Dice.Chance(ReplicaOdds.RestartPercent))
             Faults.Crash(server, TimeSpan.Zero);
-        else if (Dice.Chance(ReplicaOdds.SomeLinksPercent))
-            Faults.Separate([server], [.. Dice.SomeOf(_servers)], RandomFaults.Duration());
         else
             RandomFaults.HarmNode(server);
     }

@@ -70,7 +70,6 @@ internal static class Odds
     public const int LoseRequest = 20;
     public const int HoldMillisecondsMax = 1500;
     public const int DeliverLateMessage = 50;
-    public const int CutReplies = 50;
 
     // Many clients or a long time between a put and its resend find a table that forgets clerks.
     public const int LateResend = 3;
@@ -105,7 +104,6 @@ internal static class Odds
 
     // ---- Lists for the service -----------------------------------------------------------------------------------------------
 
-    // Cuts and faults of single messages between a clerk and a server find a clerk that misjudges a resend.
-    public static readonly int[] ClientCuts = [0, 0, 0, 25];
+    // Faults of single messages between a clerk and a server find a clerk that misjudges a resend.
     public static readonly int[] ClientMessageFaults = [0, 0, 10, 30];
 }

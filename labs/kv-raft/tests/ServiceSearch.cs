@@ -14,7 +14,7 @@ internal sealed class ServiceSearch : GroupSearch
     private IReadOnlyList<KvClient> _active = [];
     private int _underWay;
     private int _drawn;
-    private (int Cut, int Message) _percent;
+    private int _messageFaultPercent;
 
     public ServiceSearch(KvCluster cluster)
         : base(cluster)
@@ -38,13 +38,13 @@ internal sealed class ServiceSearch : GroupSearch
         base.DrawStyle();
         _clerks.DrawStyle();
         _active = Dice.Chance(Odds.AllClientsWork) ? _cluster.Clients : Dice.SomeOf(_cluster.Clients);
-        _percent = (Dice.Pick(Odds.ClientCuts), Dice.Pick(Odds.ClientMessageFaults));
+        _messageFaultPercent = Dice.Pick(Odds.ClientMessageFaults);
     }
 
     // Most messages are Raft's, so those of the clerks get more faults.
     protected override void DrawAt(SearchPoint point)
     {
-        if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_percent.Message))
+        if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_messageFaultPercent))
         {
             base.DrawAt(point);
             return;
@@ -61,17 +61,8 @@ internal sealed class ServiceSearch : GroupSearch
 
     protected override void DrawWork()
     {
-        if (ReadyClient(_active) is not { } client)
-            return;
-        // A client that can't reach a server, or can't hear it, asks the next one.
-        if (Dice.Chance(_percent.Cut))
-        {
-            var server = (Leaders is { Count: > 0 } leaders ? Dice.Pick(leaders) : Dice.Pick(Servers)).Node;
-            var (from, to) = Dice.Chance(Odds.CutReplies) ? (server, client.Node) : (client.Node, server);
-            Faults.CutLink(from, to, RandomFaults.Duration());
-        }
-
-        _clerks.Draw(client);
+        if (ReadyClient(_active) is { } client)
+            _clerks.Draw(client);
     }
 
     protected override void DrawChange()

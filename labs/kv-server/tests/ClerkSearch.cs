@@ -55,9 +55,9 @@ internal sealed class ClerkSearch : ClientSearch
             _checkResends!(Dice.Pick(Cluster.Clients));
     }
 
-    protected override void DrawWork(KvClient? client, bool isAtPoint)
+    protected override void DrawWork(bool isAtPoint)
     {
-        client ??= Dice.Pick(_active);
+        var client = Dice.Pick(_active);
         if (IsReady(client) && _clerks.Drawn < Odds.OperationsMax
             && _underWay.Count(operation => operation.Client == client.Node) < Odds.OverlappingMax)
             _clerks.Draw(client);

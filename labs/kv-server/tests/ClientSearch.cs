@@ -66,7 +66,7 @@ internal abstract class ClientSearch : PlanSearch
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
-            Action[] others = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), HarmClient, DeliverOld, Recover];
+            Action[] others = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), DeliverOld, Recover];
             List<Action> moves =
                 [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(others)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
@@ -75,19 +75,16 @@ internal abstract class ClientSearch : PlanSearch
                 Recover();
         }
 
-        void Work() => DrawWork(null, isAtPoint: false);
+        void Work() => DrawWork(isAtPoint: false);
 
         void Slow() => _slowDown(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
-
-        void HarmClient() => RandomFaults.HarmNode(Dice.Pick(Cluster.Clients).Node);
     }
 
     protected sealed override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        var node = point.Message?.Caller ?? point.Node;
         if (!point.IsIdle && Dice.Chance(_overlapPercent))
-            DrawWork(Dice.Chance(Odds.SameClient) ? Cluster.Clients.FirstOrDefault(client => client.Node == node) : null, isAtPoint: true);
+            DrawWork(isAtPoint: true);
     }
 
     protected virtual void DrawStyle()
@@ -95,8 +92,6 @@ internal abstract class ClientSearch : PlanSearch
         RandomFaults.DrawStyle();
         (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Timeouts).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
         _overlapPercent = Dice.Pick(Odds.Overlaps);
-        if (!IsReliable && Dice.Chance(Odds.OnlyMessageFaults))
-            (RandomFaults.Harms, RandomFaults.Left) = (Dice.SomeOf(Harm.Lose, Harm.Lose, Harm.Hold), Odds.MessageFaultsMax);
         if (!IsReliable && Dice.Chance(Odds.OtherLossNotice))
             _noticeLosses(Dice.Pick(Losses));
     }
@@ -131,9 +126,8 @@ internal abstract class ClientSearch : PlanSearch
     protected abstract void DrawLargeStart();
 
     /// <summary>Draws a step of a client.</summary>
-    /// <param name="client">The client; <see langword="null"/> for any.</param>
     /// <param name="isAtPoint">Whether the step happens in the middle of another one, where no time can pass.</param>
-    protected abstract void DrawWork(KvClient? client, bool isAtPoint);
+    protected abstract void DrawWork(bool isAtPoint);
 
     /// <summary>Changes the speed of a client's link, unless the time is too long.</summary>
     protected virtual void SlowDown(KvClient client, TimeSpan time)

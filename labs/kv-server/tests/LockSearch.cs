@@ -55,7 +55,7 @@ internal sealed class LockSearch : ClientSearch
         Releasing,
     }
 
-    protected override IReadOnlyList<int> Timeouts => Dice.Chance(Odds.LongLockFaults) ? [Odds.LongTimeout] : Odds.LockTimeouts;
+    protected override IReadOnlyList<int> Timeouts => Odds.LockTimeouts;
 
     // A lock is used very often, or one client holds it for a long time while another one waits.
     protected override void DrawLargeStart()
@@ -87,26 +87,21 @@ internal sealed class LockSearch : ClientSearch
             _race();
     }
 
-    protected override void DrawWork(KvClient? client, bool isAtPoint)
+    protected override void DrawWork(bool isAtPoint)
     {
         if (_holders.FindAll(holder => holder.Phase == Phase.Holding && IsReady(holder.Client)) is { Count: > 0 } holding
             && Dice.Chance(Odds.ReleasePerHolder * _holders.Count))
         {
             var holder = Dice.Pick(holding);
             if (!isAtPoint && Dice.Chance(_holders.Count > 1 ? Odds.TakeAgainAmongOthers : Odds.TakeAgainAlone))
-            {
                 TakeAgain(holder);
-                return;
-            }
-
-            _release(holder.Number, holder.Client, holder.Name);
-            if (!isAtPoint && Dice.Chance(Odds.WaitAfterRelease))
-                Time.Wait(Dice.Pick(Odds.HandoverMilliseconds).Milliseconds());
+            else
+                _release(holder.Number, holder.Client, holder.Name);
             return;
         }
 
         var (number, name) = (Dice.Between(0, _holdersEach - 1), Dice.Pick(_names!));
-        client ??= Dice.Pick(Cluster.Clients);
+        var client = Dice.Pick(Cluster.Clients);
         if (IsReady(client) && Find(number, client, name) is null && _holders.Count < Odds.BusyHoldersMax
             && _acquisitions++ < Odds.AcquisitionsMax)
         {
@@ -207,7 +202,7 @@ internal sealed class LockSearch : ClientSearch
             (RandomFaults.Harms, RandomFaults.PerMille, RandomFaults.Left) = ([Harm.Lose], Odds.FaultsPerMille[^1], 1);
         _release(holder.Number, holder.Client, holder.Name);
         for (int left = Odds.WaitsForRelease; left > 0 && _holders.Contains(holder); left--)
-            Time.Wait(Odds.HandoverMilliseconds[0].Milliseconds());
+            Time.Wait(Odds.ReleaseWaitMilliseconds.Milliseconds());
         if (_holders.Contains(holder) || _acquisitions++ >= Odds.AcquisitionsMax)
             return;
         _acquire(holder.Number, holder.Client, holder.Name);

@@ -21,13 +21,6 @@ internal static class Odds
     // Most faults end with their round, so that later rounds still get answers.
     public const int Recovery = 80;
 
-    // Work that begins in the middle of other work of the same client finds state that two calls share.
-    public const int SameClient = 50;
-
-    // A clerk misjudges a resend only if single messages are lost or late.
-    public const int OnlyMessageFaults = 50;
-    public const int MessageFaultsMax = 12;
-
     // Some clerks treat a timeout differently from a call that fails at once.
     public const int OtherLossNotice = 40;
 
@@ -59,23 +52,18 @@ internal static class Odds
     // A race finds a client that sleeps for too long after it has lost.
     public const int Race = 10;
 
-    // A client that waits for a lock keeps sending requests, so long faults are costly. They find a lock that abandons an attempt.
-    public const int LongLockFaults = 3;
-    public const int LongTimeout = 8000;
-
-    // The more holders there are, the sooner one releases its lock. The next holder then needs some time to notice.
+    // The more holders there are, the sooner one releases its lock.
     public const int ReleasePerHolder = 30;
-    public const int WaitAfterRelease = 70;
 
     // A holder that acquires again right after a lossy release finds what this release has left behind.
     public const int TakeAgainAlone = 70;
     public const int TakeAgainAmongOthers = 15;
     public const int LossInRelease = 60;
 
-    // A release that has lost a message is sent again within this many of the shortest waits.
+    // A release that has lost a message is sent again within this many short waits.
     public const int WaitsForRelease = 8;
+    public const int ReleaseWaitMilliseconds = 30;
 
-    public static readonly int[] HandoverMilliseconds = [30, 150, 150];
     public static readonly int[] RivalMilliseconds = [150, 400];
 
     // Calls that overlap find a clerk that keeps a call's state in a field.

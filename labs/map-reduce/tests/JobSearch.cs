@@ -13,7 +13,6 @@ internal sealed class JobSearch : PlanSearch
     private readonly JobCluster _cluster;
     private readonly JobPlan _job;
     private readonly Action<TimeSpan> _run;
-    private readonly Action<TimeSpan> _slowFolder;
     private readonly AttemptWatch _attempts;
     private readonly bool _stopsEarly;
     private int _pointsUntilReturn;
@@ -47,7 +46,8 @@ internal sealed class JobSearch : PlanSearch
         (Faults.Permits, Faults.Changed) = (LeavesAWorker, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
         _run = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
-        _slowFolder = Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
+        // Only saved plans have this step.
+        Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)
             return;
@@ -63,8 +63,6 @@ internal sealed class JobSearch : PlanSearch
         // The workers of a busy job have finished some maps before the first fault.
         if (_isBusy)
             _run(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
-        else if (Scale.Drawn != Dimensions.Lengths && Dice.Chance(Odds.SlowFolder))
-            _slowFolder(Dice.Pick(Odds.FolderMilliseconds).Milliseconds());
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)

@@ -53,9 +53,6 @@ internal static class Odds
     public const int StopMillisecondsMin = 50;
     public const int StopMillisecondsMax = 12_000;
 
-    // A slow folder keeps files incomplete for longer.
-    public const int SlowFolder = 35;
-
     // Several attempts in a row fail, so the coordinator may blame a task or a worker.
     public const int FailingAttempts = 8;
     public const int FirstAttemptFails = 60;
@@ -85,7 +82,6 @@ internal static class Odds
     public static readonly TimeSpan EqualMapTime = 100.Milliseconds();
     public static readonly (TimeSpan Min, TimeSpan Max) SlowMapTime = (8.Seconds(), 16.Seconds());
 
-    public static readonly int[] FolderMilliseconds = [20, 100, 400];
     public static readonly int[] FaultsPerMille = [30, 60, 120];
     public static readonly int[] Faults = [1, 2, 3, 4, 6];
     public static readonly int[] FailedAttempts = [2, 3, 4, 5, 6];

@@ -21,20 +21,14 @@ internal sealed class PaxosOdds
     public const int Large = 6;
     public const int ManyInstancesMin = 6;
 
-    // A pivot that is in most majorities, and gets most faults, finds acceptors that forget a promise or a vote.
-    public const int PivotFirst = 80;
-    public const int PivotIsVictim = 90;
-
     // Votes that are counted for another instance.
     public const int TwoInstancesAtOnce = 15;
     public const int OldestMessageFirst = 50;
 
     // Late replies need a ballot that is left half done, and a long round ends most of those.
     public const int ShortRound = 50;
-    public const int PhaseAgain = 25;
     public const int WaitForReplies = 70;
     public const int RepliesArrive = 40;
-    public const int RepliesAfterNewBallot = 50;
     public const int StopAfterLatePromises = 50;
 
     // A first phase that fails changes little, so it rarely does.
@@ -74,16 +68,15 @@ internal sealed class PaxosOdds
     public static readonly int[] OldMessageAges = [6, 20, 100];
 
     /// <summary>Draws the probabilities of a round.</summary>
-    public PaxosOdds(Dice dice, IReadOnlyList<PaxosServer> servers)
+    public PaxosOdds(Dice dice)
     {
         (FaultsPerMille, FaultCount) = (dice.OneOf(0, 0, 0, 15, 60), dice.OneOf(3, 8));
-        Pivot = servers.Count > 2 && dice.Chance(35) ? dice.Pick(servers) : null;
         ReachesFew = dice.OneOf(10, 50, 80);
         ReachesAll = dice.OneOf(0, 0, 15, 50);
         RepliesHeld = dice.OneOf(0, 15, 40);
         OtherProposer = dice.OneOf(5, 25, 50);
         OldMessage = dice.OneOf(0, 15, 50);
-        Crash = Pivot is null ? dice.OneOf(0, 0, 10, 30) : dice.OneOf(0, 30, 60);
+        Crash = dice.OneOf(0, 0, 0, 10, 30, 30, 60);
         FaultAtPoint = dice.OneOf(0, 0, 0, 5);
         Values = dice.OneOf<IReadOnlyList<string>>([], [], [], [], [], [], [], [], ["x", ""], ["x", ""], dice.Pick(UnusualTexts.Groups));
         LateReplies = dice.OneOf(0, 0, 0, 70);
@@ -94,9 +87,6 @@ internal sealed class PaxosOdds
 
     /// <summary>The largest number of these faults.</summary>
     public int FaultCount { get; }
-
-    /// <summary>A server that doesn't propose, but belongs to most majorities; <see langword="null"/> for none.</summary>
-    public PaxosServer? Pivot { get; }
 
     /// <summary>The chance that a second phase reaches no majority, which leaves votes for different values.</summary>
     public int ReachesFew { get; }

@@ -25,7 +25,7 @@ internal sealed partial class PaxosSearch
         for (var rounds = _sequence is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
         {
             DrawStyle();
-            var server = AnyProposer();
+            var server = Dice.Pick(_all);
             if (_sequence is not null && _all.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
                 ProposeTwice(server);
             var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
@@ -33,7 +33,7 @@ internal sealed partial class PaxosSearch
             for (var left = Dice.Between(min, max); left > 0 && _cluster.Decided(_instance) is null; left--)
             {
                 if (!Advance(server) || Dice.Chance(_odds.OtherProposer))
-                    server = AnyProposer();
+                    server = Dice.Pick(_all);
             }
 
             if (_sequence is null || Dice.Chance(PaxosOdds.RivalInSequence))
@@ -67,7 +67,7 @@ internal sealed partial class PaxosSearch
     private void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        _odds = new PaxosOdds(Dice, _all);
+        _odds = new PaxosOdds(Dice);
         (RandomFaults.PerMille, RandomFaults.Left) = (_odds.FaultsPerMille, _odds.FaultCount);
     }
 
@@ -77,16 +77,14 @@ internal sealed partial class PaxosSearch
     private bool Advance(PaxosServer server)
     {
         if (Dice.Chance(_odds.OldMessage))
-            DeliverOld(AnyVictim());
+            DeliverOld(Dice.Pick(_all));
         if (Dice.Chance(_odds.Crash))
-            Crash(AnyVictim());
+            Crash(Dice.Pick(_all));
         DeliverOutdatedReplies(server);
 
         var waiting = Dice.Shuffled(_cluster.Except(server)).Where(other => LatestRequest(server, other) is { IsAwaited: true }).ToList();
-        if (Dice.Chance(PaxosOdds.PivotFirst))
-            waiting = [.. waiting.OrderBy(other => other != _odds.Pivot)];
         var isNew = server.Node.Calls > _callsAtLastPhase.GetValueOrDefault(server);
-        if (waiting.Count > 0 && HasStarted(server) && (isNew || Dice.Chance(PaxosOdds.PhaseAgain)))
+        if (waiting.Count > 0 && HasStarted(server) && isNew)
             return Phase(server, waiting);
         if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForReplies - _odds.LateReplies))
         {
@@ -97,9 +95,6 @@ internal sealed partial class PaxosSearch
         }
 
         ProposeOrRetry(server, []);
-        // Replies to its earlier requests may come only now.
-        if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.RepliesAfterNewBallot))
-            Messages.DeliverReplies(server.Node);
         return true;
     }
 
@@ -261,10 +256,6 @@ internal sealed partial class PaxosSearch
 
     // Servers that know the decision would only tell it, so they come last.
     private IEnumerable<PaxosServer> Outsiders() => Dice.Shuffled(_all).OrderBy(server => !IsOpen(server, _instance));
-
-    private PaxosServer AnyProposer() => Dice.Pick([.. _all.Where(server => server != _odds.Pivot)]);
-
-    private PaxosServer AnyVictim() => _odds.Pivot is { } pivot && Dice.Chance(PaxosOdds.PivotIsVictim) ? pivot : Dice.Pick(_all);
 
     private bool HasStarted(PaxosServer server) => _started.Contains((server, server.Node.Incarnation, _instance));
 

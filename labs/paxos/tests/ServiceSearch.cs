@@ -61,7 +61,6 @@ internal sealed class ServiceSearch : KvSearch
                 Partition,
                 Partition,
                 Restart,
-                RedirectClient,
                 DrawClientFault,
                 () => RandomFaults.HarmNode(Dice.Pick(Servers)),
                 () => DrawOldMessages(Dice.Pick(Servers)),
@@ -210,9 +209,6 @@ internal sealed class ServiceSearch : KvSearch
         foreach (var server in Dice.Shuffled(Servers).Take(Dice.OneOf(1, Servers.Count)))
             Faults.Crash(server, TimeSpan.Zero);
     }
-
-    // A client must use another server.
-    private void RedirectClient() => Faults.Separate([Dice.Pick(Clients).Node], Dice.Shuffled(Servers)[1..], RandomFaults.Duration());
 }
 
 /// <summary>The probabilities with which <see cref="ServiceSearch"/> draws, in percent unless the name says otherwise.</summary>

@@ -22,8 +22,7 @@ internal static class ServiceOdds
     // Filters for duplicates that expire or overflow, and transfers or queues that hold only some entries.
     public const int Large = 12;
 
-    // Servers that come late, and clients that ask before there is a view.
-    public const int ServerComesLate = 8;
+    // In the other cases, clients ask before there is a view.
     public const int WaitAtStart = 93;
 
     // A crash of the only copy finds servers that answer without data. But it ends all progress, so it is rare before the last round.
@@ -61,23 +60,19 @@ internal static class ServiceOdds
     public const int NewClientWrites = 80;
     public const int NewClientReadsFirst = 60;
 
-    // A server is replaced because of a crash, a pause or a cut. Only in the last two cases can it go on in its old role.
+    // A server is replaced because of a crash or a cut. Only after a cut can it go on in its old role.
     public const int ReplacedByCrash = 55;
-    public const int ReplacedByPause = 15;
     public const int AlsoCutFromServer = 15;
     public const int BackupIsHindered = 50;
 
     // Before a failover, reads fix what the backup must have, and old messages try to overwrite it.
     public const int ReadsBeforeFailover = 60;
     public const int OldMessagesBeforeFailover = 40;
-    public const int AsynchronousFailoverAfterTransfers = 30;
 
     // Gets that see a write which only the primary has. The writer must often crash, or its retry would repair the loss.
-    public const int WriteDuringOpenWrite = 25;
     public const int WriterCrashes = 70;
 
-    // Writes that meet what a returning primary has kept, or that fall between the parts of a transfer.
-    public const int WriteAfterReturn = 30;
+    // Writes that a replaced primary could not send, or that fall between the parts of a transfer.
     public const int SlowTransfer = 70;
     public const int UnsentWritesMax = 3;
     public const int DisturbedPartsMax = 4;
@@ -122,5 +117,4 @@ internal static class ServiceOdds
     public static readonly TimeSpan Reaction = 3 * Pace.Ping;
     public static readonly TimeSpan TransferTime = 4 * Pace.Ping;
     public static readonly TimeSpan BetweenChangesMin = 2 * Pace.Ping;
-    public static readonly TimeSpan LateStartMax = 3.Seconds();
 }

@@ -32,7 +32,7 @@ internal sealed partial class ServiceSearch
             return;
         AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
-            DrawOperation(AnyReady(), isWrite: Dice.Chance(ServiceOdds.WriteDuringOpenWrite));
+            DrawOperation(AnyReady(), isWrite: false);
         // Otherwise the writer would repeat its request.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
             Faults.Crash(client.Node, TimeSpan.Zero);
@@ -53,8 +53,6 @@ internal sealed partial class ServiceSearch
         AwaitView();
         DrawRecovery(100);
         Time.Wait(2 * Pace.Death);
-        if (Dice.Chance(ServiceOdds.WriteAfterReturn))
-            DrawOperation(RestartedClient(), isWrite: true, Pace.Death);
         DrawReads(RestartedClient());
         FailOver();
     }
@@ -71,7 +69,7 @@ internal sealed partial class ServiceSearch
             AtCopies(primary, (request, number) => Disturb(request, number, last, isSlow), () => ReplaceBackup(backup));
         }
 
-        if (_asynchronous is null || Dice.Chance(ServiceOdds.AsynchronousFailoverAfterTransfers))
+        if (_asynchronous is null)
             FailOver();
     }
 

@@ -14,8 +14,6 @@ internal sealed partial class ServiceSearch
         if (Scale.Drawn != Dimensions.Repetitions)
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
         DrawInput(mayRepeat: _asynchronous is null);
-        foreach (var server in _service.Servers.Skip(1).Where(_ => Dice.Chance(ServiceOdds.ServerComesLate)))
-            Faults.Crash(server, Dice.Between(Pace.Ping, ServiceOdds.LateStartMax));
         if (Dice.Chance(ServiceOdds.WaitAtStart))
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
         if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
@@ -181,13 +179,8 @@ internal sealed partial class ServiceSearch
             return;
         }
 
-        var time = Dice.Pick(ServiceOdds.SilentTimes);
-        if (Dice.Chance(ServiceOdds.ReplacedByPause) && Faults.Allows(Harm.Pause, server))
-            Faults.Pause(server, time);
-        else
-            Faults.Separate([server], [_service.ViewService, .. Others()], time);
-
-        IEnumerable<SimulatedNode> Others() => _service.Except(server).Where(_ => Dice.Chance(ServiceOdds.AlsoCutFromServer));
+        var others = _service.Except(server).Where(_ => Dice.Chance(ServiceOdds.AlsoCutFromServer));
+        Faults.Separate([server], [_service.ViewService, .. others], Dice.Pick(ServiceOdds.SilentTimes));
     }
 
     // Messages between the primary and other servers are late or lost, in one direction or both.

@@ -169,8 +169,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
         return Leader ?? Dice.Shuffled(_all).FirstOrDefault(server => Win(server, _cluster.Except(server)));
     }
 
-    /// <summary>Draws snapshots, crashes and old messages, none of which may make a server forget anything.</summary>
-    protected void Disturb()
+    // Snapshots, crashes and old messages must not make a server forget anything.
+    private void Disturb()
     {
         var victims = Dice.Chance(HandoverOdds.AllAreDisturbed)
             ? _all

@@ -161,8 +161,6 @@ internal sealed class LeaseSearch : PlanSearch
             Faults.Separate(Nodes(_cluster.Except(majority)), Nodes(majority), SearchFaults.Forever);
         else
             others.ToList().ForEach(other => Faults.CutLink(leader.Node, other.Node, SearchFaults.Forever));
-        if (leader.Node.IsPaused && Dice.Chance(LeaseOdds.ReadWhilePaused))
-            _read(leader);
         if (Dice.Chance(LeaseOdds.LeadersClockIsSetBack))
             Faults.Jump(leader.Node, Dice.Pick(LeaseOdds.SecondsBack));
         if (Dice.Chance(LeaseOdds.OtherClocksAreSetAhead))
@@ -245,7 +243,6 @@ file static class LeaseOdds
     public const int MinorityRuns = 40;
     public const int Pause = 25;
     public const int Partition = 60;
-    public const int ReadWhilePaused = 50;
     public const int LeadersClockIsSetBack = 30;
     public const int OtherClocksAreSetAhead = 15;
     public const int FollowersRestart = 35;

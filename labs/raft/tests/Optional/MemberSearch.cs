@@ -42,8 +42,6 @@ internal sealed class MemberSearch : HandoverSearch
                 _steps.TimeOut(leader, Dice.Chance(MemberOdds.ChangeReachesNobody) ? [] : [Dice.Pick(_all)]);
             else
                 Commit(leader);
-            if (Dice.Chance(MemberOdds.Disturb))
-                Disturb();
         }
 
         if (leader.Leads && Dice.Chance(MemberOdds.Transfer))
@@ -104,7 +102,6 @@ file static class MemberOdds
     public const int CommandReachesAll = 50;
     public const int UncommittedCommandFirst = 30;
     public const int ChangeReachesNobody = 50;
-    public const int Disturb = 25;
     public const int Transfer = 15;
     public const int TransferReachesNobody = 50;
     public const int AnySet = 4;

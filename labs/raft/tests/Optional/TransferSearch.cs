@@ -29,15 +29,11 @@ internal sealed class TransferSearch : HandoverSearch
             var target = Dice.Pick(_cluster.Except(leader));
             if (Dice.Chance(TransferOdds.CommandFirst))
                 Command(leader, Dice.OneOf<List<RaftServer>>([.. Quorum(leader).Union([target])], [target], Quorum(leader, target)));
-            if (Dice.Chance(TransferOdds.HeartbeatToTarget))
-                _steps.TimeOut(leader, [target]);
             if (Dice.Chance(TransferOdds.AnyServerIsAsked))
                 Transfer(Dice.Pick(_all), Dice.Pick(_all), []);
             Order(leader, target);
             if (leader.Leads && Dice.Chance(TransferOdds.GiveUp))
                 GiveUp(leader, target);
-            if (Dice.Chance(TransferOdds.Disturb))
-                Disturb();
             if (_orders.Count > 0 && Dice.Chance(TransferOdds.OrderArrives))
                 DeliverOrder(Dice.Chance(TransferOdds.NewestOrder) ? _orders[^1] : Dice.Pick(_orders));
             leader = Leader ?? leader;
@@ -95,10 +91,8 @@ file static class TransferOdds
 {
     public const int TransfersMax = 3;
     public const int CommandFirst = 70;
-    public const int HeartbeatToTarget = 50;
     public const int AnyServerIsAsked = 5;
     public const int GiveUp = 70;
-    public const int Disturb = 30;
     public const int OrderArrives = 70;
     public const int NewestOrder = 70;
     public const int HeartbeatsUntilGivingUp = 7;

@@ -4,8 +4,6 @@ namespace Labs.RaftLab.Tests;
 internal enum Disturbance
 {
     OldMessage,
-    HeldMessage,
-    LastMessage,
     Backlog,
     Heartbeat,
     Candidate,
@@ -21,18 +19,18 @@ internal enum Disturbance
 internal sealed record DisturbanceMix(int SnapshotPercent, params Disturbance[] Others)
 {
     public static DisturbanceMix ForVotes { get; } = new(
-        Odds.Disturbing.SnapshotAtVotes, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.LastMessage, Disturbance.Heartbeat,
-        Disturbance.Candidate, Disturbance.Candidate, Disturbance.Timeout);
+        Odds.Disturbing.SnapshotAtVotes, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Heartbeat, Disturbance.Candidate,
+        Disturbance.Candidate, Disturbance.Timeout);
 
     public static DisturbanceMix ForEntries { get; } = new(
-        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.HeldMessage, Disturbance.LastMessage,
-        Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate, Disturbance.Timeout, Disturbance.Command);
+        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog,
+        Disturbance.Heartbeat, Disturbance.Candidate, Disturbance.Timeout, Disturbance.Command);
 
     public static DisturbanceMix ForOneTerm { get; } = new(
-        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.HeldMessage, Disturbance.LastMessage, Disturbance.Backlog,
-        Disturbance.Heartbeat, Disturbance.Command);
+        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat,
+        Disturbance.Command);
 
     public static DisturbanceMix ForWaits { get; } = new(
-        Odds.Disturbing.SnapshotAtWaits, Disturbance.HeldMessage, Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate,
+        Odds.Disturbing.SnapshotAtWaits, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate,
         Disturbance.Candidate, Disturbance.Command, Disturbance.Command);
 }

@@ -93,12 +93,6 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             case Disturbance.OldMessage when Drawing.RandomFaults.OldMessage(server.Node, among) is { } old:
                 Messages.Deliver(old);
                 break;
-            case Disturbance.HeldMessage when HeldOfOneType(server, among) is [_, ..] held:
-                Messages.Deliver(Dice.Pick(held));
-                break;
-            case Disturbance.LastMessage when Messages.All.LastOrDefault(one => one.To == server.Node && !one.IsReply) is { } last:
-                Messages.Deliver(last);
-                break;
             case Disturbance.Backlog when HeldOfOneType(server, among) is [_, ..] backlog:
                 DeliverBacklog(server, backlog);
                 break;

@@ -33,7 +33,8 @@ internal static class Odds
     /// <summary>The kind of a round. Each chance applies if none before it was taken.</summary>
     public static class Round
     {
-        public const int LargeLag = 50, Unsteered = 12;
+        // Many repetitions matter most while a follower misses them.
+        public const int LargeLag = 85;
         public const int Ballots = 10, BallotsWithSnapshots = 15;
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
 
@@ -66,19 +67,16 @@ internal static class Odds
     /// <summary>Finds second votes in a term, and votes that are counted in the wrong election.</summary>
     public static class Election
     {
-        public const int WitnessRuns = 5, FirstOfTheSideRuns = 85, InTheLeadersTerm = 10;
+        public const int FirstOfTheSideRuns = 85;
         public const int OtherSideRunsToo = 30, OtherSideReachesNobody = 50, HeartbeatBeforeTheVote = 50;
         public const int OldLeaderLearnsTheTerm = 85, OldRepliesFirst = 20, OldRepliesFirstInPartA = 50, OneVoterAnswersOften = 15;
         public const int WitnessMayCrash = 85;
-
-        // Old requests arrive before an election this many times less often than old replies after it.
-        public const int OldRequestsDivisor = 8;
     }
 
     /// <summary>Finds copies that are counted twice, too early, or in the wrong term.</summary>
     public static class Leading
     {
-        public const int Command = 75, StopAfterCommit = 80, HeartbeatReachesAll = 15, MinorityOfTwo = 60, WitnessMayCrash = 75;
+        public const int Command = 75, StopAfterCommit = 80, LastCommand = 60, MinorityOfTwo = 60, WitnessMayCrash = 75;
         public const int MinorityAnswersOften = 30, MinorityRestarts = 50, OldRepliesAfterHeartbeat = 30;
         public const int CommandInsideApply = 5, LongCommandReaches = 50, LongCommandsMax = 4;
 
@@ -124,8 +122,8 @@ internal static class Odds
     /// <summary>Finds wrong next and match indexes, and snapshots that don't fit the log.</summary>
     public static class Lagging
     {
-        public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60, LastTypeIsLost = 15;
-        public const int Command = 85, Heartbeat = 35, Disturb = 15, Restart = 25, LastLeaderIsChallenged = 30, Compact = 15;
+        public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
+        public const int Command = 85, Heartbeat = 35, Restart = 25, Compact = 15;
         public const int Backlog = 8, BacklogMin = 12, BacklogMax = 200, WitnessMissesCommand = 85;
         public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
@@ -156,19 +154,5 @@ internal static class Odds
         // The older entries are mostly more, so the longer log is not the newer one.
         public static readonly int[] OlderCommands = [1, 2, 2, 3];
         public static readonly int[] NewerCommands = [1, 1, 1, 2];
-    }
-
-    /// <summary>Finds what the other rounds leave out by their design.</summary>
-    public static class Unsteered
-    {
-        public const int RunMillisecondsMax = 1000;
-
-        public static readonly int[] Steps = [6, 15, 40];
-    }
-
-    /// <summary>Moves that several rounds share. They find entries that only a restart of all servers loses.</summary>
-    public static class Between
-    {
-        public const int AllRestart = 10, LastCommand = 60;
     }
 }

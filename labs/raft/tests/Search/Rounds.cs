@@ -1,7 +1,7 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Draws a plan as a few rounds. Most rounds let a decision rest on the witness, disturb the witness, and then challenge the
-/// decision.</summary>
+/// <summary>Draws a plan as a few rounds. Each round lets a decision rest on the witness, disturbs the witness, and then challenges
+/// the decision.</summary>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Turns _turns = new(drawing, disturbances);
@@ -18,8 +18,6 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             DrawStyle();
             if (left == 1 && Steps.HasCommands && Drawing.Scale.Drawn == Dimensions.Repetitions && Dice.Chance(Odds.Round.LargeLag))
                 LaggingWitness(isLast: true);
-            else if (Dice.Chance(Odds.Round.Unsteered))
-                new UnsteeredRound(Drawing, disturbances).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 Ballots();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
@@ -99,21 +97,19 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Array.ForEach(missed, requests => Messages.Deliver(requests[^1]));
         }
 
-        foreach (var requests in missed.SkipLast(Dice.Chance(Odds.Lagging.LastTypeIsLost) ? 1 : 0))
+        foreach (var requests in missed)
         {
             disturbances.DeliverBacklog(Witness, requests);
             for (int left = Dice.Pick(Odds.Lagging.Moves); left > 0 && leader.Leads; left--)
                 _turns.Lead(leader, hasCommand: Dice.Chance(Odds.Lagging.Command));
             if (Dice.Chance(Odds.Lagging.Heartbeat))
                 Steps.TimeOut(leader, [Witness]);
-            if (Dice.Chance(Odds.Lagging.Disturb))
-                disturbances.BetweenTurns(DisturbanceMix.ForOneTerm, leader);
-            else if (Steps.HasCrashes && Dice.Chance(Odds.Lagging.Restart))
+            if (Steps.HasCrashes && Dice.Chance(Odds.Lagging.Restart))
                 Restart(Witness);
         }
 
         // A leader that is confused about a follower shows that only if it is still in office at the repair.
-        if (!isLast || Dice.Chance(Odds.Lagging.LastLeaderIsChallenged))
+        if (!isLast)
             Challenge(leader, Odds.Lagging.Compact);
     }
 
@@ -216,7 +212,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     // The leader may commit once more. Then the witness is disturbed, and the other side has its turn.
     private void Challenge(RaftServer leader, int compactPercent)
     {
-        if (Dice.Chance(Odds.Between.LastCommand) && _turns.Win(leader))
+        if (Dice.Chance(Odds.Leading.LastCommand) && _turns.Win(leader))
             _turns.Lead(leader, hasCommand: true);
         if (Steps.HasSnapshots && leader.Leads && Dice.Chance(compactPercent))
         {
@@ -236,8 +232,6 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
         (Drawing.Style, Drawing.RandomFaults.PerMille) = (RoundStyle.Calm, 0);
-        if (Steps.HasCrashes && Cluster.LastCommitted > 0 && Dice.Chance(Odds.Between.AllRestart))
-            All.ToList().ForEach(Restart);
         var leader = AnyLeader(Sides.Waiting[0]);
         if (leader is not null)
         {

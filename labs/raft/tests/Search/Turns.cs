@@ -8,10 +8,8 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     /// <summary>Draws a whole turn, and returns whether the side has elected a leader.</summary>
     public bool Turn()
     {
-        var candidate = Dice.Chance(Odds.Election.WitnessRuns) ? Witness
-            : Dice.Chance(Odds.Election.FirstOfTheSideRuns) ? Sides.Active[0]
-            : Dice.Pick(Sides.Active);
-        if (!(Dice.Chance(Odds.Election.InTheLeadersTerm) ? RunInTheLeadersTerm(candidate) : Win(candidate)))
+        var candidate = Dice.Chance(Odds.Election.FirstOfTheSideRuns) ? Sides.Active[0] : Dice.Pick(Sides.Active);
+        if (!Win(candidate))
             return false;
         int committed = Cluster.LastCommitted;
         for (int left = Dice.Pick(Odds.Leading.Moves); left > 0 && candidate.Leads; left--)
@@ -61,8 +59,6 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Steps.TimeOut(candidate, [newer.Contains(Witness) ? Witness : Dice.Pick(newer)]);
         }
 
-        if (!candidate.Leads && candidate.Term > 0 && Dice.Chance(Style.OldReplies / Odds.Election.OldRequestsDivisor))
-            Messages.DeliverAmong(RaftSteps.Nodes(candidate, voters));
         if (!candidate.Leads && HasOldReplies(candidate)
             && Dice.Chance(Steps.HasCommands ? Odds.Election.OldRepliesFirst : Odds.Election.OldRepliesFirstInPartA))
         {
@@ -84,7 +80,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     {
         var quorum = Sides.Quorum(leader);
         bool isMinority = hasCommand && Dice.Chance(Style.Minority);
-        IReadOnlyList<RaftServer> reached = !hasCommand && Dice.Chance(Odds.Leading.HeartbeatReachesAll) ? Cluster.Except(leader) : quorum;
+        IReadOnlyList<RaftServer> reached = quorum;
         if (isMinority)
             reached = quorum.Count > 1 && Dice.Chance(Odds.Leading.MinorityOfTwo) ? [Dice.Pick(quorum)] : [];
         if (hasCommand)

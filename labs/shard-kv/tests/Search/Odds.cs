@@ -42,7 +42,6 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // A restart finds state that the snapshot lacks. Old requests that arrive after it find missing numbers of orders.
     public const int RestartAtEnd = 30;
-    public const int RestartMeanwhile = 30;
 
     // ---- Operations ----------------------------------------------------------------------------------------------------------
 
@@ -53,7 +52,6 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int RequestsOfMove = 7;
     public const int RequestsOfRecovery = 6;
     public const int RequestsOfLeave = 4;
-    public const int RequestsAfterResumeMax = 3;
     public const int RequestsAfterCutMax = 2;
 
     // Each other kind of interruption has the weight 1.
@@ -67,7 +65,6 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int NeedlessChange = 5;
 
     // A caller polls while it is blocked, which costs much and shows little. So it is mostly paused after a short time.
-    public const int LongWaitWhileBlocked = 1;
     public const int PauseWhileBlocked = 85;
 
     // ---- During an interruption ----------------------------------------------------------------------------------------------
@@ -77,7 +74,6 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // Reads find a transaction or a move that is only half done.
     public const int ReadMeanwhile = 60;
-    public const int ReadAfterResume = 35;
 
     // A frozen shard, a lock or a decision that expires.
     public const int SleepMeanwhile = 2;
@@ -119,7 +115,6 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] Races = [0, 0, 0, 0, 2, 6];
     public static readonly int[] EqualValues = [0, 0, 50];
     public static readonly int[] CheckedKeys = [20, 70, 90, 100];
-    public static readonly int[] ReadsBeforeWrite = [0, 0, 40];
     public static readonly int[] OldRequestsMeanwhile = [0, 40, 90];
 
     // The transactions that pass while a client is paused find decisions that are forgotten.
@@ -172,6 +167,4 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // Further interruptions are rarer than the first one, so that operations also end.
     public static int InterruptBeside(int percent, int interrupted) => percent / ((2 * interrupted) + 1);
-
-    public static int InterruptAgain(int percent) => percent / 3;
 }

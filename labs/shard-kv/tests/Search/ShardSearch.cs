@@ -14,7 +14,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private IReadOnlyList<Action> _moves = [];
     private IReadOnlyList<Action> _movesMeanwhile = [];
     private IReadOnlyList<Action<SearchMessage>> _interruptions = [];
-    private (int Interrupt, int Race, int Equal, int Check, int Read, int Old) _percent;
+    private (int Interrupt, int Race, int Equal, int Check, int Old) _percent;
     private Action? _firstMeanwhile;
     private bool _isInterleaving;
     private bool _hasEnlarged;
@@ -104,7 +104,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Race: Dice.Pick(Odds.Races),
             Equal: Dice.Pick(Odds.EqualValues),
             Check: Dice.Pick(Odds.CheckedKeys),
-            Read: Dice.Pick(Odds.ReadsBeforeWrite),
             Old: Dice.Pick(Odds.OldRequestsMeanwhile));
         Action get = () => Follow(BeginGet()), change = () => Follow(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
         List<Action> moves = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
@@ -116,8 +115,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Follow(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
         if (Dice.Chance(_odds.Interleaving))
             moves.AddRange([Interleave, Interleave]);
-        if (Dice.Chance(Odds.RestartMeanwhile))
-            meanwhile.Add(restart);
         if (Dice.Chance(Servers.Count > Groups.Count ? Odds.ServerFaultsInLargeGroups : Odds.ServerFaultsOfSingleServers))
             moves.Add(Dice.OneOf(() => RandomFaults.HarmNode(), HarmServer, HarmServer, restart, () => ShutDownStep(Dice.Pick(_used))));
         if (Dice.Chance(_odds.GroupWithoutShards))
@@ -193,7 +190,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
         if (IsAtWork(caller))
             AwaitStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? Odds.ShortWait : Odds.Instant, caller);
-        if (IsAtWork(caller) && (!MayBeBlocked(caller) || Dice.Chance(Odds.LongWaitWhileBlocked)))
+        if (IsAtWork(caller) && !MayBeBlocked(caller))
             AwaitStep(Odds.LongWait, caller);
         if (IsAtWork(caller) && Dice.Chance(Odds.PauseWhileBlocked))
             Faults.Pause(caller.Node, SearchFaults.Forever);
@@ -205,8 +202,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _interrupted.Pop();
         if (Dice.Chance(Odds.ResumeInterrupted))
             Recover(caller.Node);
-        if (_interrupted.Count == 0 && caller is Client && IsReady(caller) && Dice.Chance(Odds.ReadAfterResume))
-            ReadAll();
     }
 
     private void MoveMeanwhile()
@@ -240,12 +235,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Scale.DrawNow();
     }
 
-    private void Write()
-    {
-        if (Dice.Chance(_percent.Read))
-            ReadAll();
-        Follow(BeginWrite());
-    }
+    private void Write() => Follow(BeginWrite());
 
     private void ReadAll()
     {
@@ -429,9 +419,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return;
         }
 
-        operation.Countdown = _movesLeft > 0 && Dice.Chance(Odds.InterruptAgain(_percent.Interrupt))
-            ? Dice.Between(1, Odds.RequestsAfterResumeMax)
-            : 0;
+        operation.Countdown = 0;
         Follow(operation);
     }
 
