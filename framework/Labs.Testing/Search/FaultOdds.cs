@@ -29,6 +29,8 @@ internal static class FaultOdds
 
     // A fault that lasts until a point ends soon, or else when the other nodes have begun to react to it.
     public const int EndsSoon = 40;
+
+    // The handouts promise that no clock drifts by more.
     public const int DriftPercentMax = 10;
 
     public static readonly int[] FaultsPerMille = [15, 40, 80, 200];

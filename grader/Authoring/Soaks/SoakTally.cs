@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The sum of a scenario's trials in a soak. It doesn't depend on their order, and doesn't grow with their number.</summary>
+/// <summary>The sum of a scenario's trials in a soak. Its counts don't depend on their order, and it doesn't grow.</summary>
 internal sealed class SoakTally
 {
     private const int ShownMax = 5;
@@ -49,7 +49,7 @@ internal sealed class SoakTally
         {
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
-            // A soak has no time limit, but a grade takes a trial that is too slow for a hang.
+            // A soak has no time limit, but a grade reports a very slow trial as a hang.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
             if (_runs > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
             foreach (var (end, trials) in _largeTrials)
