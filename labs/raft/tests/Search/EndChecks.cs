@@ -31,6 +31,23 @@ internal static class EndChecks
         await cluster.ReadsReturnAsync();
     }
 
+    /// <summary>Demands agreement while the links of a server stay bad. In a part with snapshots, that server must then also get a snapshot
+    /// over these links, which it would seldom need by chance.</summary>
+    public static async Task BadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
+    {
+        await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
+        var others = cluster.Except(server);
+        if (!hasSnapshots || others.Count < cluster.Majority)
+            return;
+        cluster.SnapshotEvery(1);
+        cluster.Network.Isolate(server.Node);
+        await cluster.AgreeAsync(Rules.BadLinks, others);
+        await cluster.AgreeAsync(Rules.BadLinks, others);
+        cluster.SnapshotEvery(0);
+        cluster.Network.Reconnect(server.Node);
+        await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
+    }
+
     /// <summary>Checks the limits of a group without faults: for a command, for one of the given scenarios or some idle seconds, and for an
     /// election.</summary>
     public static async Task HealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)

@@ -24,7 +24,7 @@ internal static class Odds
 
     public static class Ending
     {
-        public const int Quiet = 25, WithoutMinority = 18, BadLinks = 5;
+        public const int Quiet = 25, WithoutMinority = 18, BadLinks = 4;
 
         // This ending costs as much as a staged scenario. The searches with few trials need a larger share.
         public static int Healthy(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };

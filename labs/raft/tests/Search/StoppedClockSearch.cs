@@ -36,7 +36,8 @@ internal abstract class StoppedClockSearch : PlanSearch
         if (!_steps.HasCommands)
             return;
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.QuietAsync(_cluster));
-        Endings.OverBadLinks(Odds.Ending.BadLinks, nodes, EndChecks.SlowLink, _ => _cluster.AgreeAsync(Rules.BadLinks, _all));
+        Endings.OverBadLinks(Odds.Ending.BadLinks, nodes, EndChecks.SlowLink, node =>
+            EndChecks.BadLinksAsync(_cluster, _all.First(server => server.Node == node), _steps.HasSnapshots));
     }
 
     /// <summary>Waits until these servers have applied a new command or, in part A, agree on a leader.</summary>
