@@ -13,6 +13,7 @@ internal sealed class SoakTally
     private readonly Dictionary<(string What, long Limit, bool IsTime), Margin> _worst = [];
     private readonly SortedDictionary<string, long> _situations = new(StringComparer.Ordinal);
     private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
+    private readonly SortedDictionary<string, (long Trials, ulong Seed)> _advice = new(StringComparer.Ordinal);
     private (TimeSpan Time, ulong Seed) _slowest;
     private long _runs;
     private long _passed;
@@ -30,6 +31,12 @@ internal sealed class SoakTally
             if (result.Verdict == Verdict.Passed) _passed++;
             else _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
             if (_firstFailures.Count > ShownMax) _firstFailures.Remove(_firstFailures.Last());
+            if (result.Run.Advice?.Rule is { } rule)
+            {
+                var (trials, seed) = _advice.GetValueOrDefault(rule, (0, result.Seed));
+                _advice[rule] = (trials + 1, Math.Min(seed, result.Seed));
+            }
+
             foreach (var (situation, isReached) in result.Run.Search?.Situations ?? new Dictionary<string, bool>())
                 _situations[situation] = _situations.GetValueOrDefault(situation) + (isReached ? 1 : 0);
             if (result.Run.Search is { IsLarge: true, EarlyEnd: var end })
@@ -42,13 +49,15 @@ internal sealed class SoakTally
         }
     }
 
-    /// <summary>Prints the number of trials that passed, the first failures, the worst value of each limit, and the situations.</summary>
+    /// <summary>Prints the number of trials that passed, the first failures, the advice, the worst value of each limit, and the situations.</summary>
     public void Print(TextWriter output, string scenario, TimeSpan time)
     {
         lock (_lock)
         {
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
+            foreach (var (rule, (trials, seed)) in _advice)
+                output.WriteLine($"  trials that passed, but broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
             // A soak has no time limit, but a grade reports a very slow trial as a hang.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
             if (_runs > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");

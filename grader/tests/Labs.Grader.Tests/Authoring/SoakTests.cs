@@ -51,6 +51,23 @@ public sealed class SoakTests
     }
 
     [Test]
+    public void A_soak_counts_the_trials_that_broke_only_a_rule_of_advice()
+    {
+        var tally = new SoakTally();
+        using var output = new StringWriter();
+        var run = new RunResult(null, null, TimeSpan.Zero, 0, 0, 0, 0, [], []);
+        var advised = run with { Advice = new Violation("it is slow", Rule: "soon") };
+
+        tally.Add(new TrialResult(9, Verdict.Passed, advised, ""), TimeSpan.Zero);
+        tally.Add(new TrialResult(1, Verdict.Passed, run, ""), TimeSpan.Zero);
+        tally.Add(new TrialResult(4, Verdict.Passed, advised, ""), TimeSpan.Zero);
+        tally.Print(output, "Search_it", TimeSpan.Zero);
+
+        Assert.That(tally.HavePassed, Is.True);
+        Assert.That(output.ToString(), Does.Contain("trials that passed, but broke the rule of advice soon: 2, such as 0x0000000000000004"));
+    }
+
+    [Test]
     public void A_soak_of_a_wrong_solution_names_failing_seeds()
     {
         var outcome = LabsProcess.Run("soak", "echo", "--trials", "7", "--submission", "solutions-private/echo/vacuous/says-nothing");
