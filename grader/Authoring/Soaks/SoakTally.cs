@@ -49,7 +49,7 @@ internal sealed class SoakTally
         }
     }
 
-    /// <summary>Prints the number of trials that passed, the first failures, the advice, the worst value of each limit, and the situations.</summary>
+    /// <summary>Prints how many trials passed, the first failures, the advice, the worst value of each limit, and the situations.</summary>
     public void Print(TextWriter output, string scenario, TimeSpan time)
     {
         lock (_lock)
