@@ -72,7 +72,7 @@ public sealed partial class Raft
 
     private RequestVoteReply OnRequestVote(RequestVote request)
     {
-        if (IgnoresCandidate(request.CandidateId))
+        if (IgnoresCandidate(request.CandidateId) && !ShowsLaterLeader(request))
             return new RequestVoteReply(_currentTerm, VoteGranted: false);
 
         ObserveTerm(request.Term);

@@ -40,6 +40,11 @@ public sealed partial class Raft
     /// hasn't received a removal yet still adopts the removed server's term, which can cost an election.</remarks>
     private bool IgnoresCandidate(int candidate) => KnowsLeader && (_usesLeases || !Members.Contains(candidate));
 
+    /// <summary>Whether the candidate has an entry of a later term, so that this server must stop ignoring it.</summary>
+    /// <remarks>The leader that this server knows has been replaced, and its successor may have added the candidate. If the old leader's
+    /// members are down, nothing else ends its leadership. With leases, the promise holds, and that leader resigns by itself.</remarks>
+    private bool ShowsLaterLeader(RequestVote request) => !_usesLeases && request.LastLogTerm > _currentTerm;
+
     /// <summary>Ends this server's leadership, although it knows no newer term.</summary>
     private void Resign(string reason)
     {
