@@ -21,6 +21,10 @@ public sealed record TestResult
     /// <summary>The number of trials that passed.</summary>
     public required int Passed { get; init; }
 
+    /// <summary>The number of passed trials that did not reach the end of their scenario, because they were large or broke a rule of
+    /// advice. Results from before release 1.4.0 don't count them.</summary>
+    public int EndedEarly { get; init; }
+
     /// <summary>The number of trials that failed.</summary>
     public required int Failed { get; init; }
 

@@ -39,4 +39,13 @@ public sealed record RunResult(
 
     /// <summary>The keys of the schedule that were never used.</summary>
     public IReadOnlyList<string> UnusedKeys { get; init; } = [];
+
+    /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
+    public bool HasUncheckedHistory { get; init; }
+
+    /// <inheritdoc cref="Kernel.HasReachedTotal"/>
+    internal bool HasReachedTotal { get; init; }
+
+    /// <inheritdoc cref="Kernel.UndecidedAtEnd"/>
+    internal string? UndecidedAtEnd { get; init; }
 }

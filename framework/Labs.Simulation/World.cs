@@ -46,7 +46,7 @@ public sealed partial class World
 
     /// <summary>Returns the current time for a recorded history, and never the same time twice.</summary>
     /// <remarks>An operation can begin at the instant at which another returns. With equal times, the two would count as
-    /// concurrent.</remarks>
+    /// concurrent. Give the check of the history to <see cref="AtAnyEnd"/>.</remarks>
     public TimeSpan NextMoment() => _lastMoment = TimeSpan.FromTicks(Math.Max(Kernel.Now, _lastMoment.Ticks + 1));
 
     /// <summary>The node on which the scenario runs.</summary>
@@ -141,6 +141,21 @@ public sealed partial class World
     {
         ArgumentNullException.ThrowIfNull(check);
         Kernel.Checks.AddInvariant(check);
+    }
+
+    /// <summary>Adds a check that runs when the run is over, however it has ended. A history calls this in its constructor.</summary>
+    /// <remarks>
+    /// <para>A run can end before its scenario does, and still cost no points: at a tolerated timeout, at a rule of advice, or at a
+    /// limit of a large trial. The check keeps a wrong answer from passing then. Its failure replaces the earlier end. It is skipped
+    /// only if the run has already proven a bug.</para>
+    /// <para>So the check must be right at any moment and under any faults: it allows for operations that have not returned, demands no
+    /// progress, and doesn't wait.</para>
+    /// </remarks>
+    /// <param name="check">The check. It fails the run like an invariant, or throws <see cref="InconclusiveException"/>.</param>
+    public void AtAnyEnd(Action check)
+    {
+        ArgumentNullException.ThrowIfNull(check);
+        Kernel.AddCheckAtEnd(() => RunAsTester(check));
     }
 
     /// <summary>Adds a check of the state that servers show through a probe.</summary>
@@ -308,6 +323,9 @@ public sealed partial class World
             Explanation = Kernel.Checks.Explanation,
             Search = Search,
             CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(Kernel.Failure),
+            HasUncheckedHistory = _lastMoment >= TimeSpan.Zero && !Kernel.HasChecksAtEnd,
+            HasReachedTotal = Kernel.HasReachedTotal,
+            UndecidedAtEnd = Kernel.UndecidedAtEnd,
         };
     }
 

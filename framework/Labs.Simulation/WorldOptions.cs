@@ -49,4 +49,10 @@ public sealed record WorldOptions
     /// <summary>The largest number of events that a trace keeps.</summary>
     /// <remarks>If there are more, the first ones are dropped.</remarks>
     public int TraceLimit { get; init; } = 200_000;
+
+    /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
+    internal IReadOnlyList<string> AdviceRules { get; init; } = [];
+
+    /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
+    internal Func<bool>? IsNearHostLimit { get; init; }
 }

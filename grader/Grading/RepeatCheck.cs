@@ -40,7 +40,8 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         pool.Run(again, cancel);
         for (int i = 0; i < due.Length; i++)
         {
-            if (again.Results[i] is { } second && first.Results[due[i]] is { } result && !IsSame(result, second))
+            if (again.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
+            if (first.Results[due[i]] is { } result && !IsSame(result, second))
                 first.Results[due[i]] = HostEnded.Is(second) ? second : Differing(result, second, again, i);
         }
     }

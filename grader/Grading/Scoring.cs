@@ -28,6 +28,7 @@ internal static class Scoring
             Score = verdict == TestVerdict.Passed ? scenario.Points : 0,
             Verdict = verdict,
             Passed = trials.Count - failed.Length - inconclusive,
+            EndedEarly = trials.Count(trial => trial.Result.HasEndedEarly()),
             Failed = failed.Length,
             Inconclusive = inconclusive,
             Failures =
@@ -49,7 +50,7 @@ internal static class Scoring
 
     /// <summary>Whether another run of the trial would give the same figures.</summary>
     public static bool IsRepeatable(TrialResult result) =>
-        !HostEnded.Is(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
+        !HostEnded.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     // A single safety failure proves a bug. Failures of liveness and budget are statements about a distribution, so a few are tolerated.
     private static TestVerdict Judge(Tolerance tolerance, TrialResult[] failed, int inconclusive, int trials)

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Labs.Reporting;
 
@@ -25,6 +26,10 @@ internal sealed record StoredTest
 
     [Description("The number of trials that passed.")]
     public required int Passed { get; init; }
+
+    [Description("The number of passed trials that ended early, because they were large or broke a rule of advice. It is left out if it is 0, and before release 1.4.0.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int EndedEarly { get; init; }
 
     [Description("The number of trials that failed.")]
     public required int Failed { get; init; }
@@ -59,6 +64,7 @@ internal sealed record StoredTest
         Verdict = test.Verdict,
         Trials = test.Trials,
         Passed = test.Passed,
+        EndedEarly = test.EndedEarly,
         Failed = test.Failed,
         Inconclusive = test.Inconclusive,
         Failures = [.. test.Failures.Select(StoredFailure.Of)],
@@ -77,6 +83,7 @@ internal sealed record StoredTest
         Score = Score,
         Verdict = Verdict,
         Passed = Passed,
+        EndedEarly = EndedEarly,
         Failed = Failed,
         Inconclusive = Inconclusive,
         Failures = [.. Failures.Select(failure => failure?.ToFailure() ?? throw new FormatException("an entry of failures is null"))],

@@ -16,12 +16,12 @@ internal sealed partial class Kernel
     private const int StackBytesForSubject = 4 * 1024 * 1024;
 
     private const int StepsAfterFailure = 100_000;
+    private const int StepsOfExcessLogLine = 100;
 
     private readonly WorldOptions _options;
     private readonly EventQueue _queue = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<Fault> _faults = [];
-    private readonly WorkLimits _limits;
     private readonly PrintedLines? _printed;
     private StopPoint? _stop;
     private int _logLines;
@@ -35,7 +35,7 @@ internal sealed partial class Kernel
     public Kernel(WorldOptions options)
     {
         (_options, _stop) = (options, options.Stop);
-        _limits = new WorkLimits(options);
+        Limits = new WorkLimits(options);
         Checks = new Checks(this, options.Explains);
         Exploration = new Exploration(options);
         Trace = new Trace(options.KeepTrace, options.TraceLimit);
@@ -56,6 +56,8 @@ internal sealed partial class Kernel
     public Trace Trace { get; }
 
     public Checks Checks { get; }
+
+    public WorkLimits Limits { get; }
 
     /// <summary>Records the nodes' states for the trace.</summary>
     public StateWatch States { get; }
@@ -135,8 +137,9 @@ internal sealed partial class Kernel
             Waits?.NoteWrongResult();
         Trace.Note(Now, "world", EventKind.Failure, violation.ToString());
         _isOver = true;
-        // The failed code may be in an endless loop, which need not use up its whole budget.
-        StepBudget.Limit(StepsAfterFailure);
+        // The failed code may be in an endless loop. If that can't change the verdict, it need not use up its whole budget.
+        if (HasProvenBug)
+            StepBudget.Limit(StepsAfterFailure);
     }
 
     /// <summary>Ends the run with a failure that the scenario reports.</summary>
@@ -168,7 +171,11 @@ internal sealed partial class Kernel
     /// <summary>Counts a log line, even if log lines are not kept, because the result must not depend on that.</summary>
     public void CountLogLine(Incarnation node)
     {
-        if (++_logLines > _options.LogLineLimit && node.IsAlive)
+        if (++_logLines <= _options.LogLineLimit || !node.IsAlive)
+            return;
+        // The node's turn goes on. If it is an endless loop, it should use up its steps soon.
+        StepBudget.Charge(StepsOfExcessLogLine);
+        if (!_isOver)
             Fail(FailureKind.Budget, $"all nodes together wrote more than {_options.LogLineLimit:N0} log lines in one run; log less");
     }
 
@@ -259,6 +266,9 @@ internal sealed partial class Kernel
             return;
         }
 
+        // The loop itself may have ended the run, for example at the limit of log lines.
+        if (_isOver && Error is null && !HasProvenBug)
+            Reopen();
         Fail(FailureKind.BusyLoop, $"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
         _ended.Set();
     }
@@ -296,6 +306,7 @@ internal sealed partial class Kernel
         try
         {
             Loop();
+            CheckAtEnd();
         }
         catch (Exception error)
         {
@@ -357,7 +368,7 @@ internal sealed partial class Kernel
         }
 
         Now = time;
-        _limits.BeginInstant(this);
+        Limits.BeginInstant(this);
         return true;
     }
 
@@ -370,10 +381,18 @@ internal sealed partial class Kernel
             Fail(FailureKind.LeftSimulation, reason);
         else if (_caught is { } caught)
             Fail(FailureKind.Exception, caught);
-        else if (_limits.Exceeded(work.Owner, Events) is { } limit)
-            Fail(FailureKind.BusyLoop, limit);
+        else if (Limits.CountEvent(work.Owner) is { } loop)
+            Fail(FailureKind.BusyLoop, loop);
+        else if (!_isOver && Limits.ExceededTotal(Events) is { } total)
+            FailAtTotal(total);
         else if (node is not null)
             Checks.CheckInvariants(node);
+    }
+
+    private void FailAtTotal(string reason)
+    {
+        HasReachedTotal = true;
+        Fail(FailureKind.BusyLoop, reason);
     }
 
     private string Awaited() => WaitingFor is null ? "" : $" for {WaitingFor}";

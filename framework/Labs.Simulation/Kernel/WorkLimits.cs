@@ -3,24 +3,37 @@ namespace Labs.Simulation;
 /// <summary>Counts the events and steps of a run, and finds code that never lets it end.</summary>
 internal sealed class WorkLimits(WorldOptions options)
 {
-    private int _eventsThisInstant;
+    private long _stepsPerInstant = options.StepLimitPerInstant;
     private long _steps;
+
+    /// <summary>The number of events since virtual time has last moved.</summary>
+    public int EventsThisInstant { get; private set; }
 
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
     public void BeginInstant(Kernel kernel)
     {
-        _eventsThisInstant = 0;
-        _steps += options.StepLimitPerInstant - StepBudget.Left;
-        StepBudget.Grant(kernel, options.StepLimitPerInstant);
+        EventsThisInstant = 0;
+        _steps += _stepsPerInstant - StepBudget.Left;
+        StepBudget.Grant(kernel, _stepsPerInstant);
     }
 
-    /// <summary>Counts an event, and describes the limit that is now exceeded; null if there is none.</summary>
-    /// <param name="owner">The incarnation whose event it was; null for the world.</param>
-    /// <param name="events">The number of all events so far.</param>
-    public string? Exceeded(Incarnation? owner, long events)
+    /// <summary>Gives this instant and all later ones a multiple of their steps.</summary>
+    public void MultiplySteps(int factor)
     {
-        if (++_eventsThisInstant > options.EventLimitPerInstant)
-            return $"{owner?.Node.Address ?? "the world"} ran {_eventsThisInstant:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield";
+        StepBudget.Charge(_stepsPerInstant - (factor * _stepsPerInstant));
+        _stepsPerInstant *= factor;
+    }
+
+    /// <summary>Counts an event, and describes the loop that keeps virtual time from passing; null if there is none.</summary>
+    /// <param name="owner">The incarnation whose event it was; null for the world.</param>
+    public string? CountEvent(Incarnation? owner) => ++EventsThisInstant > options.EventLimitPerInstant
+        ? $"{owner?.Node.Address ?? "the world"} ran {EventsThisInstant:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield"
+        : null;
+
+    /// <summary>Describes the limit of the whole run that is exceeded; null if there is none.</summary>
+    /// <param name="events">The number of all events so far.</param>
+    public string? ExceededTotal(long events)
+    {
         if (events >= options.EventLimit)
             return $"the run reached its limit of {options.EventLimit:N0} events; look for messages or timers that repeat too often";
         return _steps > options.StepLimit

@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>The reason why a large trial has passed without reaching the checks at its end.</summary>
+/// <summary>The reason why a large trial has passed without reaching the end of its scenario.</summary>
+/// <remarks>Its history up to that moment was still checked.</remarks>
 public enum EarlyEnd
 {
     /// <summary>The trial did not end early.</summary>
@@ -12,9 +13,12 @@ public enum EarlyEnd
     /// <summary>It exceeded a budget of the handout.</summary>
     Budget,
 
-    /// <summary>It exceeded a limit of the simulation, such as the number of events at one instant.</summary>
+    /// <summary>It reached the simulation's total of events or steps.</summary>
     SimulationLimit,
 
     /// <summary>It would have been inconclusive, for example because its history is too long to check.</summary>
     Undecided,
+
+    /// <summary>It came near the host's limit of time or memory. Only this end depends on the machine.</summary>
+    HostLimit,
 }

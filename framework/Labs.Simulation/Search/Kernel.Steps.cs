@@ -14,6 +14,9 @@ internal sealed partial class Kernel
     /// <summary>The ticks that the steps of a large trial have added to its time limit.</summary>
     public long ExtraTime { get; set; }
 
+    /// <summary>Whether the host will soon end the run for its time or its memory.</summary>
+    public bool IsNearHostLimit => _options.IsNearHostLimit?.Invoke() == true;
+
     /// <summary>Whether the run reads probes.</summary>
     public bool Explains => _options.Explains;
 

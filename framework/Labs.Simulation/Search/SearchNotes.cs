@@ -15,7 +15,7 @@ public sealed record SearchNotes
     /// <summary>Whether a step has made the trial large, so that budgets don't apply to it.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>The reason why the large trial has passed without reaching the checks at its end.</summary>
+    /// <summary>The reason why the large trial has passed without reaching the end of its scenario.</summary>
     public EarlyEnd EarlyEnd { get; init; }
 
     /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>

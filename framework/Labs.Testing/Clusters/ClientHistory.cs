@@ -1,10 +1,11 @@
+using System.ComponentModel;
 using Labs.Checking;
 using Labs.Simulation;
 
 namespace Labs.Testing;
 
 /// <summary>The operations of all clients of a key/value service, with their results.</summary>
-/// <remarks>The suite records them, not the student's code.</remarks>
+/// <remarks>The suite records them, not the student's code. The history checks itself at any end of its trial.</remarks>
 /// <example>
 /// A client handle records each operation around the call of the student's clerk:
 /// <code>
@@ -13,22 +14,36 @@ namespace Labs.Testing;
 /// return history.End(operation, value);
 /// </code>
 /// </example>
-/// <param name="world">The world that the clients run in.</param>
-/// <param name="see">Returns the handout's section that explains a failure, given an anchor.</param>
-public class ClientHistory(World world, Func<string, string> see)
+public class ClientHistory
 {
     private const int PlacesMax = 20;
     private const int WaitingMax = 3;
 
     private readonly List<ClientOperation> _operations = [];
     private readonly Dictionary<NodeHandle, List<bool>> _lines = [];
+    private readonly World _world;
+    private readonly Func<string, string> _see;
+
+    // The model of the last check; null if an operation has returned since.
+    private SequentialModel? _checked;
 
     /// <summary>Creates a history whose failures name the lab's rules.</summary>
     /// <param name="world">The world that the clients run in.</param>
+    /// <param name="model">The behaviour of a single copy of the data. Pass <see langword="null"/> only if the service need not be
+    /// linearizable, and give your own check to <see cref="World.AtAnyEnd"/>.</param>
     /// <param name="ruleOf">Returns the rule for each of the history's checks: <c>wrong-answer</c>, <c>not-linearizable</c> and
     /// <c>no-answer</c>, and those that the lab names itself.</param>
+    public ClientHistory(World world, SequentialModel? model, Func<string, Rule> ruleOf)
+        : this(world, ruleOf) => CheckAtAnyEnd(model);
+
+    /// <summary>Creates a history without a model, as suites did before release 1.4.0. Only <see cref="Check"/> checks it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ClientHistory(World world, Func<string, Rule> ruleOf)
         : this(world, anchor => $"see {ruleOf(anchor).See}") => Rules = ruleOf;
+
+    /// <inheritdoc cref="ClientHistory(World, Func{string, Rule})"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ClientHistory(World world, Func<string, string> see) => (_world, _see) = (world, see);
 
     /// <summary>All operations, in the order of their calls.</summary>
     public IReadOnlyList<ClientOperation> Operations => _operations;
@@ -44,7 +59,7 @@ public class ClientHistory(World world, Func<string, string> see)
     /// <param name="key">The key.</param>
     /// <param name="value">The value that it puts or appends.</param>
     public ClientOperation Begin(NodeHandle client, OperationKind kind, string key, string? value = null) =>
-        Add(new ClientOperation(client, TakeLine(client), kind, key, world.NextMoment()) { Value = value });
+        Add(new ClientOperation(client, TakeLine(client), kind, key, _world.NextMoment()) { Value = value });
 
     /// <summary>Records that an operation has returned.</summary>
     /// <param name="operation">The operation.</param>
@@ -69,8 +84,14 @@ public class ClientHistory(World world, Func<string, string> see)
     /// <summary>Fails the run if the operations of all clients are not linearizable.</summary>
     /// <param name="model">The behaviour of a single copy of the data.</param>
     /// <exception cref="FailureException">The operations are not linearizable.</exception>
-    public void Check(SequentialModel model) => Expect.Linearizable(
-        world, model, _operations.Select(operation => operation.ToOperation()), seen => Describe(seen, "not-linearizable"), found: Note);
+    public void Check(SequentialModel model)
+    {
+        if (_checked is not null && _checked == model)
+            return;
+        _checked = model;
+        var operations = _operations.Select(operation => operation.ToOperation());
+        Expect.Linearizable(_world, model, operations, seen => Describe(seen, "not-linearizable"), found: Note);
+    }
 
     /// <summary>Whether the operations of all clients are linearizable.</summary>
     /// <param name="model">The behaviour of a single copy of the data.</param>
@@ -110,7 +131,7 @@ public class ClientHistory(World world, Func<string, string> see)
         ArgumentNullException.ThrowIfNull(about);
         foreach (var operation in about)
             NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
-        world.Fail(FailureKind.Safety, Describe(what, anchor));
+        _world.Fail(FailureKind.Safety, Describe(what, anchor));
         return Wrong(what, anchor);
     }
 
@@ -128,7 +149,7 @@ public class ClientHistory(World world, Func<string, string> see)
     }
 
     /// <summary>Returns the handout's section that explains a failure.</summary>
-    internal string See(string anchor) => see(anchor);
+    internal string See(string anchor) => _see(anchor);
 
     /// <summary>Returns the rule of a check; null if the suite has no rules.</summary>
     internal Rule? RuleOf(string anchor) => Rules?.Invoke(anchor);
@@ -136,31 +157,37 @@ public class ClientHistory(World world, Func<string, string> see)
     /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
     internal FailureException Wrong(string what, string anchor) => new(FailureKind.Safety, Describe(what, anchor));
 
-    private Violation Describe(string what, string anchor) => RuleOf(anchor)?.Describe(what) ?? Violation.Read($"{what}; {see(anchor)}");
+    private Violation Describe(string what, string anchor) => RuleOf(anchor)?.Describe(what) ?? Violation.Read($"{what}; {_see(anchor)}");
+
+    private protected void CheckAtAnyEnd(SequentialModel? model) => _world.AtAnyEnd(() =>
+    {
+        if (model is not null)
+            Check(model);
+    });
 
     private protected ClientOperation Add(ClientOperation operation)
     {
         _operations.Add(operation);
-        if (world.Tester.IsLogging)
+        if (_world.Tester.IsLogging)
             operation.Events = (Note(operation, EventKind.Invoke, $"{operation}"), 0);
         return operation;
     }
 
     private protected void End(ClientOperation operation)
     {
-        operation.Returned = world.NextMoment();
+        (operation.Returned, _checked) = (_world.NextMoment(), null);
         _lines[operation.Client][operation.Line] = false;
     }
 
     private protected void Note(ClientOperation operation, string result)
     {
         operation.ResultText = result;
-        if (world.Tester.IsLogging)
+        if (_world.Tester.IsLogging)
             operation.Events = (operation.Events.Began, Note(operation, EventKind.Return, $"{operation}, and is told {result}"));
     }
 
     private int Note(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
-        world.NoteOperation(TraceEvent.Of(world.Now, operation.Client.Node.Address, kind, text) with
+        _world.NoteOperation(TraceEvent.Of(_world.Now, operation.Client.Node.Address, kind, text) with
         {
             Type = operation.Key,
             Call = operation.Events.Began,
@@ -179,7 +206,7 @@ public class ClientHistory(World world, Func<string, string> see)
     // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.
     private void Note(Contradiction found)
     {
-        if (!world.Tester.IsLogging)
+        if (!_world.Tester.IsLogging)
             return;
         var known = new Dictionary<Operation, ClientOperation>();
         foreach (var operation in _operations)
@@ -193,7 +220,7 @@ public class ClientHistory(World world, Func<string, string> see)
 
     private protected void NoteFinding(ClientOperation operation, EventKind kind, string text, int place = 0)
     {
-        if (!world.Tester.IsLogging)
+        if (!_world.Tester.IsLogging)
             return;
         string result = operation.Returned is null ? "" : $", and is told {operation.ResultText}";
         Note(operation, kind, $"{text}: {operation}{result}", operation.Events.Ended, place);

@@ -5,15 +5,23 @@ namespace Labs.Testing;
 
 /// <summary>The operations of all clients of a key/value service with versions, with their results.</summary>
 /// <remarks>Each result is compared with what is already known. This finds the usual errors at once and explains them in words.
-/// <see cref="ClientHistory.Check"/> finds all others at the end.</remarks>
-/// <param name="world">The world that the clients run in.</param>
-/// <param name="see">Returns the handout's section that explains a failure, given an anchor.</param>
-public sealed class VersionedHistory(World world, Func<string, string> see) : ClientHistory(world, see)
+/// A check of linearizability finds all others, at any end of the trial.</remarks>
+public sealed class VersionedHistory : ClientHistory
 {
-    private readonly World _world = world;
+    private readonly World _world;
     private readonly Dictionary<string, KnownKey> _keys = [];
     private readonly List<string> _knownKeys = [];
     private readonly HashSet<ClientOperation> _duplicated = [];
+
+    /// <summary>Creates a history for a suite without rules.</summary>
+    /// <param name="world">The world that the clients run in.</param>
+    /// <param name="see">Returns the handout's section that explains a failure, given an anchor.</param>
+    public VersionedHistory(World world, Func<string, string> see)
+        : base(world, see)
+    {
+        _world = world;
+        CheckAtAnyEnd(SequentialModel.VersionedKv);
+    }
 
     /// <summary>Creates a history whose failures name the lab's rules.</summary>
     /// <param name="world">The world that the clients run in.</param>

@@ -73,7 +73,7 @@ internal sealed class SuiteSession
     {
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
-        var results = new TrialBatch(seeds, seed => TrialRunner.Run(scenario, _subject, seed)) { HangLimit = _settings.TimeLimit }.Run();
+        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed)) { HangLimit = _settings.TimeLimit }.Run();
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
             _remembered?.Update(_suite.Lab.Name, scenario.SeedName, SeedsOf(results, passed: false), SeedsOf(results, passed: true));
 
@@ -102,6 +102,13 @@ internal sealed class SuiteSession
         if (report.Picture is { } picture)
             TestContext.AddTestAttachment(Path.Combine(_place.Root!, picture), "The run as a picture");
         test.SetResult(isKnown ? ResultState.Ignored : ResultState.Failure, report.ToString(), StackTraceOf(report));
+    }
+
+    private TrialResult RunTrial(Scenario scenario, ulong seed)
+    {
+        var watch = Stopwatch.StartNew();
+        var options = new TrialOptions { IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit };
+        return TrialRunner.Run(scenario, _subject, seed, options);
     }
 
     // Editors jump to the frames of this text. Without an exception, the line at which a stall's clue was seen is all that is known.

@@ -20,6 +20,12 @@ public sealed record TrialOptions
     /// <summary>The number of events at which the trial fails as a busy loop; <see langword="null"/> for the limit of a grade.</summary>
     public long? EventLimit { get; init; }
 
+    /// <summary>Returns whether the host will soon end the trial for its time or its memory; <see langword="null"/> if it never
+    /// does.</summary>
+    /// <remarks>A large trial asks whenever virtual time has moved. If the answer is yes, the trial ends early, and its history is
+    /// checked.</remarks>
+    public Func<bool>? IsNearHostLimit { get; init; }
+
     /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
     public StopPoint? Stop { get; init; }
 }

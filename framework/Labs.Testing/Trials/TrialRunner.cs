@@ -48,6 +48,8 @@ public static class TrialRunner
             Schedule = options.Schedule,
             Stop = options.Stop,
             TimeLimit = TimeSpan.FromSeconds(scenario.LimitSeconds),
+            AdviceRules = scenario.AdviceRules,
+            IsNearHostLimit = options.IsNearHostLimit,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
         try

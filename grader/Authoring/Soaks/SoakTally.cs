@@ -17,6 +17,7 @@ internal sealed class SoakTally
     private (TimeSpan Time, ulong Seed) _slowest;
     private long _runs;
     private long _passed;
+    private bool _hasUncheckedHistory;
 
     /// <summary>Whether all trials have passed.</summary>
     public bool HavePassed => _passed == _runs;
@@ -27,6 +28,7 @@ internal sealed class SoakTally
         lock (_lock)
         {
             _runs++;
+            _hasUncheckedHistory |= result.Run.HasUncheckedHistory;
             if (time > _slowest.Time) _slowest = (time, result.Seed);
             if (result.Verdict == Verdict.Passed) _passed++;
             else _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
@@ -56,6 +58,8 @@ internal sealed class SoakTally
         {
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
+            if (_hasUncheckedHistory)
+                output.WriteLine("  WARNING: a wrong answer passes if a trial ends early; give ClientHistory a model, or give World.AtAnyEnd the check of your own history");
             foreach (var (rule, (trials, seed)) in _advice)
                 output.WriteLine($"  trials that passed, but broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
             // A soak has no time limit, but a grade reports a very slow trial as a hang.
@@ -74,7 +78,7 @@ internal sealed class SoakTally
     {
         EarlyEnd.Cap => "ended early at the cap on their work",
         EarlyEnd.Budget => "ended early at a budget",
-        EarlyEnd.SimulationLimit => "ended early at a limit of the simulation",
+        EarlyEnd.SimulationLimit => "ended early at a total of the simulation",
         EarlyEnd.Undecided => "passed only because they could not be decided",
         _ => "were checked to their end",
     };

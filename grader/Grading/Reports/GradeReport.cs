@@ -80,6 +80,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintEdits();
             PrintFailures(result, traced);
             foreach (string line in Advice.Lines(result, DemandOf, ReplayOf)) Print(line);
+            PrintEarlyEnds(result);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
         }
@@ -99,6 +100,16 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         foreach (string line in Edits) Print(line);
         if (Edits.Count > 0) Print("");
+    }
+
+    private void PrintEarlyEnds(LabResult result)
+    {
+        string[] counts =
+            [.. result.Tests.Where(test => test.EndedEarly > 0).Select(test => $"{test.EndedEarly:N0} of {test.Name.Replace('_', ' ')}")];
+        if (counts.Length == 0) return;
+        Print(
+            $"Trials that ended early: {string.Join(", ", counts)}. Such a trial was large, or broke a rule of advice. "
+            + "It passed, because its answers up to then were right.");
     }
 
     private void PrintMissing(SandboxFeatures missing)
@@ -229,6 +240,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         if (inconclusive > 0) failures += $", {inconclusive:N0} inconclusive";
         if (!_isMine && failed + inconclusive > 0 && result.Tests.All(test => test.Points == 0 || test.Passed == test.Trials))
             failures += " (only in optional parts, which cost no points)";
+        if (result.Tests.Sum(test => test.EndedEarly) is > 0 and int early) failures += $"; {Count(early, "trial")} ended early";
         string score = _isMine
             ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
             : $"{result.Score} of {result.MaxScore} points";

@@ -34,6 +34,12 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
         if (HostEnded.Is(graded)) return;
         output.WriteLine($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         if (graded.Run.TraceHash == traced.Run.TraceHash && graded.Verdict == traced.Verdict) return;
+        if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
+        {
+            output.WriteLine("The events above are from a second run. A large trial that is near its limit of time or memory ends at another event in each run.");
+            return;
+        }
+
         if (HostEnded.Is(traced))
         {
             output.WriteLine($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
@@ -83,7 +89,8 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     private static string Verdict(TrialResult result)
     {
         var (verdict, failure) = (result.Verdict, result.Run.Failure);
-        if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.";
+        string early = result.HasEndedEarly() ? " The trial ended early, and its answers up to then were right." : "";
+        if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.{early}";
         string reason = PlainText.Line(failure?.Reason ?? result.Run.Inconclusive ?? "");
         if (failure is null) return $"Inconclusive after {TraceText.Time(result.Run.VirtualTime)} of virtual time: {reason}";
         string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";

@@ -6,7 +6,8 @@ namespace Labs.Grader.Grading;
 /// <summary>A time limit for all trials of a submission together, so that a submission can't block a machine for hours with trials just
 /// below their own limit.</summary>
 /// <remarks>A normal trial costs its processor time, which doesn't depend on the machine's load. A trial that hangs costs its whole time
-/// limit, and one whose process dies the wall-clock time until then.</remarks>
+/// limit, and one whose process dies the wall-clock time until then. A large trial that the host did not have to end costs
+/// nothing.</remarks>
 /// <param name="total">The total time.</param>
 internal sealed class TimeBudget(TimeSpan total)
 {

@@ -16,6 +16,7 @@ internal sealed class TrialExecutor(WorkerJob job)
     /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialOrder order)
     {
+        var meter = order.TimeLimit is { } limit ? new HostMeter(limit) : null;
         if (order.Images is { } others) _subject = new(() => Subject.Load(others));
         if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
         Subject subject;
@@ -39,6 +40,7 @@ internal sealed class TrialExecutor(WorkerJob job)
                 Schedule = order.Schedule,
                 Servers = order.Servers,
                 EventLimit = order.EventLimit,
+                IsNearHostLimit = meter is null ? null : meter.IsNearLimit,
             };
             return new TrialReport(Result: TrialRunner.Run(scenario, subject, order.Seed, options));
         }

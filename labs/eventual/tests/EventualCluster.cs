@@ -75,7 +75,7 @@ public sealed class EventualCluster : Cluster<Server>
         var what = DescribePut(key, value);
         if (!ShouldInclude(server, what))
             return null;
-        var call = History.Begin(server, StoreHistory.SessionOf(server), key, $"{server} {what}");
+        var call = History.BeginPut(server, StoreHistory.SessionOf(server), key, value, $"{server} {what}");
         var put = server.Node.InvokeAsync((IEventualServer target) => new PutOnServer(target.Find(key), target.Put(key, value)));
         if (!await TryAsync(put))
         {

@@ -28,10 +28,11 @@ public sealed class SessionClient : NodeHandle
     public async Task<Answer> PutAsync(Server server, string key, string? value)
     {
         var what = $"{this} {EventualCluster.DescribePut(key, value)} on {server}";
-        var call = _cluster.History.Begin(this, Session, key, what);
+        var call = _cluster.History.BeginPut(this, Session, key, value, what);
         var answer = await AskAsync(what, session => session.PutAsync(server.Node.Address, key, value));
-        // A refused put certainly doesn't happen.
-        if (answer.Status != AnswerStatus.Behind)
+        if (answer.Status == AnswerStatus.Behind)
+            _cluster.History.Refuse(call);
+        else
             _cluster.History.AddPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
         return answer;
     }

@@ -4,19 +4,36 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>All gets and puts of a trial, with the results that the clients got.</summary>
 /// <remarks>Each server also has a session for the scenario's direct calls, and a new one after each restart.</remarks>
-/// <param name="world">The trial's world.</param>
-internal sealed class StoreHistory(World world)
+internal sealed class StoreHistory
 {
     private const int Restarted = 100;
+    private readonly World _world;
     private readonly List<Operation> _operations = [];
-    private int _leftOut;
+    private readonly List<(StoreCall Call, Operation Put)> _pendingPuts = [];
     private readonly Dictionary<long, string> _names = [];
     private readonly Dictionary<Operation, (StoreCall Call, int Ended)> _shown = new(ReferenceEqualityComparer.Instance);
+    private int _leftOut;
+    private bool _hasSessions;
+
+    public StoreHistory(World world)
+    {
+        _world = world;
+        _world.AtAnyEnd(() =>
+        {
+            if (_hasSessions)
+                Check(least: 0);
+            else
+                CheckKeys();
+        });
+    }
 
     /// <summary>All keys that were put.</summary>
     public IReadOnlyList<string> Keys => [.. Puts.Select(put => put.Key).Distinct()];
 
     private IEnumerable<Operation> Puts => _operations.Where(operation => !operation.IsRead);
+
+    // Another client may see a put before it returns.
+    private IEnumerable<Operation> WithPendingPuts => _operations.Concat(_pendingPuts.Select(pending => pending.Put));
 
     /// <summary>Returns the number of a server's session.</summary>
     public static long SessionOf(Server server) => server.Id + (Restarted * (server.Node.Incarnation - 1));
@@ -29,13 +46,25 @@ internal sealed class StoreHistory(World world)
     public StoreCall Begin(NodeHandle client, long session, string key, string what)
     {
         _names[session] = $"{client}";
-        var noted = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", what, key) : 0;
-        return new StoreCall(client, session, key, world.NextMoment(), noted);
+        _hasSessions |= client is SessionClient;
+        var noted = _world.Tester.IsLogging ? _world.NoteOperation(client.Node, "invoke", what, key) : 0;
+        return new StoreCall(client, session, key, _world.NextMoment(), noted);
     }
+
+    /// <summary>Records that a client is about to put a value. <see cref="AddPut"/> or <see cref="Refuse"/> ends the put.</summary>
+    public StoreCall BeginPut(NodeHandle client, long session, string key, string? value, string what)
+    {
+        var call = Begin(client, session, key, what);
+        _pendingPuts.Add((call, new(session, OperationKind.Put, key, call.At.Ticks, null) { Value = value }));
+        return call;
+    }
+
+    /// <summary>Records that a put certainly doesn't happen.</summary>
+    public void Refuse(StoreCall call) => _pendingPuts.RemoveAll(pending => pending.Call == call);
 
     /// <summary>Records a get that was answered.</summary>
     public void AddGet(StoreCall call, string? value, long stamp) =>
-        Add(call, new(call.Session, OperationKind.Get, call.Key, call.At.Ticks, world.NextMoment().Ticks)
+        Add(call, new(call.Session, OperationKind.Get, call.Key, call.At.Ticks, _world.NextMoment().Ticks)
         {
             Value = value,
             Version = stamp,
@@ -46,7 +75,7 @@ internal sealed class StoreHistory(World world)
     /// <param name="value">The value.</param>
     /// <param name="stamp">The put's stamp; <see langword="null"/> if it is unknown whether the put happened.</param>
     public void AddPut(StoreCall call, string? value, long? stamp) =>
-        Add(call, new(call.Session, OperationKind.Put, call.Key, call.At.Ticks, stamp is null ? null : world.NextMoment().Ticks)
+        Add(call, new(call.Session, OperationKind.Put, call.Key, call.At.Ticks, stamp is null ? null : _world.NextMoment().Ticks)
         {
             Value = value,
             Version = stamp ?? 0,
@@ -66,7 +95,7 @@ internal sealed class StoreHistory(World world)
     /// <param name="least">The minimum number of gets that could have shown a violation.</param>
     public void Check(int least)
     {
-        if (Check(_operations) + _leftOut is var gets && gets >= least)
+        if (Check([.. WithPendingPuts]) + _leftOut is var gets && gets >= least)
             return;
         string seen = $"only {gets} gets had a result that could show a broken guarantee, but this scenario leads to at least {least}";
         throw new FailureException(FailureKind.Liveness, Rules.CatchUp.Describe(seen)) { DependsOnEarlierFaults = true };
@@ -75,8 +104,9 @@ internal sealed class StoreHistory(World world)
     /// <summary>Checks the values and stamps of each key separately, because only part C demands an order between keys.</summary>
     public void CheckKeys()
     {
-        foreach (var key in Keys)
-            Check([.. _operations.Where(operation => operation.Key == key)]);
+        var byKey = WithPendingPuts.ToLookup(operation => operation.Key);
+        foreach (var key in Keys.Union(byKey.Select(operations => operations.Key)))
+            Check([.. byKey[key]]);
     }
 
     private int Check(IReadOnlyList<Operation> operations)
@@ -90,7 +120,7 @@ internal sealed class StoreHistory(World world)
                     Note(shown.Call, "conflict", anomaly.Summary, shown.Ended);
             }
 
-            throw RuleOf(anomaly.Guarantee).Fail(world, anomaly.InOneSentence(Time, NameOf));
+            throw RuleOf(anomaly.Guarantee).Fail(_world, anomaly.InOneSentence(Time, NameOf));
         }
 
         return result.Tested;
@@ -103,7 +133,8 @@ internal sealed class StoreHistory(World world)
     private void Add(StoreCall call, Operation operation)
     {
         _operations.Add(operation);
-        if (!world.Tester.IsLogging)
+        _pendingPuts.RemoveAll(pending => pending.Call == call);
+        if (!_world.Tester.IsLogging)
             return;
         var told = operation.IsUncertain
             ? "no answer" : $"{(operation.Value is { } value ? $"\"{value}\"" : "nothing")}, stamp {operation.Version}";
@@ -111,7 +142,7 @@ internal sealed class StoreHistory(World world)
     }
 
     private int Note(StoreCall call, string kind, string text, int cause = 0) =>
-        world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
+        _world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
 
     private static Rule RuleOf(SessionGuarantee guarantee) => guarantee switch
     {

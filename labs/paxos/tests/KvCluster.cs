@@ -11,7 +11,8 @@ public sealed class KvCluster : PaxosGroup
     public KvCluster(Trial trial)
         : base(trial, isSequence: true)
     {
-        History = new ClientHistory(World, check => check == "no-answer" ? Rules.Operation : Rules.Linearizable.WithHints(check));
+        History = new ClientHistory(
+            World, SequentialModel.Kv, check => check == "no-answer" ? Rules.Operation : Rules.Linearizable.WithHints(check));
         PatienceRule = Rules.Operation;
     }
 

@@ -16,7 +16,7 @@ public sealed partial class Service
         (Cluster, _subject, _observer, _mode) = (cluster, subject, observer, mode);
         _suffix = number == 0 ? "" : $"-{number}";
         cluster.PatienceRule = Rules.Operation;
-        History = new ClientHistory(World, RuleOf);
+        History = new ClientHistory(World, mode == ReplicationMode.Synchronous ? SequentialModel.Kv : null, RuleOf);
         ViewService = World.AddGroup($"view{_suffix}", 1, (node, _) => subject.Create<IViewService>(node))[0];
     }
 

@@ -29,6 +29,7 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.Allow(Harm.Crash | Harm.Cut | Harm.Lose | Harm.Jump, Clients);
             Faults.Allow(Harm.Pause | Harm.Cut | Harm.Jump, service.ViewService);
             _asynchronous = new AsynchronousWatch(service);
+            World.AtAnyEnd(_asynchronous.Check);
             Faults.Changed = (_, node, _) =>
             {
                 if (!IsClient(node))

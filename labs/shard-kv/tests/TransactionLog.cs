@@ -7,13 +7,20 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>The operations of clients on lists, with one or more keys at a time. Each key contains a list of numbers, as text.</summary>
 /// <remarks>No number is appended twice, so a list shows the order of its appends. <see cref="Check"/> compares the orders of all
 /// lists.</remarks>
-internal sealed class TransactionLog(ShardCluster cluster)
+internal sealed class TransactionLog
 {
+    private readonly ShardCluster _cluster;
     private readonly List<Transaction> _transactions = [];
     private readonly Dictionary<Client, (string Key, int Began, int Ended)> _lastOf = [];
     private readonly Dictionary<Transaction, (Client Client, string Key, int Began, int Ended)> _shown =
         new(ReferenceEqualityComparer.Instance);
     private long _values;
+
+    public TransactionLog(ShardCluster cluster)
+    {
+        _cluster = cluster;
+        _cluster.World.AtAnyEnd(Check);
+    }
 
     /// <summary>The number of successful transactions on several keys.</summary>
     public int Committed { get; private set; }
@@ -21,7 +28,7 @@ internal sealed class TransactionLog(ShardCluster cluster)
     /// <summary>Reads a single list.</summary>
     public async Task<ListRead> ReadAsync(Client client, string key)
     {
-        var called = cluster.World.NextMoment();
+        var called = _cluster.World.NextMoment();
         var reply = await RunAsync(client, $"reads \"{key}\"", key, client.LookAsync(key));
         var list = Parse(client, key, reply.Value);
         Add(client, [ListStep.Read(key, list)], called);
@@ -41,25 +48,18 @@ internal sealed class TransactionLog(ShardCluster cluster)
     public async Task AppendAsync(Client client, ListRead read)
     {
         var (key, list, version) = read;
-        var (called, value) = (cluster.World.NextMoment(), ++_values);
+        var (called, value) = (_cluster.World.NextMoment(), ++_values);
         ListStep[] steps = [ListStep.Append(key, value)];
         string text = string.Join(' ', [.. list, value]);
-        try
-        {
-            var coming = client.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, text, version));
-            var result = await RunAsync(client, $"appends {value} to \"{key}\"", key, coming);
-            if (result == PutResult.Ok)
-                Add(client, steps, called);
-            else if (result == PutResult.Maybe || cluster.HasDuplicates)
-                AddUnknown(client, steps, called);
-            if (result == PutResult.VersionMismatch)
-                await CheckRefusalAsync(client, key, version);
-        }
-        catch (NodeDownException)
-        {
-            AddUnknown(client, steps, called);
-            throw;
-        }
+        var unknown = AddUnknown(client, steps, called);
+        var coming = client.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, text, version));
+        var result = await RunAsync(client, $"appends {value} to \"{key}\"", key, coming);
+        if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
+            _transactions.Remove(unknown);
+        if (result == PutResult.Ok)
+            Add(client, steps, called);
+        if (result == PutResult.VersionMismatch)
+            await CheckRefusalAsync(client, key, version);
     }
 
     /// <summary>Reads lists, and then appends a number to some of them in one transaction, if no list has changed since.</summary>
@@ -79,18 +79,13 @@ internal sealed class TransactionLog(ShardCluster cluster)
             puts.Add(new Put(key, isAppended(key) ? string.Join(' ', [.. list, _values]) : null, version));
         }
 
-        var called = cluster.World.NextMoment();
+        var called = _cluster.World.NextMoment();
         string text = $"puts at one instant {string.Join(", ", puts)}";
-        try
-        {
-            if (!await RunAsync(client, text, reads[0].Key, client.PutAllAsync(puts)))
-                return false;
-        }
-        catch (NodeDownException)
-        {
-            AddUnknown(client, appends, called);
-            throw;
-        }
+        var unknown = AddUnknown(client, appends, called);
+        bool isDone = await RunAsync(client, text, reads[0].Key, client.PutAllAsync(puts));
+        _transactions.Remove(unknown);
+        if (!isDone)
+            return false;
 
         Committed++;
         Add(client, [.. reads.Select(read => ListStep.Read(read.Key, read.List)), .. appends], called);
@@ -105,12 +100,12 @@ internal sealed class TransactionLog(ShardCluster cluster)
         foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction.Return))
         {
             if (_shown.TryGetValue(transaction, out var shown))
-                cluster.World.NoteOperation(shown.Client.Node, "conflict", anomaly.Summary, shown.Key, shown.Began, shown.Ended);
+                _cluster.World.NoteOperation(shown.Client.Node, "conflict", anomaly.Summary, shown.Key, shown.Began, shown.Ended);
         }
 
         // No fault excuses this failure, so it is valid even in a shrunk run.
         var told = anomaly.Tell(transaction => $"client {transaction.Client}: ", time => TraceText.Time(TimeSpan.FromTicks(time)));
-        throw Rules.Serializable.Fail(cluster.World, anomaly.Summary, string.Join('\n', told));
+        throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', told));
     }
 
     // Versions only rise.
@@ -124,12 +119,12 @@ internal sealed class TransactionLog(ShardCluster cluster)
 
     private async Task<T> RunAsync<T>(Client client, string text, string key, Task<T> coming)
     {
-        var world = cluster.World;
+        var world = _cluster.World;
         int began = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", $"{client} {text}", key) : 0;
-        if (cluster.Patience is { } patience)
+        if (_cluster.Patience is { } patience)
         {
-            var rule = cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
-            await cluster.WithinAsync(rule, "the end of an operation", $"{client} {text}", coming);
+            var rule = _cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
+            await _cluster.WithinAsync(rule, "the end of an operation", $"{client} {text}", coming);
         }
 
         var told = await coming;
@@ -144,7 +139,7 @@ internal sealed class TransactionLog(ShardCluster cluster)
         foreach (string word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!long.TryParse(word, CultureInfo.InvariantCulture, out long value))
-                throw Rules.RightAnswer.Fail(cluster.World, $"{client} reads \"{text}\" in \"{key}\", which no client has put");
+                throw Rules.RightAnswer.Fail(_cluster.World, $"{client} reads \"{text}\" in \"{key}\", which no client has put");
             list.Add(value);
         }
 
@@ -153,11 +148,15 @@ internal sealed class TransactionLog(ShardCluster cluster)
 
     private void Add(Client client, IReadOnlyList<ListStep> steps, TimeSpan called)
     {
-        _transactions.Add(new Transaction(client.Id, steps, called.Ticks, cluster.World.NextMoment().Ticks));
+        _transactions.Add(new Transaction(client.Id, steps, called.Ticks, _cluster.World.NextMoment().Ticks));
         if (_lastOf.TryGetValue(client, out var last))
             _shown.Add(_transactions[^1], (client, last.Key, last.Began, last.Ended));
     }
 
-    private void AddUnknown(Client client, IReadOnlyList<ListStep> steps, TimeSpan called) =>
+    // A write may take effect from its call on. It stays unknown if its client crashes, or if the trial ends before it returns.
+    private Transaction AddUnknown(Client client, IReadOnlyList<ListStep> steps, TimeSpan called)
+    {
         _transactions.Add(new Transaction(client.Id, steps, called.Ticks, Return: null));
+        return _transactions[^1];
+    }
 }

@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// <summary>Makes some trials of a search large in one dimension, to find bugs that show only past a size or a time.</summary>
 /// <remarks>
 /// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
-/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends and
-/// passes at a cap on its counted work, and also if it exceeds a budget or a limit of the simulation, or if it would be
-/// inconclusive. <c>labs soak</c> counts these trials.</para>
+/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends early
+/// at a cap on its counted work, at a budget, at a total of the simulation, near the host's limit of time or memory, and if it would be
+/// inconclusive. It then passes, unless a check of <see cref="World.AtAnyEnd"/> fails. An endless loop always fails it.</para>
 /// </remarks>
 public sealed class SearchScale
 {

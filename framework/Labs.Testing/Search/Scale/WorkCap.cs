@@ -2,8 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Limits the work of a large trial. At the cap, the trial ends and passes.</summary>
-/// <remarks>Work is counted in events and bytes, so a trial ends at the same event on every machine, and under a debugger.</remarks>
+/// <summary>Limits the work of a large trial. At the cap, the trial ends, and passes if its history is right.</summary>
+/// <remarks>Work is counted in events and bytes, so a trial ends at the same event on every machine, and under a debugger. Only a trial
+/// that is so slow, or needs so much memory, that the host would fail it ends before that.</remarks>
 internal sealed class WorkCap(World world)
 {
     private const long Cap = 250_000;
@@ -17,11 +18,18 @@ internal sealed class WorkCap(World world)
     // Encoding this many bytes costs about as much as an event.
     private const int BytesPerEvent = 200;
 
+    // An instant with more events may be a loop that never lets time pass. The cap waits for its end, so that the loop is found.
+    private const int UsualEventsOfInstant = 20;
+
+    // One turn may rightly work through all keys or letters, even several times.
+    private const int StepsFactor = 10;
+
     private const long LongerThanAnyStep = 1_000_000 * TimeSpan.TicksPerSecond;
 
     private readonly Dictionary<SimulatedNode, long> _saves = [];
     private readonly Dictionary<SimulatedNode, long> _snapshotSizes = [];
     private long _savedBytes;
+    private long _instant;
     private bool _isOn;
 
     /// <summary>Whether a step may go on enlarging the trial.</summary>
@@ -38,6 +46,7 @@ internal sealed class WorkCap(World world)
         world.Search = (world.Search ?? new()) with { IsLarge = true };
         foreach (var node in world.Nodes)
             _saves[node] = node.Saves;
+        world.Kernel.Limits.MultiplySteps(StepsFactor);
         world.AddInvariant(Check);
     }
 
@@ -61,10 +70,20 @@ internal sealed class WorkCap(World world)
         // A snapshot that grows with each repetition can cost more than all messages.
         if (node.SnapshotSize != _snapshotSizes.GetValueOrDefault(node))
             _savedBytes += _snapshotSizes[node] = node.SnapshotSize;
-        if (Work <= Cap)
+        var kernel = world.Kernel;
+        if (Work > Cap && kernel.Limits.EventsThisInstant <= UsualEventsOfInstant)
+            End(EarlyEnd.Cap, "it has done as much work as a large trial may");
+        else if (kernel.Now > _instant && kernel.IsNearHostLimit)
+            End(EarlyEnd.HostLimit, "it is large, and has come near its limit of processor time or memory");
+        _instant = kernel.Now;
+    }
+
+    private void End(EarlyEnd end, string reason)
+    {
+        if (world.Kernel.IsOver)
             return;
-        world.Tell("the trial ends here without a failure, because it has done as much work as a large trial may");
-        world.Search = world.Search! with { EarlyEnd = EarlyEnd.Cap };
+        world.Tell($"the trial ends here, because {reason}");
+        world.Search = world.Search! with { EarlyEnd = end };
         world.Kernel.End();
     }
 }

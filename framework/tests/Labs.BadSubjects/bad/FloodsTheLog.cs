@@ -7,7 +7,8 @@ public sealed class Toy(INode node, IToyHost host) : ToyServer(node, host)
 {
     protected override HelloReply OnHello(Hello hello)
     {
-        while (true)
-            Node.Log($"greeted by {hello.From}, and logging it forever");
+        for (int line = 0; line < 200_000; line++)
+            Node.Log($"greeted by {hello.From}, and logging it again");
+        return base.OnHello(hello);
     }
 }

@@ -4,13 +4,24 @@ using Claim = Labs.ShardKvLab.Tests.KeyOperation.Claim;
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Does the gets, puts and transactions of a search, and checks that one order explains their results.</summary>
-/// <param name="cluster">The cluster.</param>
-/// <param name="hasTransactions">Whether there can be transactions. If not, the cluster's history also checks each result at once.</param>
-internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
+internal sealed class KeyHistory
 {
-    private readonly World _world = cluster.World;
+    private readonly ShardCluster _cluster;
+    private readonly World _world;
+    private readonly bool _hasTransactions;
     private readonly List<KeyOperation> _operations = [];
     private readonly Dictionary<string, long> _versions = [];
+    private bool _isChecked;
+
+    /// <summary>Creates an empty history.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="hasTransactions">Whether there can be transactions. If not, the cluster's history also checks each result at
+    /// once.</param>
+    public KeyHistory(ShardCluster cluster, bool hasTransactions)
+    {
+        (_cluster, _world, _hasTransactions) = (cluster, cluster.World, hasTransactions);
+        _world.AtAnyEnd(Check);
+    }
 
     /// <summary>All operations, in the order of their calls.</summary>
     public IReadOnlyList<KeyOperation> Operations => _operations;
@@ -21,7 +32,7 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
     public async Task GetAsync(Client client, string key)
     {
         var get = Begin(client, [new(key, null, 0)], $"gets {Quote(key)}", null);
-        var reply = await (hasTransactions ? client.LookAsync(key) : client.GetAsync(key));
+        var reply = await (_hasTransactions ? client.LookAsync(key) : client.GetAsync(key));
         if (reply is not { Value: not null } || reply.Status == GetStatus.Ok != reply.Version > 0)
             throw Rules.RightAnswer.Fail(_world, $"{get.Text} and is told {reply?.ToString() ?? "null"}, which no key can have");
         get.Puts = [new(key, reply.Value, reply.Version)];
@@ -34,7 +45,7 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
         var asked = Resolve(planned) with { Value = planned.Value ?? "" };
         var (key, value, version) = asked;
         var put = Begin(client, [asked], $"puts {Write(asked)}", Claim.Either);
-        var result = await (hasTransactions
+        var result = await (_hasTransactions
             ? client.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value!, version))
             : client.PutAsync(key, value!, version));
         // The reply to a copy of a request can report the version that the request itself has made.
@@ -63,16 +74,19 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
     /// <summary>Fails the run if no order of the operations explains their results.</summary>
     public void Check()
     {
-        if (!hasTransactions)
-            cluster.History.Check(SequentialModel.VersionedKv);
+        if (!_hasTransactions)
+            _cluster.History.Check(SequentialModel.VersionedKv);
+        if (_isChecked)
+            return;
+        _isChecked = true;
         if (KeyOrder.Of(_operations) is not { Blocked: { } blocked } order)
             return;
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {Describe(order.Keys.GetValueOrDefault(put.Key))}");
         bool isGivenUp = blocked is { IsTransaction: true, Claims: Claim.Refused };
         string reason = $"no order of the operations explains that {blocked}: in the longest order that works, {string.Join(", ", keys)}"
             + $"{(isGivenUp ? ", and no other client was in the way" : "")}";
-        var rule = isGivenUp ? Rules.AllOrNothing : hasTransactions ? Rules.Serializable : Rules.OneCopy;
-        if (hasTransactions)
+        var rule = isGivenUp ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
+        if (_hasTransactions)
             _world.NoteOperation(blocked.Client.Node, "conflict", reason, blocked.Puts[0].Key, blocked.Events.Began, blocked.Events.Ended);
         var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
         _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
@@ -101,18 +115,19 @@ internal sealed class KeyHistory(ShardCluster cluster, bool hasTransactions)
             IsTransaction = isTransaction,
         };
         _operations.Add(operation);
-        if (hasTransactions && _world.Tester.IsLogging)
+        if (_hasTransactions && _world.Tester.IsLogging)
             operation.Events = (_world.NoteOperation(client.Node, "invoke", operation.Text, puts[0].Key), 0);
         return operation;
     }
 
     private void End(KeyOperation operation, Claim? claims, string result)
     {
+        _isChecked = false;
         (operation.Returned, operation.Claims, operation.Text) = (_world.NextMoment(), claims, $"{operation.Text}, and is told {result}");
         foreach (var put in operation.Puts.Where(put => claims == Claim.Executed && put.Value is not null))
             Learn(put.Key, put.Version + 1);
         int began = operation.Events.Began;
-        if (hasTransactions && _world.Tester.IsLogging)
+        if (_hasTransactions && _world.Tester.IsLogging)
             operation.Events = (began, _world.NoteOperation(operation.Client.Node, "return", operation.Text, operation.Puts[0].Key, began));
     }
 }

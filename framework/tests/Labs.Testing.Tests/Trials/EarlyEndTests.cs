@@ -1,0 +1,212 @@
+using Labs.Simulation;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.Trials;
+
+/// <summary>Crosses each way in which a trial can stop with each kind of bug.</summary>
+public sealed class EarlyEndTests
+{
+    private const string Server = """
+        using System;
+        using System.Threading.Tasks;
+        using Labs.Framework;
+        using Labs.Toy;
+
+        public sealed class Toy(INode node) : IToy
+        {
+            public string Ask(string bug)
+            {
+                while (bug == "a loop that logs") node.Log("again");
+                if (bug == "a loop that yields") node.Start(async () => { while (true) await Task.Yield(); });
+                if (bug == "an exception") throw new InvalidOperationException();
+                if (bug == "a long turn") for (int step = 0; step < 60_000_000; step++) { }
+                return bug == "an endless recursion" ? Ask(bug) + "!" : "";
+            }
+        }
+        """;
+
+    // The suite never checks a history itself.
+    private const string Source = """
+        using System;
+        using System.Threading.Tasks;
+        using Labs.Checking;
+        using Labs.Framework;
+        using Labs.Simulation;
+        using Labs.Testing;
+        using Labs.Toy;
+
+        static class Rules
+        {
+            const string Path = "/course/labs/toy/tests/Rules.cs";
+            public static readonly Rule Right = Rule.Safety("right", "A", "Answers are right.", path: Path);
+            public static readonly Rule Soon = Rule.Progress("soon", "A", "Answers come.", path: Path);
+            public static readonly Rule Neat = Rule.Safety("neat", "A", "State is neat.", path: Path) with { IsAdvice = true };
+            public static readonly AmountRule Calls = Rule.AtMost("calls", "A", "At most {}.", 10, path: Path);
+        }
+
+        public sealed class Bare(Trial trial) : Cluster(trial)
+        {
+            public object Create(INode node) => Subject.Create<IToy>(node);
+        }
+
+        public sealed record Large(byte[] Bytes);
+
+        sealed class Client(SimulatedNode node) : NodeHandle(node, "client");
+
+        sealed class Stopping : PlanSearch
+        {
+            readonly SimulatedNode _server;
+            readonly SimulatedNode _busy;
+
+            public Stopping(Bare cluster) : base(cluster)
+            {
+                _server = World.AddGroup("server", 1, (node, _) => cluster.Create(node))[0];
+                _busy = World.AddGroup("busy", 1, (node, _) => node)[0];
+                Steps.Define("grow", () => Scale.Grow(1));
+                Steps.Define("show {}", StepWord.Text, Show);
+                Steps.Define("stop at {}", StepWord.Text, Stop);
+                Steps.Define("do a third of the work", () => Work(node => node.Persister.Save(new Large(new byte[17_000_000])), TimeSpan.Zero));
+            }
+
+            protected override void Draw() { }
+
+            protected override Task FinishAsync() => Task.CompletedTask;
+
+            void Show(string bug)
+            {
+                var (client, plain) = (new Client(_server), new ClientHistory(World, SequentialModel.Kv, _ => Rules.Right));
+                plain.Begin(client, OperationKind.Put, "k", "pending");
+                plain.End(plain.Begin(client, OperationKind.Get, "k"), bug == "a wrong get" ? "invented" : "pending");
+                var versioned = new VersionedHistory(World, _ => Rules.Right);
+                var result = bug == "a wrong refusal" ? OperationResult.Version : OperationResult.Ok;
+                versioned.EndPut(versioned.BeginPut(client, "k", "a", 0), OperationResult.Ok, "");
+                versioned.EndPut(versioned.BeginPut(client, "k", "b", 1), result, "");
+                World.AtAnyEnd(() => Rules.Right.Check(bug != "a wrong answer in the lab's own history", "it is wrong"));
+                _server.InvokeAsync((IToy toy) => toy.Ask(bug));
+                Time.WaitUntil(TimeSpan.Zero, () => false);
+            }
+
+            void Stop(string stop)
+            {
+                Rules.Calls.Check(World, stop == "a budget" ? 11 : 0, "calls");
+                Rules.Neat.Check(stop != "advice", "it is untidy");
+                Rules.Soon.Check(stop != "a timeout", "it is late");
+                if (stop == "an inconclusive check") throw new InconclusiveException("who knows");
+                if (stop == "the cap") Work(node => node.Every(1.Milliseconds(), () => node.Persister.Save(new Large(new byte[999_999]))), 1.Seconds());
+                if (stop == "the limit of log lines") Work(node => { for (int line = 0; line <= 100_000; line++) node.Log("a"); }, 1.Seconds());
+                if (stop is "the total of events" or "the host's limit") Work(node => node.Every(1.Milliseconds(), () => { }), 2.Seconds());
+                if (stop == "advice, with too long a history")
+                {
+                    World.AtAnyEnd(() => throw new InconclusiveException("too long"));
+                    throw Rules.Neat.Broken("it is untidy");
+                }
+            }
+
+            void Work(Action<INode> work, TimeSpan time)
+            {
+                _busy.InvokeAsync(work);
+                Time.WaitUntil(time, () => false);
+            }
+        }
+
+        public class S
+        {
+            [Scenario(Part = "A")] public Task Search_it(Bare cluster) => new Stopping(cluster).RunAsync();
+
+            [Scenario(Part = "A")]
+            public async Task Forgotten(Bare cluster) => cluster.World.NextMoment();
+        }
+        """;
+
+    private static readonly Suite Suite = Submissions.LoadSuite(Source, ["Search_it", "Forgotten"]);
+    private static readonly Subject Toy = Submissions.Load(Submissions.Compile(Server));
+
+    // Each stop has the outcome that a correct solution gets.
+    private static readonly Ending[] Stops =
+    [
+        new("the end", IsLarge: false, "passed"),
+        new("the end", IsLarge: true, "passed"),
+        new("a timeout", IsLarge: false, "Liveness"),
+        new("a timeout", IsLarge: true, "Liveness"),
+        new("a budget", IsLarge: false, "Budget"),
+        new("a budget", IsLarge: true, "ended early: Budget"),
+        new("the limit of log lines", IsLarge: true, "ended early: Budget"),
+        new("advice", IsLarge: false, "ended early: neat"),
+        new("advice, with too long a history", IsLarge: false, "inconclusive"),
+        new("advice, with too long a history", IsLarge: true, "ended early: Undecided"),
+        new("an inconclusive check", IsLarge: false, "inconclusive"),
+        new("an inconclusive check", IsLarge: true, "ended early: Undecided"),
+        new("the total of events", IsLarge: false, "BusyLoop"),
+        new("the total of events", IsLarge: true, "ended early: SimulationLimit"),
+        new("the cap", IsLarge: true, "ended early: Cap"),
+        new("the host's limit", IsLarge: false, "passed"),
+        new("the host's limit", IsLarge: true, "ended early: HostLimit"),
+    ];
+
+    private static readonly Bug[] Bugs =
+    [
+        new("no bug", null),
+        new("a wrong get", FailureKind.Safety),
+        new("a wrong refusal", FailureKind.Safety),
+        new("a wrong answer in the lab's own history", FailureKind.Safety),
+        new("a loop that logs", FailureKind.BusyLoop),
+        new("a loop that yields", FailureKind.BusyLoop),
+        new("an endless recursion", FailureKind.BusyLoop),
+        new("an exception", FailureKind.Exception),
+    ];
+
+    [Test]
+    [Category("Thorough")]
+    public void A_bug_fails_a_trial_however_it_stops([ValueSource(nameof(Stops))] Ending stop, [ValueSource(nameof(Bugs))] Bug bug) =>
+        Assert.That(Outcome(stop, bug.Name), Is.EqualTo(bug.Kind?.ToString() ?? stop.Outcome));
+
+    [TestCase(false, "BusyLoop")]
+    [TestCase(true, "passed")]
+    public void A_large_trial_allows_more_steps_at_one_instant(bool isLarge, string expected) =>
+        Assert.That(Outcome(new Ending("the end", isLarge, ""), "a long turn"), Is.EqualTo(expected));
+
+    [Test]
+    public void A_history_without_a_check_is_noticed()
+    {
+        Assert.That(TrialRunner.Run(Suite.Find("Forgotten")!, Toy, seed: 1).Run.HasUncheckedHistory, Is.True);
+        Assert.That(Run(new Ending("the end", IsLarge: false, ""), "no bug").Run.HasUncheckedHistory, Is.False);
+    }
+
+    private static string Outcome(Ending stop, string bug) => Run(stop, bug) switch
+    {
+        { Run.Failure: { } failure } => $"{failure.Kind}",
+        { Verdict: Verdict.Inconclusive } => "inconclusive",
+        var passed when !passed.HasEndedEarly() => "passed",
+        { Run.Search.EarlyEnd: not EarlyEnd.None and var end } => $"ended early: {end}",
+        var advised => $"ended early: {advised.Run.Advice?.Rule}",
+    };
+
+    // A loop passes the cap, the host's limit and the limit of log lines while it runs.
+    private static TrialResult Run(Ending stop, string bug)
+    {
+        string[] steps =
+        [
+            stop.IsLarge ? "grow" : "wait 0 ms",
+            stop.Name == "the cap" ? "do a third of the work" : "wait 0 ms",
+            $"show \"{bug}\"",
+            $"stop at \"{stop.Name}\"",
+        ];
+        var options = new TrialOptions
+        {
+            Schedule = Searching.CounterSearch.Plan(steps),
+            EventLimit = stop.Name != "the total of events" ? null : bug == "a loop that yields" ? 205_000 : 1000,
+            IsNearHostLimit = () => stop.Name == "the host's limit",
+        };
+        return TrialRunner.Run(Suite.Find("Search_it")!, Toy, seed: 1, options);
+    }
+
+    public sealed record Ending(string Name, bool IsLarge, string Outcome)
+    {
+        public override string ToString() => $"{Name} in a {(IsLarge ? "large" : "usual")} trial";
+    }
+
+    public sealed record Bug(string Name, FailureKind? Kind)
+    {
+        public override string ToString() => Name;
+    }
+}
