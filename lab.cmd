@@ -1,12 +1,20 @@
 @echo off
 rem Runs the labs command: .\lab grade raft. Builds the grader first if its sources have changed.
+rem No exit stands in parentheses, because PowerShell could then get the status 0.
 setlocal
 set "grader=%~dp0grader\bin\Release\net10.0\labs.dll"
-where dotnet > nul 2>&1 || (echo lab: dotnet is not installed, or not in PATH. Install the .NET SDK 10: https://dotnet.microsoft.com/download/dotnet/10.0& exit /b 3) 1>&2
-dotnet "%grader%" is-built > nul 2>&1 || (
-  echo Building the grader. The first time takes a minute or two.
-  pushd "%~dp0"
-  dotnet build grader -c Release -v q --nologo -clp:NoSummary || (popd & exit /b 3)
-  popd
-) 1>&2
+set "labs_get=Install the .NET SDK 10, which can stand beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
+set "labs_error="
+where dotnet > nul 2>&1 || set "labs_error=dotnet is not installed, or not in PATH. %labs_get%"
+if not defined labs_error (
+  dotnet "%grader%" is-built > nul 2>&1 || (
+    echo Building the grader. The first time takes a minute or two.
+    pushd "%~dp0"
+    dotnet build grader -c Release -v q --nologo -clp:NoSummary || set "labs_error=the grader could not be built; the errors are above."
+    dotnet --version > nul 2>&1 || set "labs_error=this machine has no SDK of .NET 10. %labs_get%"
+    popd
+  ) 1>&2
+)
+if defined labs_error echo lab: %labs_error% 1>&2
+if defined labs_error exit /b 3
 dotnet "%grader%" %* & call exit /b %%errorlevel%%

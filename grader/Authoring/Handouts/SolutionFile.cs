@@ -19,7 +19,7 @@ internal static class SolutionFile
         string[] lines =
         [
             "Microsoft Visual Studio Solution File, Format Version 12.00",
-            "# Visual Studio Version 17",
+            "# Visual Studio Version 18",
             .. projects.Select(LabOf).Distinct().Select(lab => Entry(FolderKind, lab, lab)),
             .. projects.Select(path => Entry(ProjectKind, Path.GetFileNameWithoutExtension(path), path)),
             "Global",

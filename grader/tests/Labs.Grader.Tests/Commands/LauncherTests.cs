@@ -35,6 +35,17 @@ public sealed class LauncherTests
         Assert.That(output, Is.EqualTo($"<{Root}/{Program}><grade><raft><--submission><my answers/*>\n"));
     }
 
+    [TestCase("lab.cmd")]
+    [TestCase("grader/Authoring/Packages/course/lab.cmd")]
+    public void No_launcher_for_Windows_exits_inside_a_block_because_PowerShell_would_get_status_0(string path)
+    {
+        string[] lines = File.ReadAllLines(Path.Combine(Labs.Testing.Repository.RootAbove(AppContext.BaseDirectory)!, path));
+
+        Assert.That(
+            lines.SkipLast(1).Where(line => line.Contains("exit /b", StringComparison.Ordinal)),
+            Is.Not.Empty.And.All.EqualTo("if defined labs_error exit /b 3"));
+    }
+
     [Test]
     public void The_launcher_builds_the_grader_first_if_a_source_has_changed()
     {
