@@ -8,10 +8,11 @@ using Labs.Grader.Terminal;
 ConsoleEncoding.Set();
 return args switch
 {
-    [WorkerProcess.Verb, var orders, var reports] => Worker.Run(orders, reports),
-    [Compiler.Verb, var orders, var reports] => CompilerSide.Run(orders, reports),
+    [WorkerProcess.Verb, var orders, var reports] => ChildSide.Run(orders, reports, WorkerJson.Default, Worker.Run),
+    [Compiler.Verb, var orders, var reports] => ChildSide.Run(orders, reports, CompilerJson.Default, CompilerSide.Run),
+    [UnpackerSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, UnpackerJson.Default, UnpackerSide.Run),
     [CompilerServer.Verb, var socket] => CompilerServer.Run(socket),
-    [NodeSide.Verb, var orders, var reports] => NodeSide.Run(orders, reports),
+    [NodeSide.Verb, var orders, var reports] => ChildSide.Run(orders, reports, NodeJson.Default, NodeSide.Run),
     [SourceList.Verb] => SourceList.Run(),
     _ => RunCommand(args),
 };

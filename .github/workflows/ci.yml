@@ -37,7 +37,7 @@ jobs:
           global-json-file: global.json
       - name: Repeat trials that were graded on Linux
         run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.2.0/result.json --submission grader/tests/releases/hasty
-      - run: ${{ matrix.lab }} run kv-raft --submission solutions-private --duration 20s --faults "kill,pause,cut"
+      - run: ${{ matrix.lab }} run kv-raft --submission solutions-private --servers 5 --duration 20s --faults "kill,pause,cut"
       - run: ${{ matrix.lab }} run map-reduce --submission solutions-private --input grader/reference
       - run: dotnet test labs/kv-server/tests -e LABS_TRIALS=1
       - run: dotnet test framework/tests/Labs.Runtime.Tests

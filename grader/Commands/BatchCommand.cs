@@ -96,6 +96,8 @@ internal sealed partial class BatchCommand(CommandContext context)
         ParseResult parsed, BatchRequest request, ResultsFolder results, ClassFiles files, BatchReport report,
             Action<IReadOnlyList<GradedSubmission>> ask)
     {
+        if (OperatingSystem.IsLinux() && !ProcessSandbox.Probe().HasFlag(SandboxFeatures.Reads))
+            report.Print("This system lacks the part 'reads' of the sandbox, so only the rules for code keep submissions from reading your files.");
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)

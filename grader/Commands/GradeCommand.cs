@@ -127,7 +127,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         var submission = Load(parsed, suite, choice, compiler, reason =>
             Refusal.Result(suite, scenarios, choice.Name, baseSeed, reason) with
             {
-                SubmissionHash = compiler.HashOf(choice, suite.Suite.Lab.Name, Context.Cancel),
+                SubmissionHash = SubmissionCheck.HashOf(choice, suite.Suite.Lab),
                 Shard = shard?.ToString(),
                 ShardOf = all,
             });

@@ -99,6 +99,7 @@ internal sealed partial class RunCommand(CommandContext context)
         ulong seed = parsed.GetValue(_seed) ?? 1;
         var result = new RealRun(deployment, service).Run(scenario, seed, Context.Cancel);
         Context.Cancel.ThrowIfCancellationRequested();
+        service.CheckMachine();
         var (word, status) = result.Verdict switch
         {
             Verdict.Passed => ("OK", ExitStatus.Passed),

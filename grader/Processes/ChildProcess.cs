@@ -12,9 +12,13 @@ namespace Labs.Grader.Processes;
 internal sealed class ChildProcess<TReport> : IDisposable
     where TReport : class
 {
+    // A start takes less than a second.
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(5);
+
     private readonly AnonymousPipeServerStream _orders;
     private readonly AnonymousPipeServerStream _reports;
     private readonly BlockingCollection<TReport> _received = [];
+    private readonly TaskCompletionSource<bool> _start = new();
     private readonly FrameStream _outgoing;
     private readonly Process _process;
     private readonly ProcessOutput _output;
@@ -22,6 +26,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <summary>Starts a child process.</summary>
     /// <param name="kind">The kind of process.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
+    /// <exception cref="GraderException">The system refuses to start it.</exception>
     public ChildProcess(ChildKind kind, long memory)
     {
         (_process, _orders, _reports) = ChildStart.Start(kind, memory);
@@ -31,6 +36,9 @@ internal sealed class ChildProcess<TReport> : IDisposable
         new Thread(() => Receive(new FrameStream(_reports, key, kind.Json))) { IsBackground = true, Name = "worker reports" }.Start();
         Try(() => _orders.Write(key));
     }
+
+    /// <summary>Whether the process has reported that it runs in its sandbox, and waits for orders.</summary>
+    public bool HasStarted => _start.Task is { IsCompleted: true, Result: true };
 
     /// <summary>Whether the process has closed its pipe, so that no more reports will come.</summary>
     public bool HasClosed => _received.IsCompleted;
@@ -78,6 +86,14 @@ internal sealed class ChildProcess<TReport> : IDisposable
         }
     }
 
+    /// <summary>Waits until the process has started or died, so that its start counts towards no limit of a submission.</summary>
+    /// <exception cref="GraderException">The process hangs.</exception>
+    public void AwaitStart(CancellationToken cancel)
+    {
+        if (!_start.Task.Wait(StartTimeMax, cancel))
+            throw new GraderException($"a process of the grader has not started after {StartTimeMax.TotalMinutes} minutes; the machine may be overloaded\n{Output}".Trim());
+    }
+
     /// <summary>Sends a message.</summary>
     /// <remarks>If the process has died, the next wait for a report notices it.</remarks>
     public void Send<T>(T message) => Try(() => _outgoing.Write(message));
@@ -99,15 +115,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     {
         // A process that ends itself closes its pipe first. Its exit status explains more than that of a kill.
         if (_received.IsCompleted && _process.WaitForExit(TimeSpan.FromSeconds(10))) return _process.ExitCode;
-        try
-        {
-            _process.Kill(entireProcessTree: true);
-        }
-        catch (InvalidOperationException)
-        {
-            return _process.ExitCode;
-        }
-
+        if (!_process.HasExited) ProcessSignal.Kill(_process);
         _process.WaitForExit();
         return _process.ExitCode;
     }
@@ -117,7 +125,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     {
         int status = Kill();
         _output.WaitForEnd();
-        return new ChildDeath(status, Output);
+        return new ChildDeath(status, Output) { HasStarted = HasStarted };
     }
 
     /// <inheritdoc/>
@@ -144,6 +152,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     {
         try
         {
+            _start.SetResult(_reports.ReadByte() == ChildSide.Started);
             while (incoming.Read<TReport>() is { } report)
                 _received.Add(report);
         }
@@ -154,6 +163,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
         finally
         {
             _received.CompleteAdding();
+            _start.TrySetResult(false);
         }
     }
 }

@@ -1,12 +1,17 @@
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json.Serialization;
+using Labs.Reporting;
 
 namespace Labs.Grader.Processes;
 
 /// <summary>The pipes of a child process, as seen by the child.</summary>
 internal sealed class ChildSide : IDisposable
 {
+    /// <summary>The first byte that a child sends, to report its start.</summary>
+    public const byte Started = 1;
+
     private const int ReserveBytes = 16 * 1024 * 1024;
 
     // Released when memory runs out, so that the process can still exit with the right status.
@@ -16,12 +21,9 @@ internal sealed class ChildSide : IDisposable
     private readonly AnonymousPipeClientStream _output;
     private readonly PosixSignalRegistration _interrupt;
 
-    /// <summary>Opens both pipes.</summary>
-    /// <param name="orders">The handle of the pipe for orders.</param>
-    /// <param name="reports">The handle of the pipe for reports.</param>
-    /// <param name="json">The JSON types of the messages.</param>
-    public ChildSide(string orders, string reports, JsonSerializerContext json)
+    private ChildSide(string orders, string reports, JsonSerializerContext json)
     {
+        Sandbox = ProcessSandbox.Enter();
         // Ctrl-C reaches all processes of the terminal, but the grader decides when its children end.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         AppDomain.CurrentDomain.FirstChanceException += (_, raised) => EndWithoutMemory(raised.Exception);
@@ -31,6 +33,7 @@ internal sealed class ChildSide : IDisposable
         _input.ReadExactly(key);
         Incoming = new FrameStream(_input, key, json);
         Outgoing = new FrameStream(_output, key, json);
+        _output.WriteByte(Started);
     }
 
     /// <summary>The pipe with the grader's orders.</summary>
@@ -38,6 +41,29 @@ internal sealed class ChildSide : IDisposable
 
     /// <summary>The pipe for reports to the grader.</summary>
     public FrameStream Outgoing { get; }
+
+    /// <summary>The active parts of this process's sandbox.</summary>
+    public SandboxFeatures Sandbox { get; }
+
+    /// <summary>Enters the sandbox, opens both pipes, reports the start, and does the work of a child process.</summary>
+    /// <param name="orders">The handle of the pipe for orders.</param>
+    /// <param name="reports">The handle of the pipe for reports.</param>
+    /// <param name="json">The JSON types of the messages.</param>
+    /// <param name="work">The work, which returns the exit status.</param>
+    public static int Run(string orders, string reports, JsonSerializerContext json, Func<ChildSide, int> work)
+    {
+        using var side = new ChildSide(orders, reports, json);
+        try
+        {
+            return work(side);
+        }
+        catch (Exception error)
+        {
+            // An unhandled exception would count as the submission's. Closing the pipes would wait for the thread that reads orders.
+            Fail(error.ToString());
+            throw;
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -52,6 +78,16 @@ internal sealed class ChildSide : IDisposable
     {
         if (error is not OutOfMemoryException) return;
         _reserve = null;
+        // The runtime throws the same exception if the system refuses a thread, which only the grader's own code may start.
+        if (error.TargetSite?.DeclaringType == typeof(Thread)) Fail("The system refuses to start a thread.");
         Environment.Exit(ChildExit.Memory);
+    }
+
+    private static void Fail(string reason)
+    {
+        // The simulation redirects the console's writers.
+        using var console = Console.OpenStandardError();
+        console.Write(Encoding.UTF8.GetBytes(reason));
+        Environment.Exit(ChildExit.Failed);
     }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Pipes;
@@ -20,7 +21,10 @@ internal static class ChildStart
 
     // The variables that the runtime needs; none is private.
     private static readonly string[] InheritedVariables =
-        ["PATH", "HOME", "TMPDIR", "TEMP", "SystemRoot", "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64"];
+    [
+        "PATH", "HOME", "TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH",
+        "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "DOTNET_ROLL_FORWARD_TO_PRERELEASE",
+    ];
 
     private static readonly string[] SwitchedOff = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
 
@@ -28,6 +32,7 @@ internal static class ChildStart
     /// <param name="kind">The kind of process.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <exception cref="ArgumentOutOfRangeException">The limit is too small to start the runtime.</exception>
+    /// <exception cref="GraderException">The system refuses to start the process.</exception>
     /// <returns>The process, the pipe for orders, and the pipe for reports.</returns>
     public static (Process Process, AnonymousPipeServerStream Orders, AnonymousPipeServerStream Reports) Start(ChildKind kind, long memory)
     {
@@ -37,12 +42,24 @@ internal static class ChildStart
             var orders = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable, PipeBytes);
             var reports = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable, PipeBytes);
             string[] arguments = [kind.Verb, orders.GetClientHandleAsString(), reports.GetClientHandleAsString()];
-            var process = Process.Start(Command(kind, CommandLine(arguments), memory)) ?? throw new InvalidOperationException("no worker could be started");
-            WindowsJob.Add(process);
-            orders.DisposeLocalCopyOfClientHandle();
-            reports.DisposeLocalCopyOfClientHandle();
-            process.StandardInput.Close();
-            return (process, orders, reports);
+            try
+            {
+                var process = Process.Start(Command(kind, CommandLine(arguments), memory))!;
+                WindowsJob.Add(process);
+                process.StandardInput.Close();
+                return (process, orders, reports);
+            }
+            catch (Win32Exception error)
+            {
+                orders.Dispose();
+                reports.Dispose();
+                throw new GraderException($"a process of the grader can't start on this machine: {error.Message}");
+            }
+            finally
+            {
+                orders.DisposeLocalCopyOfClientHandle();
+                reports.DisposeLocalCopyOfClientHandle();
+            }
         }
     }
 
@@ -65,7 +82,7 @@ internal static class ChildStart
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
             UseShellExecute = false,
-            WorkingDirectory = Path.GetTempPath(),
+            WorkingDirectory = AppContext.BaseDirectory,
         };
         // Git Bash writes SYSTEMROOT in capitals. Without this variable, Windows opens no socket.
         foreach (string name in command.Environment.Keys.Except(InheritedVariables, StringComparer.OrdinalIgnoreCase).ToList())

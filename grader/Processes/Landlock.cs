@@ -47,10 +47,12 @@ internal static class Landlock
     }
 
     // On a file system whose rules don't work, the process couldn't load its own program. A thread that ends tries the rules first.
+    // A folder may open although its files don't.
     private static bool CanLimitReads(SandboxAccess access)
     {
         if (access.Readable is null) return false;
-        string[] paths = [.. access.Readable.Where(CanRead)];
+        string[] paths =
+            [.. access.Readable.Concat(ProgramPaths.Assemblies()).Append(access.Folder).OfType<string>().Where(CanRead)];
         bool works = false;
         var thread = new Thread(() => works = Restrict(access) != SandboxFeatures.None && Array.TrueForAll(paths, CanRead));
         thread.Start();

@@ -24,6 +24,10 @@ internal static class ProgramPaths
         ? [.. OfSystem, AppContext.BaseDirectory, Environment.ProcessPath!, .. OfDotnet(), .. LoadedLibraries()]
         : [];
 
+    /// <summary>Lists the assemblies of the grader's program and of the runtime.</summary>
+    public static IEnumerable<string> Assemblies() => ((string[])[AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory()])
+        .SelectMany(folder => Directory.EnumerateFiles(folder, "*.dll"));
+
     /// <summary>Returns the path that makes a file readable in each sandbox; null if there is none.</summary>
     public static string? Covering(string file) => All.FirstOrDefault(path => RealPath.IsIn(file, path));
 

@@ -32,7 +32,7 @@ internal sealed class DiskFolder : IDisposable
     {
         return InputException.OnFileError($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks", () =>
         {
-            string path = (given is null ? Directory.CreateTempSubdirectory("labs-run-") : Directory.CreateDirectory(given)).FullName;
+            string path = (given is null ? Folders.CreateTemporary("labs-run-") : Directory.CreateDirectory(given)).FullName;
             return Open(path, given, lab, servers);
         });
     }

@@ -33,7 +33,7 @@ internal sealed class JobFolder : IDisposable
                 .ToLookup(SharedFileName.IsValid);
             var inputs = names[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
             if (inputs.Count == 0) throw new InputException($"{given} has no files; name a folder with text files");
-            string path = Directory.CreateTempSubdirectory("labs-job-").FullName;
+            string path = Folders.CreateTemporary("labs-job-").FullName;
             var files = new SharedFiles(path);
             foreach (var (name, text) in inputs) files.Write(name, text);
             return new JobFolder(path, inputs, [.. names[false]]);

@@ -31,7 +31,7 @@ internal sealed class JobRun : IDisposable
     private readonly NodeProcess[] _processes;
     private readonly List<(int Worker, NodeProcess Process)> _killed = [];
     private readonly long _start;
-    private string? _failure;
+    private NodeEnd? _failure;
     private TimeSpan _nextKill;
     private TimeSpan _nextHint = TimeSpan.MaxValue;
     private TimeSpan _lastWork;
@@ -71,6 +71,7 @@ internal sealed class JobRun : IDisposable
     /// <summary>Runs until the job is finished and all workers have ended.</summary>
     /// <param name="cancel">Cancels the run.</param>
     /// <returns>The reason for the failure; null on success.</returns>
+    /// <exception cref="GraderException">The machine has ended a process.</exception>
     public string? Run(CancellationToken cancel)
     {
         TimeSpan? end = null;
@@ -79,7 +80,7 @@ internal sealed class JobRun : IDisposable
             cancel.ThrowIfCancellationRequested();
             lock (_gate)
             {
-                if (_failure is not null) return _failure;
+                if (_failure is var (reason, isOfMachine)) return isOfMachine ? throw new GraderException(reason) : reason;
                 if (_processes.All(process => process.HasEndedJob)) return null;
                 if (Coordinator.HasEndedJob)
                 {

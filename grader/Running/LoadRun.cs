@@ -25,7 +25,9 @@ internal sealed class LoadRun(
     {
         using var service = new RunningService(request, disks, print, _ => { }, Receive, cancel);
         if (plan.Faults.Contains(FaultKind.Members)) CheckChanges(service);
-        if (!AwaitFirstAnswer(service, cancel))
+        bool isAnswered = AwaitFirstAnswer(service, cancel);
+        service.CheckMachine();
+        if (!isAnswered)
             return new LoadResult(TimeSpan.Zero, 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
 
         record.Begin();
@@ -59,6 +61,7 @@ internal sealed class LoadRun(
         {
             cancel.ThrowIfCancellationRequested();
             if (record.Problem is { } problem) throw new InputException(problem);
+            service.CheckMachine();
             faults.Step();
             members?.Step(faults.Hit);
             update();
@@ -70,6 +73,7 @@ internal sealed class LoadRun(
         // At the end, clients read each key once more. At the rate of the load, this takes a 200th of its duration.
         var limit = TimeLimits.LastAnswers + (plan.Duration / 50);
         bool hasEnded = End(service, limit, cancel);
+        service.CheckMachine();
         string? failure = service.Failure ?? (hasEnded && record.Unanswered == 0 ? null : DescribeUnanswered(record.Unanswered, limit));
         return new LoadResult(time, operations, record, failure);
     }

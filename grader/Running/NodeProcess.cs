@@ -37,6 +37,9 @@ internal sealed class NodeProcess : IDisposable
         { IsBackground = true, Name = "reports" }.Start();
     }
 
+    /// <inheritdoc cref="ChildProcess{TReport}.HasStarted"/>
+    public bool HasStarted => _process.HasStarted;
+
     /// <summary>Whether the student's constructors have returned.</summary>
     public bool IsReady { get; set; }
 
@@ -60,14 +63,15 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>Explains why the process ended by itself, with the student's lines of the stack trace.</summary>
     /// <param name="name">The process's name for the user.</param>
-    public string Explain(string name)
+    public NodeEnd Explain(string name)
     {
-        int status = _process.Kill();
-        var (message, stack) = (Failure, status) switch
+        var death = _process.Death();
+        if (Failure is null && !death.IsOfSubmission) return new NodeEnd(PlainText.Lines(death.Explain(name)), IsOfMachine: true);
+        var (message, stack) = (Failure, death.Status) switch
         {
             ({ } failure, _) => (failure.Message, failure.Details),
             (_, ChildExit.Memory) => ($"it used more than {Memory / (1024 * 1024)} MB of memory", ""),
-            _ => ($"its process died (exit status {status})", _process.Output),
+            _ => ($"its process died (exit status {death.Status})", death.Output),
         };
         // The runtime's message contains addresses instead of names.
         string address = Failure?.Address ?? "";
@@ -75,7 +79,7 @@ internal sealed class NodeProcess : IDisposable
             ? address.Replace('/', ' ') + message[address.Length..]
             : $"{name} has ended: {message}";
         var frames = stack.Split('\n').Where(StudentFrames.Has).Take(FramesMax).Select(frame => PlainText.Line(frame.Trim()));
-        return string.Join("\n  ", [PlainText.Line(message), .. frames]);
+        return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsOfMachine: false);
     }
 
     /// <summary>Pauses the process.</summary>
@@ -98,3 +102,8 @@ internal sealed class NodeProcess : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
 }
+
+/// <summary>The end of a process that was not killed by its run.</summary>
+/// <param name="Reason">The explanation for the user.</param>
+/// <param name="IsOfMachine">Whether the machine is at fault, so that the run has no verdict.</param>
+internal sealed record NodeEnd(string Reason, bool IsOfMachine);

@@ -14,13 +14,9 @@ internal static class NodeSide
     public const string Verb = "node";
 
     /// <summary>Runs nodes until the command closes the pipe.</summary>
-    /// <param name="orders">The handle of the pipe for orders.</param>
-    /// <param name="reports">The handle of the pipe for reports.</param>
     /// <returns>The exit status if the process never got a job.</returns>
-    public static int Run(string orders, string reports)
+    public static int Run(ChildSide side)
     {
-        ProcessSandbox.Enter();
-        using var side = new ChildSide(orders, reports, NodeJson.Default);
         if (side.Incoming.Read<NodeJob>() is not { } job) return ChildExit.Done;
         ParentDeath.EndsThisProcess();
 
@@ -36,7 +32,7 @@ internal static class NodeSide
         {
             outbox.End(new NodeFailure(job.Address ?? "", error.Message, ""));
         }
-        catch (Exception error)
+        catch (Exception error) when (!ProgramFiles.IsLoadError(error))
         {
             outbox.End(new NodeFailure(job.Address ?? "", error.Message, error.ToString()));
         }

@@ -52,6 +52,7 @@ internal sealed partial class Prompt : IDisposable
             }
         }
 
+        if (!_line.IsTerminal) _service.CheckMachine();
         return _isValid || _line.IsTerminal ? ExitStatus.Passed : ExitStatus.WrongInput;
     }
 

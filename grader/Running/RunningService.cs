@@ -112,6 +112,13 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate) return _processes[server]?.Status;
     }
 
+    /// <summary>Checks that the machine has ended no process, because the run would then have no verdict.</summary>
+    /// <exception cref="GraderException">It has ended one.</exception>
+    public void CheckMachine()
+    {
+        if (_monitor.MachineFault is { } fault) throw new GraderException(fault);
+    }
+
     /// <summary>Describes the state of each server, one per line.</summary>
     public IReadOnlyList<string> Describe()
     {
@@ -277,13 +284,21 @@ internal sealed class RunningService : IRealServers, IDisposable
             }
 
             Clients.Start();
-            if (!_monitor.WaitUntil(() => Failure is not null || AreReady(), TimeLimits.ServerStart, cancel))
-                throw new InputException($"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s");
+            if (!_monitor.WaitUntil(() => Failure is not null || All(process => process.IsReady), TimeLimits.ServerStart, cancel))
+            {
+                string late = $"the servers did not start within {TimeLimits.ServerStart.TotalSeconds} s";
+                throw All(process => process.HasStarted)
+                    ? new InputException(late)
+                    : new GraderException($"{late}. This is not the submission's fault; the machine may be overloaded");
+            }
+
+            CheckMachine();
             if (Failure is { } failure) throw new InputException(failure);
             _monitor.HasStarted = true;
         }
 
-        bool AreReady() => _used.Select(server => _processes[server]).Append(Clients.Process).All(process => process is { IsReady: true });
+        bool All(Func<NodeProcess, bool> state) =>
+            _used.Select(server => _processes[server]).Append(Clients.Process).All(process => process is not null && state(process));
     }
 
     private void StartProcess(int server)

@@ -16,6 +16,9 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>The reason why the first process ended by itself; null if none has.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>The same for the first process that the machine has ended.</summary>
+    public string? MachineFault { get; private set; }
+
     /// <summary>Whether all processes have started. Only later failures are printed.</summary>
     public bool HasStarted { get; set; }
 
@@ -35,9 +38,10 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Notes that a process has ended by itself.</summary>
     public void NoteFailure(string name, NodeProcess process)
     {
-        string reason = process.Explain(name);
+        var (reason, isOfMachine) = process.Explain(name);
         process.Dispose();
         Failure ??= reason;
+        if (isOfMachine) MachineFault ??= reason;
         if (HasStarted) print(reason);
         Monitor.PulseAll(Gate);
     }

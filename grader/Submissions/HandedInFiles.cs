@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The C# files and archives in a student's folder or archive.</summary>
-/// <remarks>Nothing is extracted to a disk, and symbolic links are not followed.</remarks>
+/// <remarks>Archives are unpacked in a sandbox. Nothing is extracted to a disk, and symbolic links are not followed.</remarks>
 internal sealed class HandedInFiles : IDisposable
 {
     private const int DepthMax = 32;
@@ -17,13 +17,13 @@ internal sealed class HandedInFiles : IDisposable
         RecurseSubdirectories = true,
     };
 
-    private readonly IDisposable? _archive;
-    private readonly ArchiveBudget _budget;
+    // The files of an inner archive share this with those around them, which dispose it.
+    private readonly SandboxedArchives _archives;
     private readonly Dictionary<string, Lazy<HandedInFiles>> _inner = [];
 
-    private HandedInFiles(string place, IEnumerable<SourceEntry> files, ArchiveBudget budget, IDisposable? archive = null)
+    private HandedInFiles(string place, IEnumerable<SourceEntry> files, SandboxedArchives archives)
     {
-        (Place, _budget, _archive) = (place, budget, archive);
+        (Place, _archives) = (place, archives);
         var listed = files.Take(FilesMax + 1).ToList();
         if (listed.Count > FilesMax)
         {
@@ -68,43 +68,47 @@ internal sealed class HandedInFiles : IDisposable
 
     /// <summary>Lists the files of a folder or an archive.</summary>
     /// <exception cref="InputException">The archive is damaged, too large, or of an unknown kind.</exception>
-    public static HandedInFiles Open(string path, ArchiveBudget budget) => Directory.Exists(path)
-        ? new HandedInFiles(path, ListFolder(path), budget) { IsFolder = true, All = ListFolder(path, listsAll: true).Take(FilesMax) }
-        : Open(SourceEntry.OnDisk(path), budget);
+    public static HandedInFiles Open(string path, CancellationToken cancel = default) => Directory.Exists(path)
+        ? new(path, ListFolder(path), NewArchives(cancel)) { IsFolder = true, All = ListFolder(path, listsAll: true).Take(FilesMax) }
+        : Open(SourceEntry.OnDisk(path), cancel);
 
     /// <summary>Lists the files of an archive.</summary>
-    /// <inheritdoc cref="Open(string, ArchiveBudget)"/>
-    public static HandedInFiles Open(SourceEntry archive, ArchiveBudget budget)
+    /// <inheritdoc cref="Open(string, CancellationToken)"/>
+    public static HandedInFiles Open(SourceEntry archive, CancellationToken cancel = default)
     {
-        var opened = Archive.Open(archive, budget);
+        var archives = NewArchives(cancel);
         try
         {
-            return new HandedInFiles(archive.Path, opened.Files.Where(file => IsWanted(file.Path)), budget, opened) { All = opened.Files };
+            return Open(archive, archives);
         }
         catch
         {
-            opened.Dispose();
+            archives.Dispose();
             throw;
         }
     }
 
     /// <summary>Lists files that are in several places as if they were in one folder.</summary>
     public static HandedInFiles Of(string name, IReadOnlyList<SourceEntry> files) =>
-        new(name, files.Where(file => IsWanted(file.Path)), new ArchiveBudget(ArchiveLimits.Submission)) { All = files };
+        new(name, files.Where(file => IsWanted(file.Path)), NewArchives(CancellationToken.None)) { All = files };
 
     /// <summary>Opens one of the <see cref="Archives"/>. It is unpacked only once, and is disposed with these files.</summary>
-    /// <inheritdoc cref="Open(string, ArchiveBudget)"/>
+    /// <inheritdoc cref="Open(string, CancellationToken)"/>
     public HandedInFiles Inside(SourceEntry archive)
     {
-        _inner.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _budget)));
+        _inner.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _archives)));
         return _inner[archive.Path].Value;
     }
 
     /// <inheritdoc/>
-    public void Dispose()
+    public void Dispose() => _archives.Dispose();
+
+    private static SandboxedArchives NewArchives(CancellationToken cancel) => new(ArchiveLimits.Submission, cancel);
+
+    private static HandedInFiles Open(SourceEntry archive, SandboxedArchives archives)
     {
-        foreach (var inner in _inner.Values.Where(inner => inner.IsValueCreated)) inner.Value.Dispose();
-        _archive?.Dispose();
+        var files = archives.Open(archive);
+        return new HandedInFiles(archive.Path, files.Where(file => IsWanted(file.Path)), archives) { All = files };
     }
 
     // Ignores hidden files of git, editors and macOS, such as '.git', '.#Lock.cs' and '._Lock.cs'.
@@ -123,19 +127,16 @@ internal sealed class HandedInFiles : IDisposable
             string path = entry.ToFullPath();
             return new SourceEntry(
                 Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/'),
-                IsLink(ref entry) ? 0 : entry.Length,
-                IsLink(ref entry),
+                Folders.IsLink(ref entry) ? 0 : entry.Length,
+                Folders.IsLink(ref entry),
                 () => File.OpenRead(path));
         },
         Everything)
     {
         ShouldIncludePredicate = (ref FileSystemEntry entry) =>
             !IsSkipped(entry.FileName)
-            && (IsLink(ref entry) || (!entry.IsDirectory && (listsAll || IsSource(entry.FileName) || Archive.IsArchive(entry.FileName)))),
-        ShouldRecursePredicate = (ref FileSystemEntry entry) => !IsLink(ref entry) && !IsSkipped(entry.FileName),
+            && (Folders.IsLink(ref entry)
+                || (!entry.IsDirectory && (listsAll || IsSource(entry.FileName) || Archive.IsArchive(entry.FileName)))),
+        ShouldRecursePredicate = (ref FileSystemEntry entry) => !Folders.IsLink(ref entry) && !IsSkipped(entry.FileName),
     };
-
-    // On Windows, all files in a folder of OneDrive are reparse points, but they have no target.
-    private static bool IsLink(ref FileSystemEntry entry) =>
-        entry.Attributes.HasFlag(FileAttributes.ReparsePoint) && entry.ToFileSystemInfo().LinkTarget is not null;
 }

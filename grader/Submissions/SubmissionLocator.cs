@@ -50,7 +50,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
             throw new InputException($"there is no file or folder {full}; give --submission a repository, a folder of it or an archive");
         try
         {
-            using var files = HandedInFiles.Open(full, new ArchiveBudget(ArchiveLimits.Submission));
+            using var files = HandedInFiles.Open(full, catalog.Cancel);
             var found = Find(files);
             if (found.Count == 0) return Beside(full) is { } beside ? Read(beside) : throw new InputException(NotFound(full));
             if (found.Count == 1) return found[0];

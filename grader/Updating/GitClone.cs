@@ -10,7 +10,7 @@ internal sealed class GitClone : IDisposable
     // A hook sets these variables, and Git would then write into the student's repository.
     private static readonly string[] Inherited = ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR"];
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("labs-update-");
+    private readonly DirectoryInfo _folder = Folders.CreateTemporary("labs-update-");
 
     /// <summary>The folder with the files.</summary>
     public string Folder => _folder.FullName;
@@ -44,14 +44,7 @@ internal sealed class GitClone : IDisposable
     {
         try
         {
-            // Git's objects are read-only, and Windows doesn't delete such files.
-            if (OperatingSystem.IsWindows())
-            {
-                var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-                foreach (var file in _folder.EnumerateFiles("*", all)) file.IsReadOnly = false;
-            }
-
-            _folder.Delete(recursive: true);
+            Folders.Delete(Folder);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -67,7 +60,8 @@ internal sealed class GitClone : IDisposable
         var start = new ProcessStartInfo("git", [.. arguments, "--", url, Folder]) { UseShellExecute = false };
         foreach (string variable in Inherited) start.Environment.Remove(variable);
         using var git = Process.Start(start)!;
-        using (context.Cancel.Register(() => git.Kill(entireProcessTree: true))) git.WaitForExit();
+        // On macOS, killing a tree can hang. Git's own children get the Ctrl-C, too.
+        using (context.Cancel.Register(() => git.Kill(entireProcessTree: !OperatingSystem.IsMacOS()))) git.WaitForExit();
         context.Cancel.ThrowIfCancellationRequested();
         return git.ExitCode;
     }

@@ -69,7 +69,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         if (plan.From.Current.Name != plan.To.Manifest.Name)
             yield return Append(RepositoryState.EarlierPath, plan.From.Current.Name + "\n");
         yield return Write(CourseRelease.ManifestName, plan.To.ManifestContent);
-        yield return (RepositoryState.PendingFolder, () => Directory.Delete(Full(RepositoryState.PendingFolder), recursive: true));
+        yield return (RepositoryState.PendingFolder, () => Folders.Delete(Full(RepositoryState.PendingFolder)));
     }
 
     private int Rank(FileChange change) => change.Outcome switch
@@ -164,7 +164,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         if (Path.GetExtension(file.Path) == ".csproj")
         {
             var outputs = WorkTree.BuildFolders.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
-            foreach (string output in outputs.Where(Directory.Exists)) Directory.Delete(output, recursive: true);
+            foreach (string output in outputs) Folders.Delete(output);
         }
 
         File.Delete(Full(file.Path));
@@ -199,7 +199,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
             if (Directory.EnumerateFileSystemEntries(folder).Any()) return;
             try
             {
-                Directory.Delete(folder);
+                Folders.DeleteEmpty(folder);
             }
             catch (IOException)
             {

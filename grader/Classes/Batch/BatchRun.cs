@@ -77,7 +77,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         using var compiler = new Compiler(CompilerLimits.Default);
         var grading = new SubmissionGrading(request, results, compiler);
         if (request.Only is { } only)
-            Outdated = [.. request.Submissions.Except(only).Where(submission => grading.IsOutdated(submission, cancel))];
+            Outdated = [.. request.Submissions.Except(only).Where(submission => grading.IsOutdated(submission))];
         Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }
 

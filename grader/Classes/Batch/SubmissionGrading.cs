@@ -35,7 +35,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             if (graded.TryGetValue(key, out var done)) return done;
             var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
             var kept = new[] { known, other }
-                .FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, candidate, cancel));
+                .FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, candidate));
             done = kept is not null
                 ? new Graded(kept)
                 : Grade(submission, candidate, grade => Run(grade, Open(journal, grade.Identity), cancel), cancel);
@@ -64,24 +64,24 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     {
         var (folder, candidate) = (results.Of(submission), request.Rules.Choose(submission, _ => null).Counted);
         string journal = folder.Journal();
-        if (folder.Find() is { } known && IsOf(known, candidate, cancel)) return known;
+        if (folder.Find() is { } known && IsOf(known, candidate)) return known;
         return Grade(submission, candidate, grade => RunFew(journal, grade with { Trials = trials }, cancel), cancel).Result;
     }
 
     /// <summary>Whether a submission's result is for older sources.</summary>
-    public bool IsOutdated(ClassSubmission submission, CancellationToken cancel) =>
+    public bool IsOutdated(ClassSubmission submission) =>
         results.Of(submission).Find() is { } known
-        && !(_kept.Keeps(known) && HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted, cancel));
+        && !(_kept.Keeps(known) && HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted));
 
     // This release tries again to read a submission that it couldn't read.
-    private bool IsOf(LabResult known, Candidate candidate, CancellationToken cancel) =>
-        _kept.Keeps(known) && HasSources(known, candidate, cancel) && (candidate.Hash.Length > 0 || !_kept.IsCurrent(known));
+    private bool IsOf(LabResult known, Candidate candidate) =>
+        _kept.Keeps(known) && HasSources(known, candidate) && (candidate.Hash.Length > 0 || !_kept.IsCurrent(known));
 
     // Older releases had other hashes for the same sources.
-    private bool HasSources(LabResult known, Candidate candidate, CancellationToken cancel) =>
+    private bool HasSources(LabResult known, Candidate candidate) =>
         known.SubmissionHash == candidate.Hash || KeptResults.HasUnknownSources(known)
         || (candidate.Refusal is null && !_kept.IsCurrent(known)
-            && compiler.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab.Name, cancel).Contains(known.SubmissionHash));
+            && SubmissionCheck.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab).Contains(known.SubmissionHash));
 
     private SubmissionChoice ChoiceOf(Candidate candidate) => new(request.Catalog, candidate.Path, request.WithReference);
 

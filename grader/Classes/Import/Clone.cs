@@ -15,19 +15,12 @@ internal static class Clone
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
 
-    private static readonly EnumerationOptions NoLinks = new()
-    {
-        RecurseSubdirectories = true,
-        MaxRecursionDepth = 16,
-        AttributesToSkip = FileAttributes.ReparsePoint,
-    };
-
     /// <summary>Finds the current commit.</summary>
     /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
     /// <param name="paths">The folders in it that are graded; an empty path stands for all C# files.</param>
     public static CloneState HeadOf(string folder, IReadOnlyList<string> paths)
     {
-        var scratch = Directory.CreateTempSubdirectory("labs-");
+        var scratch = Folders.CreateTemporary("labs-");
         try
         {
             string objects = CopyReferences(folder, scratch.FullName);
@@ -58,7 +51,7 @@ internal static class Clone
         Directory.CreateDirectory(Path.Combine(scratch, "refs"));
         var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(shared, name))
             .Where(Directory.Exists)
-            .SelectMany(references => Directory.EnumerateFiles(references, "*", NoLinks)).Take(FilesMax)
+            .SelectMany(Folders.FilesWithoutLinks).Take(FilesMax)
             .Concat([Path.Combine(shared, "packed-refs"), Path.Combine(shared, "shallow")]);
         foreach (string file in files) Copy(file, Path.Combine(scratch, Path.GetRelativePath(shared, file)));
         Copy(Path.Combine(own, "HEAD"), Path.Combine(scratch, "HEAD"));

@@ -61,7 +61,7 @@ internal sealed class FeedbackFolder(UserPath folder)
         var names = new DirectoryInfo(own).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
         if (names.FirstOrDefault(name => !IsFeedback(name)) is { } other)
             throw new InputException($"{own} contains {PlainText.Line(other)}, which is not a report; choose another folder with --feedback");
-        Directory.Delete(own, recursive: true);
+        Folders.Delete(own);
     }
 
     // The Finder of macOS adds the last one.

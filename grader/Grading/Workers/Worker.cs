@@ -10,25 +10,21 @@ namespace Labs.Grader.Grading;
 internal static class Worker
 {
     /// <summary>Runs trials until the grader closes the pipe.</summary>
-    /// <param name="orders">The handle of the pipe for orders.</param>
-    /// <param name="reports">The handle of the pipe for reports.</param>
     /// <returns>The process's exit status.</returns>
-    public static int Run(string orders, string reports)
+    public static int Run(ChildSide side)
     {
-        var sandbox = ProcessSandbox.Enter();
-        using var side = new ChildSide(orders, reports, WorkerJson.Default);
         if (side.Incoming.Read<WorkerJob>() is not { } job) return ChildExit.Done;
 
         var inbox = new OrderInbox<TrialOrder>(side.Incoming);
         var executor = new TrialExecutor(job);
-        var missing = job.RequiredSandbox & ~sandbox;
+        var missing = job.RequiredSandbox & ~side.Sandbox;
         while (true)
         {
             var order = inbox.Take();
             var report = missing == SandboxFeatures.None
                 ? executor.Answer(order)
                 : new TrialReport(Broken: $"isolation is required, and this system lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
-            side.Outgoing.Write(report with { Sandbox = sandbox });
+            side.Outgoing.Write(report with { Sandbox = side.Sandbox });
         }
     }
 }

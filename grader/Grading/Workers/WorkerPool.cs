@@ -7,8 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The worker processes of a command.</summary>
-/// <remarks>A worker that dies, hangs or runs out of memory is replaced, and only its trial fails. If the runtime itself
-/// crashes, the trial begins again at no cost.</remarks>
+/// <remarks>A worker that dies, hangs or runs out of memory is replaced, and only its trial fails. If the worker can't start or
+/// the runtime crashes, the trial begins again at no cost.</remarks>
 /// <param name="size">The number of workers.</param>
 /// <param name="limits">The limits at which the host ends a trial.</param>
 /// <param name="trials">The number of trials to expect, if there are many.</param>
@@ -19,7 +19,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     // The number of trials after which a worker has made up for a slower start.
     private const int LongRun = 2500;
 
-    // The number of crashes of the runtime in one trial after which the command gives up.
+    // The number of failed starts and crashes of the runtime in one trial after which the command gives up.
     private const int CrashesMax = 3;
 
     // Starting a worker costs more than this many trials. So one worker runs them alone, unless it needs longer than its head start.
@@ -152,10 +152,10 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
             {
                 return run();
             }
-            catch (RuntimeCrashException crash)
+            catch (WorkerFaultException fault)
             {
                 if (crashes == CrashesMax)
-                    throw new GraderException($"the .NET runtime crashed {CrashesMax} times in one trial of {order.Scenario}, so there is no grade ({crash.Message}); update .NET, or use another machine");
+                    throw new GraderException($"there is no grade after {CrashesMax} tries of one trial of {order.Scenario}: {fault.Message}");
             }
         }
     }
@@ -176,6 +176,6 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     }
 }
 
-/// <summary>A crash of the .NET runtime in a worker, which says nothing about the submission.</summary>
-/// <param name="cause">The exit status and the runtime's message.</param>
-internal sealed class RuntimeCrashException(string cause) : Exception(cause);
+/// <summary>The death of a worker that says nothing about the submission, such as a crash of the .NET runtime.</summary>
+/// <param name="death">How the worker ended.</param>
+internal sealed class WorkerFaultException(ChildDeath death) : Exception(death.Explain("the worker"));

@@ -39,6 +39,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former;
     private readonly object _key;
     private readonly long _memory;
+    private WorkerJob? _unsent;
     private IReadOnlyList<SubmissionAssembly>? _loaded;
     private MyTests? _myTests;
     private int _leftovers;
@@ -61,8 +62,7 @@ internal sealed class WorkerProcess : IDisposable
         }
 
         _process = new ChildProcess<TrialReport>((isLong ? Long : Short) with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
-        _process.Send(job);
-        (_loaded, _myTests) = (job.Images, job.MyTests);
+        (_unsent, _loaded, _myTests) = (job, job.Images, job.MyTests);
     }
 
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
@@ -78,9 +78,10 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
     /// <returns>The worker's report; if the host had to end the trial, a report with that failure.</returns>
-    /// <exception cref="RuntimeCrashException">The runtime crashed; the worker can't be used afterwards.</exception>
+    /// <exception cref="WorkerFaultException">The machine has ended the process; the worker can't be used afterwards.</exception>
     public TrialReport Run(WorkerJob job, TrialOrder order, TimeSpan limit, CancellationToken cancel)
     {
+        if (_unsent is { } first) Begin(first, cancel);
         var before = _process.ProcessorTime;
         var watch = Stopwatch.StartNew();
         order = order with
@@ -129,6 +130,15 @@ internal sealed class WorkerProcess : IDisposable
         KeptProcesses.Release(_process, _key);
     }
 
+    private void Begin(WorkerJob job, CancellationToken cancel)
+    {
+        // The worker stays spent if the wait throws.
+        IsSpent = true;
+        _process.AwaitStart(cancel);
+        _process.Send(job);
+        (_unsent, IsSpent) = (null, false);
+    }
+
     // A busy loop never releases its thread and memory, and work on the thread pool may run forever.
     private void Remember(FailureKind? kind)
     {
@@ -168,9 +178,9 @@ internal sealed class WorkerProcess : IDisposable
         var death = _process.Death();
         return death switch
         {
-            { IsRuntimeCrash: true } => throw new RuntimeCrashException(death.Cause),
+            { IsKilled: true } => new(FailureKind.Worker, HostEnded.Killed, ""),
+            { IsOfSubmission: false } => throw new WorkerFaultException(death),
             { Status: ChildExit.Memory } => new(FailureKind.Memory, $"the trial used more than {_memory / (1024 * 1024)} MB of memory", ""),
-            { Status: ChildExit.Killed } => new(FailureKind.Worker, HostEnded.Killed, ""),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", death.Output),
         };
     }

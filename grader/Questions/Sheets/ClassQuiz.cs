@@ -67,7 +67,7 @@ internal sealed class ClassQuiz
     {
         var submission = student.Submission;
         var choice = Course with { Given = submission.First.Path };
-        string sources = submission.First.Refusal is null ? compiler.HashOf(choice, Suite.Suite.Lab.Name, cancel) : "";
+        string sources = submission.First.Refusal is null ? SubmissionCheck.HashOf(choice, Suite.Suite.Lab) : "";
         // No scenario has a line break in its name, so these seeds reveal none of a grade.
         string made = $"sheet\n{student.Login}\n{sources}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
         string id = $"{Secret.SeedOf(made, 0):x16}"[..8];

@@ -56,7 +56,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
     public void Delete(string name)
     {
         File.Delete(FileOf(name));
-        if (Directory.Exists(Path.Combine(Keys, name))) Directory.Delete(Path.Combine(Keys, name), recursive: true);
+        Folders.Delete(Path.Combine(Keys, name));
     }
 
     /// <summary>Writes a sheet, and its key with all that the replays need.</summary>

@@ -5,7 +5,7 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Submissions;
 
 /// <summary>A zip, tar, 7z or RAR archive from a student, with the submissions of a class, or with a handout.</summary>
-/// <remarks>No name in it is ever used as a path on the disk.</remarks>
+/// <remarks>No name in it is ever used as a path on the disk. Only <see cref="SandboxedArchives"/> opens a student's archive.</remarks>
 internal sealed class Archive : IDisposable
 {
     // A longer ending comes before one that it contains.
@@ -49,12 +49,10 @@ internal sealed class Archive : IDisposable
     public static Archive Open(SourceEntry file, ArchiveBudget budget, Encoding? names = null)
     {
         string name = Path.GetFileName(file.Path);
-        // A pipe or a device has no size either, and opening it might block forever.
-        if (file.Length == 0) throw new InputException($"{name} is empty");
         var archive = new Archive(name, budget);
         try
         {
-            archive._stream = Seekable(file, name);
+            archive._stream = file.OpenArchive();
             archive.Files = archive.List(names);
             return archive;
         }
@@ -62,12 +60,17 @@ internal sealed class Archive : IDisposable
         {
             archive.Dispose();
             if (error is InputException or UnauthorizedAccessException or (IOException and not EndOfStreamException)) throw;
+            if (ProgramFiles.IsLoadError(error)) throw;
             if (error is SharpCompress.Common.CryptographicException)
                 throw new InputException($"{name} is encrypted; create the archive without a password");
             // The readers report wrong headers with many kinds of exceptions, and even try to allocate the sizes in them.
-            throw new InputException($"{name} is a damaged archive ({error.Message}); create it again");
+            throw Damaged(name, error.Message);
         }
     }
+
+    /// <summary>Creates the error for an archive that a library can't read. Some valid archives are among these.</summary>
+    public static InputException Damaged(string name, string reason) =>
+        new($"{name} is damaged, or packed in a way that is not supported ({reason}); create it again, as a plain zip archive");
 
     /// <inheritdoc/>
     public void Dispose()
@@ -83,25 +86,6 @@ internal sealed class Archive : IDisposable
             if (name.EndsWith(ending, StringComparison.OrdinalIgnoreCase)) return ending;
         return null;
     }
-
-    // An archive inside another can only be read from start to end.
-    private static Stream Seekable(SourceEntry file, string name)
-    {
-        var stream = file.Open();
-        if (stream.CanSeek) return stream;
-        using (stream)
-            return new MemoryStream(file.Length > ArchiveLimits.InnerBytesMax ? throw TooLargeInside(name) : ReadAll(stream, file.Length));
-    }
-
-    private static byte[] ReadAll(Stream stream, long length)
-    {
-        byte[] content = new byte[length];
-        stream.ReadExactly(content);
-        return content;
-    }
-
-    private static InputException TooLargeInside(string name) => new(
-        $"{name} is inside another archive and has more than {ArchiveLimits.InnerBytesMax / ArchiveLimits.Megabyte} MB; hand it in directly");
 
     // Some Windows archivers write backslashes, others './' before every name.
     private string Normalize(string name)
@@ -168,10 +152,11 @@ internal sealed class Archive : IDisposable
     {
         if (!IsArchive(path) && !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) return () => Stream.Null;
         if (length > (IsArchive(path) ? ArchiveLimits.InnerBytesMax : SubmissionSources.FileBytesMax))
-            return () => throw TooLargeInside(Path.GetFileName(path));
+            return () => throw ArchiveLimits.TooLargeInside(Path.GetFileName(path));
         if (!_budget.CanKeep(length)) return () => throw _budget.TooMuchToKeep(_name);
         _budget.AddKept(_name, length);
-        byte[] content = ReadAll(stream, length);
+        byte[] content = new byte[length];
+        stream.ReadExactly(content);
         return () => new MemoryStream(content);
     }
 
@@ -180,7 +165,7 @@ internal sealed class Archive : IDisposable
         // TarReader replaces the bytes of other encodings, so two students could get the same name.
         if (name.Contains(Encodings.Invalid))
             throw new InputException($"{_name} has names that are not UTF-8, such as {name}; pack the class as a zip archive");
-        _unpacked ??= Directory.CreateTempSubdirectory("labs-class-");
+        _unpacked ??= Folders.CreateTemporary("labs-class-");
         string copy = Path.Combine(_unpacked.FullName, $"{number}");
         using (var file = File.Create(copy)) content.CopyTo(file);
         return () => File.OpenRead(copy);

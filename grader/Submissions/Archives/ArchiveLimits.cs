@@ -27,6 +27,13 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
         AllowsAllFiles = true,
     };
 
+    /// <summary>The limits for finding out from its names whether an archive is the download of a class.</summary>
+    public static ArchiveLimits PossibleClass { get; } = Class with { AllowsAllFiles = false };
+
     /// <summary>Whether all files can be read. Otherwise, only C# files and archives can.</summary>
     public bool AllowsAllFiles { get; init; }
+
+    /// <summary>Creates the error for an inner archive that doesn't fit into memory.</summary>
+    public static InputException TooLargeInside(string name) =>
+        new($"{name} is inside another archive and has more than {InnerBytesMax / Megabyte} MB; hand it in directly");
 }

@@ -48,9 +48,11 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
 
     /// <summary>Whether the cache lies in a submission, or in a repository that contains the submission.</summary>
     /// <remarks>This happens, for example, in a container that has the student's repository as its home folder.</remarks>
-    public bool CameWith(string submission) =>
+    /// <param name="submission">The submission's folder.</param>
+    /// <param name="labs">The names of the course's labs.</param>
+    public bool CameWith(string submission, IReadOnlyList<string> labs) =>
         new[] { Path.GetFullPath(submission), RealPath.Of(submission) }.Distinct()
-            .SelectMany(RepositoriesAround).Prepend(submission).Any(place => RealPath.IsIn(folder, place));
+            .SelectMany(path => RepositoriesAround(path, labs)).Prepend(submission).Any(place => RealPath.IsIn(folder, place));
 
     /// <summary>Returns the answer to a job; null if it has not been kept.</summary>
     public CompileReport? Find(CompileJob job)
@@ -117,15 +119,19 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     }
 
     // A student can add files that mark a root, so all roots count. An upload may have none, but it still has the folder 'labs'.
-    private static IEnumerable<string> RepositoriesAround(string path)
+    private static IEnumerable<string> RepositoriesAround(string path, IReadOnlyList<string> labs)
     {
         for (var at = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path)); at.Parent is { } above; at = above)
         {
             string here = at.FullName;
             if (Path.Exists(Path.Combine(here, ".git")) || File.Exists(Path.Combine(here, CourseLayout.Solution))) yield return here;
-            else if (at.Name == "labs") yield return above.FullName;
+            else if (at.Name == "labs" && labs.Any(lab => IsLab(Path.Combine(here, lab)))) yield return above.FullName;
         }
     }
+
+    // A user's own folder 'labs' may have a whole repository that is named after a lab.
+    private static bool IsLab(string folder) => Directory.Exists(Path.Combine(folder, "src"))
+        || (Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*.cs", new EnumerationOptions()).Any());
 
     private byte[] KeyOf(CompileJob job) =>
         HMACSHA256.HashData(Program.Hash, JsonSerializer.SerializeToUtf8Bytes(job, CompilerJson.Default.CompileJob));

@@ -16,16 +16,15 @@ internal sealed record CompileOrder(SubmissionChoice Choice, string Lab, IReadOn
     public IReadOnlyList<SourceFile>? Changed { get; init; }
 
     /// <summary>Reads all that the compiler needs.</summary>
-    /// <param name="read">Reads the submission.</param>
     /// <returns>The compiler's job, and the folder to which the paths of its files are relative, if there is one.</returns>
     /// <exception cref="InputException">The submission is missing or invalid.</exception>
-    public (CompileJob Job, string? Root) Prepare(Func<ReadOrder, ReadSubmission> read)
+    public (CompileJob Job, string? Root) Prepare()
     {
         if (MyTests is not null) return (MyTests.ToJob(), null);
         byte[][] contracts = [.. Contracts.Select(File.ReadAllBytes)];
         if (Changed is not null)
             return (new CompileJob(CompileKind.ChangedCopy, [new(Lab, Choice.Catalog.LabOf(Lab).Assembly, Changed)], contracts), null);
-        var submission = read(new ReadOrder(Choice, Lab));
+        var submission = ReadSubmission.Of(Choice, Lab);
         return (new CompileJob(IsSimulated ? CompileKind.Simulated : CompileKind.Real, submission.Labs, contracts), submission.Root);
     }
 }

@@ -4,47 +4,48 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A process that reads or compiles submissions within limits. It starts with the first request, and is reused.</summary>
+/// <summary>A process that compiles submissions within limits. It starts with the first request, and is reused.</summary>
 /// <remarks>If a submission crashes, blocks or floods it, only that submission fails.</remarks>
-/// <param name="kind">The kind of process.</param>
 /// <param name="limits">The limits for one request.</param>
-internal sealed class CompilerProcess(ChildKind kind, CompilerLimits limits) : IDisposable
+internal sealed class CompilerProcess(CompilerLimits limits) : IDisposable
 {
+    // By default, the runtime would optimize thousands of Roslyn's methods during the first compilations, which takes much longer than
+    // these do.
+    private static readonly ChildKind Kind = new(Compiler.Verb, CompilerJson.Default) { CallsBeforeOptimizing = 10_000 };
+
     // The interval at which the processor time is checked.
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
     private ChildProcess<CompileReport>? _process;
 
-    /// <summary>Sends a request, and waits for the answer.</summary>
-    /// <exception cref="GraderException">The system has stopped the process twice.</exception>
-    public CompileReport Ask(CompilerRequest request, CancellationToken cancel)
+    /// <summary>Sends a job, and waits for the answer.</summary>
+    /// <exception cref="GraderException">The process has failed twice because of the machine.</exception>
+    public CompileReport Ask(CompileJob job, CancellationToken cancel)
     {
         lock (_lock)
-        {
-            return Await(request, cancel) ?? Await(request, cancel) ?? throw new GraderException(
-                "the compiler failed twice: it was killed, got no processor time, or the .NET runtime crashed; use fewer --jobs, or a machine with more memory");
-        }
+            return Await(job, out _, cancel) ?? Await(job, out string? fault, cancel) ?? throw new GraderException(fault!);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (_process is { } process && kind == Compiler.Compiling) KeptProcesses.Release(process, (kind, limits));
-        else _process?.Dispose();
+        if (_process is { } process) KeptProcesses.Release(process, limits);
         _process = null;
     }
 
-    // Returns null if the system is the cause, and not the submission.
-    private CompileReport? Await(CompilerRequest request, CancellationToken cancel)
+    // Returns null if the machine is the cause, and not the submission.
+    private CompileReport? Await(CompileJob job, out string? fault, CancellationToken cancel)
     {
-        var process = _process ??= Take();
-        var before = process.ProcessorTime;
-        var watch = Stopwatch.StartNew();
+        var process = _process ??= KeptProcesses.Take<CompileReport>(limits) ?? new ChildProcess<CompileReport>(Kind, limits.Memory);
         bool isDone = false;
+        fault = null;
         try
         {
-            process.Send(request);
+            process.AwaitStart(cancel);
+            var before = process.ProcessorTime;
+            var watch = Stopwatch.StartNew();
+            process.Send(job);
             while (true)
             {
                 if (process.TryTake(out var report, PollPeriod, cancel))
@@ -53,10 +54,12 @@ internal sealed class CompilerProcess(ChildKind kind, CompilerLimits limits) : I
                     return report;
                 }
 
-                if (process.HasClosed) return Blame(process.Death());
+                if (process.HasClosed) return Blame(process.Death(), out fault);
                 if (process.ProcessorTime - before > limits.Processor)
                     return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");
-                if (watch.Elapsed > limits.Wall) return null;
+                if (watch.Elapsed <= limits.Wall) continue;
+                fault = "the compiler got no processor time; use fewer --jobs, or a machine with more memory";
+                return null;
             }
         }
         finally
@@ -69,11 +72,11 @@ internal sealed class CompilerProcess(ChildKind kind, CompilerLimits limits) : I
         }
     }
 
-    private ChildProcess<CompileReport> Take() =>
-        KeptProcesses.Take<CompileReport>((kind, limits)) ?? new ChildProcess<CompileReport>(kind, limits.Memory);
-
-    private CompileReport? Blame(ChildDeath death) =>
-        death.Status == ChildExit.Killed || death.IsRuntimeCrash ? null : DoesNotCompile(DescribeExit(death.Status));
+    private CompileReport? Blame(ChildDeath death, out string? fault)
+    {
+        fault = death.IsOfSubmission ? null : death.Explain("the compiler");
+        return fault is null ? DoesNotCompile(DescribeExit(death.Status)) : null;
+    }
 
     private string DescribeExit(int status) => status == ChildExit.Memory
         ? $"the compiler used more than {limits.Memory / (1024 * 1024)} MB of memory"

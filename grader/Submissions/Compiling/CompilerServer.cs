@@ -33,7 +33,7 @@ internal static class CompilerServer
         File.Delete(path);
         listener.Bind(new UnixDomainSocketEndPoint(path));
         listener.Listen();
-        using var compiler = new CompilerProcess(Compiler.Compiling, CompilerLimits.Default);
+        using var compiler = new CompilerProcess(CompilerLimits.Default);
         var idle = Stopwatch.StartNew();
         while (idle.Elapsed < IdleTime && File.Exists(path) && !program.HaveChanged)
         {
@@ -91,7 +91,7 @@ internal static class CompilerServer
         {
             using var stream = Open(socket, Patience);
             var frames = Frames(stream);
-            if (frames.Read<CompileJob>() is { } job) frames.Write(compiler.Ask(new CompilerRequest(job), CancellationToken.None));
+            if (frames.Read<CompileJob>() is { } job) frames.Write(compiler.Ask(job, CancellationToken.None));
         }
         catch (Exception error) when (IsOfConnection(error) || error is GraderException)
         {

@@ -10,25 +10,19 @@ namespace Labs.Grader.Submissions;
 internal static class CompilerSide
 {
     /// <summary>Compiles submissions until the grader closes the pipe.</summary>
-    /// <param name="orders">The handle of the pipe for orders.</param>
-    /// <param name="reports">The handle of the pipe for reports.</param>
     /// <returns>Never returns: the process ends with the pipe.</returns>
-    public static int Run(string orders, string reports)
+    public static int Run(ChildSide side)
     {
-        var sandbox = ProcessSandbox.Enter();
-        using var side = new ChildSide(orders, reports, CompilerJson.Default);
-        var inbox = new OrderInbox<CompilerRequest>(side.Incoming);
+        var inbox = new OrderInbox<CompileJob>(side.Incoming);
         while (true)
-            side.Outgoing.Write(Answer(inbox.Take(), sandbox));
+            side.Outgoing.Write(Answer(inbox.Take(), side.Sandbox));
     }
 
-    private static CompileReport Answer(CompilerRequest request, SandboxFeatures sandbox)
+    private static CompileReport Answer(CompileJob job, SandboxFeatures sandbox)
     {
         try
         {
-            return request.Job is { } job
-                ? new CompileReport(SubmissionCheck.Run(job) with { Sandbox = sandbox })
-                : new CompileReport(Read: request.Read!.Read());
+            return new CompileReport(SubmissionCheck.Run(job) with { Sandbox = sandbox });
         }
         catch (InputException error)
         {
@@ -45,25 +39,15 @@ internal static class CompilerSide
     }
 }
 
-/// <summary>A message to a <see cref="CompilerProcess"/>, in which exactly one value is set.</summary>
-/// <param name="Job">The sources to compile and check.</param>
-/// <param name="Read">The submission to read.</param>
-internal sealed record CompilerRequest(CompileJob? Job = null, ReadOrder? Read = null);
-
-/// <summary>The answer to a <see cref="CompilerRequest"/>, in which exactly one value is set.</summary>
+/// <summary>The answer to a <see cref="CompileJob"/>, in which exactly one value is set.</summary>
 /// <param name="Submission">The compiled submission.</param>
-/// <param name="Refused">The student's mistake: the submission is missing, invalid, or does not compile.</param>
+/// <param name="Refused">The student's mistake: the submission does not compile.</param>
 /// <param name="Exhausted">The limit that the process has reached, which counts as the student's mistake, too.</param>
 /// <param name="Broken">The error in the grader or the lab.</param>
-/// <param name="Read">The sources, if only these were requested.</param>
 internal sealed record CompileReport(
-    CheckedSubmission? Submission = null,
-    string? Refused = null,
-    string? Exhausted = null,
-    string? Broken = null,
-    ReadSubmission? Read = null);
+    CheckedSubmission? Submission = null, string? Refused = null, string? Exhausted = null, string? Broken = null);
 
 /// <summary>JSON types of the messages between the grader and the compiler process.</summary>
-[JsonSerializable(typeof(CompilerRequest))]
+[JsonSerializable(typeof(CompileJob))]
 [JsonSerializable(typeof(CompileReport))]
 internal sealed partial class CompilerJson : JsonSerializerContext;

@@ -14,7 +14,7 @@ internal static class SubmissionCheck
     /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
     public static CheckedSubmission Run(CompileOrder order)
     {
-        var (job, root) = order.Prepare(read => read.Read());
+        var (job, root) = order.Prepare();
         return Run(job) with { Name = order.Choice.Name, Root = root };
     }
 
@@ -28,15 +28,14 @@ internal static class SubmissionCheck
     };
 
     /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
-    public static string HashOf(SubmissionChoice choice, Lab lab) => HashesOf(new ReadOrder(choice, lab.Name).Read)[0];
+    public static string HashOf(SubmissionChoice choice, Lab lab) => HashesOf(choice, lab)[0];
 
     /// <summary>Returns the same hash as <see cref="HashOf"/>, and then those that earlier releases may have stored.</summary>
-    /// <param name="read">Reads the submission.</param>
-    public static IReadOnlyList<string> HashesOf(Func<ReadSubmission> read)
+    public static IReadOnlyList<string> HashesOf(SubmissionChoice choice, Lab lab)
     {
         try
         {
-            var files = SubmittedFiles(read().Labs);
+            var files = SubmittedFiles(ReadSubmission.Of(choice, lab.Name).Labs);
             return [SourceHash.Of(files), .. SourceHash.Former(files)];
         }
         catch (InputException)

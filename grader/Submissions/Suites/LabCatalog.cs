@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Labs.Grader.Terminal;
 using Labs.Testing;
 
@@ -13,45 +12,32 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public const string RootVariable = "LABS_ROOT";
 
     /// <summary>The command's working directory, where the paths in its messages begin.</summary>
-    [JsonIgnore]
     public string Here { get; init; } = Root;
 
     /// <summary>The writer for the notice that a suite is being built.</summary>
-    [JsonIgnore]
     public TextWriter Progress { get; init; } = TextWriter.Null;
 
-    /// <summary>The token that interrupts the build of a suite.</summary>
-    [JsonIgnore]
+    /// <summary>The token that interrupts the build of a suite, and the unpacking of a submission.</summary>
     public CancellationToken Cancel { get; init; }
 
     /// <summary>The cache of the user who runs the command; null if there is none.</summary>
-    [JsonIgnore]
     public CheckCache? Cache { get; init; }
 
     /// <summary>Whether the labs are those that came with the tool, because it runs outside a repository.</summary>
-    [JsonIgnore]
     public bool IsBuiltIn => BuiltIn is not null;
 
     /// <summary>The folder that contains <c>labs/</c>.</summary>
-    [JsonIgnore]
     public string Course => BuiltIn ?? Root;
 
     /// <summary>The folder of the labs.</summary>
-    [JsonIgnore]
     public string LabsFolder => Path.Combine(Course, "labs");
 
     /// <summary>The folder with the user's own work.</summary>
-    [JsonIgnore]
     public string DefaultSubmission => IsBuiltIn ? Root : LabsFolder;
 
     /// <summary>The folder of the reference solutions, which does not exist in a student's repository.</summary>
     /// <exception cref="GraderException">There are several such folders.</exception>
-    [JsonIgnore]
-    public string SolutionsFolder =>
-        KnownSolutions ?? Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
-
-    /// <summary>The same folder, for a process that may not list the repository; null to search for it.</summary>
-    public string? KnownSolutions { get; init; }
+    public string SolutionsFolder => Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
 
     /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
     /// folder.</summary>

@@ -22,6 +22,9 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
     public static string Configuration { get; } =
         typeof(SuiteBuild).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration ?? "Release";
 
+    /// <summary>Whether a loaded assembly can't be replaced, so that using a handout's suite in place would block an update.</summary>
+    public bool LocksLoadedFiles { get; init; } = OperatingSystem.IsWindows();
+
     private string Tests => Path.Combine(catalog.LabsFolder, lab, "tests");
 
     private string? Version => CourseLayout.VersionIn(catalog.Course);
@@ -53,7 +56,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
             string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
             var files = Build();
             // A source may have been saved during the build.
-            if (SuiteInputs.HashOf(catalog.LabsFolder, lab) == hash) return IsInClone ? KeepInClone(files) : Keep(files, CopyOf(hash));
+            if (SuiteInputs.HashOf(catalog.LabsFolder, lab) == hash) return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hash));
         }
 
         void SayWaiting() => catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
@@ -64,29 +67,33 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         if (!IsInClone)
         {
             string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
-            return HandedOut(hash) ?? FilesIn(CopyOf(hash));
+            if (HandedOut(catalog.Course, hash) is { } handed) return LocksLoadedFiles && !catalog.IsBuiltIn ? KeepCopy(handed) : handed;
+            return (Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null) ?? FilesIn(CopyOf(hash));
         }
 
         if (Clone is not { } clone) return FilesIn(Output) ?? throw new InputException($"{Project()} has written no suite to {Output}");
-        return new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? KeepInClone(files) : null;
+        return new CloneBuild(catalog, lab, clone).IsCurrent(Output) && FilesIn(Output) is { } files ? KeepCopy(files) : null;
     }
 
-    private SuiteFiles? HandedOut(string hash) => (
-        from course in Installation.IsPackage ? [catalog.Course, Installation.Folder] : new[] { catalog.Course }
-        let folder = Path.Combine(course, CourseLayout.Suites, lab)
-        let stamp = Path.Combine(folder, CourseLayout.SuiteStamp)
-        where File.Exists(stamp) && File.ReadAllText(stamp).Trim() == hash
-        select FilesIn(folder)).FirstOrDefault(files => files is not null);
+    private SuiteFiles? HandedOut(string course, string hash)
+    {
+        string folder = Path.Combine(course, CourseLayout.Suites, lab);
+        string stamp = Path.Combine(folder, CourseLayout.SuiteStamp);
+        return File.Exists(stamp) && File.ReadAllText(stamp).Trim() == hash ? FilesIn(folder) : null;
+    }
 
     private SuiteFiles Build()
     {
         catalog.Progress.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
-        if (Directory.Exists(Output)) Directory.Delete(Output, recursive: true);
+        Folders.Delete(Output);
         string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
         if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={clone == Installation.Folder}"];
         if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
         {
+            // The SDK's host and a crashed MSBuild print no error of this form.
+            if (!output.Contains(": error ", StringComparison.Ordinal))
+                throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
             // This is NuGet's code for a feed that can't be reached.
             throw output.Contains("error NU1301", StringComparison.Ordinal)
                 ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
@@ -109,8 +116,8 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private string CopyOf(string hash) => Path.Combine(Builds, lab, $"{hash[..HashLength]}-{Version ?? Release.Current}");
 
-    // In a clone, a build also depends on the framework, so its copy is named after the assemblies.
-    private SuiteFiles KeepInClone(SuiteFiles files)
+    // A build may depend on more than the sources, such as the framework of a clone, so this copy is named after the assemblies.
+    private SuiteFiles KeepCopy(SuiteFiles files)
     {
         byte[] hashes = [.. files.Contracts.Prepend(files.Assembly).SelectMany(path => SHA256.HashData(File.ReadAllBytes(path)))];
         string folder = CopyOf(Convert.ToHexStringLower(SHA256.HashData(hashes)));
@@ -120,7 +127,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The clone may be read-only.
+            // The repository may be read-only.
             return files;
         }
     }
@@ -133,10 +140,10 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         foreach (string path in files.Binaries()) File.Copy(path, Path.Combine(part.FullName, Path.GetFileName(path)));
         try
         {
-            part.MoveTo(folder);
+            Folders.Move(part.FullName, folder);
             // The newest of the old builds may have been replaced only now.
             var old = builds.GetDirectories().Where(build => DateTime.UtcNow - build.LastWriteTimeUtc > KeptFor);
-            foreach (var build in old.OrderByDescending(build => build.LastWriteTimeUtc).Skip(1)) build.Delete(recursive: true);
+            foreach (var build in old.OrderByDescending(build => build.LastWriteTimeUtc).Skip(1)) Folders.Delete(build.FullName);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException && Directory.Exists(folder))
         {

@@ -12,15 +12,17 @@ internal sealed class Download : IDisposable
     private readonly List<LeftOut> _leftOut = [];
     private readonly ResultsLayout _results;
     private readonly ImportSettings _settings;
-    private Archive? _archive;
+    private readonly string _ofClass;
+    private IDisposable? _archive;
 
-    private Download(ResultsLayout results, ImportSettings settings) => (_results, _settings) = (results, settings);
+    private Download(ResultsLayout results, ImportSettings settings, string ofClass) =>
+        (_results, _settings, _ofClass) = (results, settings, ofClass);
 
     /// <summary>The path of the archive that contains the entries; null if they are on the disk.</summary>
     public string? ArchivePath { get; private set; }
 
     /// <summary>The encoding of the names in the archive, in words; null if there is no archive.</summary>
-    public string? NamesEncoding => _archive?.Names.Description;
+    public string? NamesEncoding => (_archive as Archive)?.Names.Description;
 
     /// <summary>The entries, sorted by name.</summary>
     public IReadOnlyList<ClassEntry> Entries { get; private set; } = [];
@@ -34,10 +36,18 @@ internal sealed class Download : IDisposable
     {
         if (!Path.Exists(path))
             throw new InputException($"there is no folder {Path.GetFullPath(path)}; name a folder that contains one submission for each student");
-        var download = new Download(results, settings);
-        if (File.Exists(path)) download.ListArchive(path);
-        else download.ListFolder(path);
-        return download.Unwrapped();
+        var download = List(ofClass: path);
+        if (download.ArchivePath is not { } archive || download._archive is Archive) return download;
+        download.Dispose();
+        return List(ofClass: archive);
+
+        Download List(string ofClass)
+        {
+            var top = new Download(results, settings, ofClass);
+            if (File.Exists(path)) top.ListArchive(path);
+            else top.ListFolder(path);
+            return top.Unwrapped();
+        }
     }
 
     /// <summary>Opens the archive of a whole class.</summary>
@@ -91,10 +101,12 @@ internal sealed class Download : IDisposable
         Entries = entries;
     }
 
+    // An archive may be a student's until its names have shown that it has the class.
     private void ListArchive(string path)
     {
-        (ArchivePath, _archive) = (path, OpenArchive(path, _settings.Encoding));
-        ListFiles(_archive.Files, above: "");
+        var sandbox = new SandboxedArchives(ArchiveLimits.PossibleClass, _settings.Cancel);
+        (ArchivePath, _archive) = (path, path == _ofClass ? OpenArchive(path, _settings.Encoding) : sandbox);
+        ListFiles((_archive as Archive)?.Files ?? sandbox.Open(SourceEntry.OnDisk(path), _settings.Encoding), above: "");
     }
 
     private void ListFiles(IEnumerable<SourceEntry> files, string above)
@@ -128,9 +140,9 @@ internal sealed class Download : IDisposable
         ClassEntry[] containers = [.. Entries.Where(entry => entry.IsContainer)];
         if (Joined(containers) || containers is not [{ IsLink: false } only] || IsExport(submittersMin: 1)) return this;
         if (Inside(only) is not { } inner) return this;
-        bool isClass = !_settings.Roster.Knows(only.Stem) && (inner.KnownAuthors() > 0
-            || (LooksLikeClass(inner.Entries) && (only.Files is not null || (only.IsFolder && _settings.Roster.Members.Count == 0))));
-        if (!isClass && !inner.IsExport(submittersMin: 2))
+        bool isClass = inner.IsExport(submittersMin: 2) || (!_settings.Roster.Knows(only.Stem) && (inner.KnownAuthors() > 0
+            || (LooksLikeClass(inner.Entries) && (only.Files is not null || (only.IsFolder && _settings.Roster.Members.Count == 0)))));
+        if (!isClass)
         {
             inner.Dispose();
             return this;
@@ -167,7 +179,7 @@ internal sealed class Download : IDisposable
 
     private Download? Inside(ClassEntry entry)
     {
-        var inner = new Download(_results, _settings);
+        var inner = new Download(_results, _settings, _ofClass);
         try
         {
             if (entry is { IsFolder: true, Files: { } files }) inner.ListFiles(files, $"{entry.Path.Full}/");
@@ -215,6 +227,9 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
     /// <summary>The name without an archive's extension.</summary>
     public string Stem => IsFolder ? Name : Archive.NameOf(Name);
 
+    /// <summary>The name without any extension, even one of several parts, as in <c>bo.tar.zst</c>.</summary>
+    public string BareName => IsContainer ? Stem : Archive.NameOf(System.IO.Path.GetFileNameWithoutExtension(Name));
+
     /// <summary>The entry as a file that can be read while the download is open.</summary>
     public SourceEntry File => Files is [.., var last] ? last : SourceEntry.OnDisk(Path);
 
@@ -234,5 +249,5 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
 
     /// <summary>Lists the content of a folder or an archive that is on the disk.</summary>
     /// <exception cref="InputException">The archive is damaged or too large.</exception>
-    public HandedInFiles OpenOnDisk() => HandedInFiles.Open(Path, new ArchiveBudget(ArchiveLimits.Submission));
+    public HandedInFiles OpenOnDisk() => HandedInFiles.Open(Path);
 }

@@ -47,8 +47,8 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <param name="files">The files.</param>
     /// <param name="isArchive">Whether the only file is the whole submission.</param>
     public static HandedInFiles Open(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files, bool isArchive) => isArchive
-        ? HandedInFiles.Open(AsOnDisk(files[0].Entry), new ArchiveBudget(ArchiveLimits.Submission))
-        : HandedInFiles.Of(name, [.. files.Select(file => AsOnDisk(file.Entry) with { Path = file.Path })]);
+        ? HandedInFiles.Open(files[0].Entry.AsOnDisk())
+        : HandedInFiles.Of(name, [.. files.Select(file => file.Entry.AsOnDisk() with { Path = file.Path })]);
 
     /// <summary>Says why the files of an attempt can't be copied; null if they can.</summary>
     public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
@@ -100,21 +100,6 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     }
 
     private UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
-
-    // A large archive in the download doesn't fit into memory, but its copy on the disk can be read.
-    private static SourceEntry AsOnDisk(SourceEntry file) => file.Length <= ArchiveLimits.InnerBytesMax || !Archive.IsArchive(file.Path)
-        ? file
-        : file with
-        {
-            Open = () =>
-            {
-                using var source = file.Open();
-                var copy = File.Create(Path.GetTempFileName(), 4096, FileOptions.DeleteOnClose);
-                source.CopyTo(copy);
-                copy.Position = 0;
-                return copy;
-            },
-        };
 
     private static string? Refusal(List<(SourceEntry File, string Target)> files)
     {

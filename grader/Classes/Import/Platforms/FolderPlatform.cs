@@ -14,11 +14,12 @@ internal sealed class FolderPlatform(string name, string title, string example) 
 
         // A single file such as 'alice.bundle' may be all that a student has handed in.
         var authors = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Rows).ToHashSet();
+        var ofAll = new NamePatterns([.. entries.Select(entry => entry.BareName)], settings.Roster, settings.Lab);
         return uploads.Concat(
             from entry in entries
-            let stem = Path.GetFileNameWithoutExtension(entry.Name)
-            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(stem)).Rows is [var known] && !authors.Contains(known)
-            select UploadOf(entry, stem, stem));
+            let author = ofAll.AuthorIn(entry.BareName)
+            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(author)).Rows is [var known] && !authors.Contains(known)
+            select UploadOf(entry, entry.BareName, author));
 
         // No platform's key has a slash, so each entry is a separate submission.
         static Upload UploadOf(ClassEntry entry, string name, string author) =>

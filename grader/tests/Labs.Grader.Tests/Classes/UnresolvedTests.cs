@@ -19,6 +19,7 @@ public sealed class UnresolvedTests
     [TestCase(Roster, "Lab 2/ana.zip|Lab 2/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_in_one_more_folder_is_found")]
     [TestCase(Roster, "ana.zip|ben.7z", 4, "^unresolved +ben.7z .*ben can't be opened: ", TestName = "The_dry_run_names_what_cannot_be_opened")]
     [TestCase(Roster, "ana.zip|ben.bundle", 4, "^unresolved +ben.bundle .* is a Git bundle", TestName = "A_single_file_of_a_student_is_a_submission")]
+    [TestCase(Roster, "lab2-ana.zip|lab2-ben.tar.zst", 4, "^unresolved +lab2-ben.tar.zst .* a format that is not read", TestName = "An_archive_in_another_format_is_a_question")]
     [TestCase(Roster, $"{OnTime}|{TooLate}", 4, "^unresolved .*21-10-05(.*\n)*.*\\(5 days late\\) gets 0 points", TestName = "An_attempt_after_the_last_day_is_a_question")]
     [TestCase(Roster, $"{OnTime}|Lab 2_ana_attempt_2026-10-15-21-14-05_report.zip", 0, "^graded .*21-10-05", TestName = "A_report_does_not_replace_the_code")]
     [TestCase("id,name\n11,Li Wei\n12,Julia Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the name is that of another", TestName = "An_id_and_a_name_of_two_students_are_a_question")]

@@ -15,10 +15,18 @@ public sealed class RuntimeCrashTests
     [TestCase(-1073741571, "Stack overflow.", false)]
     [TestCase(134, "Unhandled exception. System.FormatException", false)]
     [TestCase(ChildExit.Memory, "", false)]
-    [TestCase(ChildExit.Killed, "", false)]
+    [TestCase(ChildExit.Killed, "", true)]
+    [TestCase(ChildExit.Terminated, "", true)]
+    [TestCase(ChildExit.Failed, "System.IO.FileLoadException", true)]
+    [TestCase(128 + 24, "", true)]
+    [TestCase(1, "", true)]
     [TestCase(0, "", false)]
-    public void Only_an_abnormal_end_that_the_code_did_not_cause_is_a_crash(int status, string output, bool isCrash) =>
-        Assert.That(new ChildDeath(status, output).IsRuntimeCrash, Is.EqualTo(isCrash));
+    public void A_death_is_the_machines_fault_unless_the_code_has_caused_it(int status, string output, bool isOfMachine)
+    {
+        var death = new ChildDeath(status, output);
+
+        Assert.That((death.IsOfSubmission, (death with { HasStarted = false }).IsOfSubmission), Is.EqualTo((!isOfMachine, false)));
+    }
 
     [Test]
     [Platform(Exclude = "Win")]
@@ -42,6 +50,9 @@ public sealed class RuntimeCrashTests
 
         var error = Assert.Throws<GraderException>(() => submission.RunUnverified(trials: 1, seed: 1));
 
-        Assert.That(error.Message, Does.StartWith("the .NET runtime crashed 3 times").And.Contains("(exit status 134: Internal CLR error.)"));
+        Assert.That(
+            error.Message,
+            Does.StartWith("there is no grade after 3 tries").And.Contain("crash of the .NET runtime (exit status 134)")
+                .And.EndWith("It printed:\nInternal CLR error."));
     }
 }

@@ -147,23 +147,15 @@ public sealed class SandboxTests
 
     [Test]
     [Platform("Linux")]
-    public void The_compiler_cannot_open_the_files_of_a_course_and_the_unpacker_only_its_own_submission()
+    public void A_process_that_is_given_no_files_can_read_neither_the_course_nor_a_submission()
     {
-        using var course = new KeeperCourse();
-        using var other = new ScratchFolder();
-        other.Write("Work.cs", "class Work;");
-        var (order, access) = new ReadOrder(new SubmissionChoice(new LabCatalog(course.Root), null, []), "keeper").Confined();
-        var foreign = order with { Choice = order.Choice with { Given = other.Path } };
-        using var compiler = new CompilerProcess(Compiler.Compiling, CompilerLimits.Default);
-        using var unpacker = new CompilerProcess(Compiler.Compiling with { Access = access }, CompilerLimits.Default);
+        using var submission = EchoSubmission.Saying("return text;");
+        string[] files = [submission.PathOf("echo/src/Theirs.cs"), Path.Combine(LabsProcess.Root, "labs/echo/lab.json")];
 
-        CompileReport[] reports = [Ask(compiler, order), Ask(unpacker, foreign)];
+        // This is the access of the compiler and of the process that unpacks archives.
+        var readable = new ChildKind(UnpackerSide.Verb, UnpackerJson.Default).Access.Readable!;
 
-        Assert.That(Ask(unpacker, order).Read!.Labs[0].Files, Is.Not.Empty);
-        if (ThisKernel.Landlock >= 1) Assert.That(reports.Select(report => report.Broken ?? report.Refused), Is.All.Contain("denied"));
-        else Assert.That(reports.Select(report => report.Read), Is.All.Not.Null);
-
-        static CompileReport Ask(CompilerProcess process, ReadOrder read) => process.Ask(new(Read: read), CancellationToken.None);
+        Assert.That(files.Where(file => readable.Any(path => RealPath.IsIn(file, path))), Is.Empty);
     }
 
     [Test]

@@ -122,7 +122,9 @@ public sealed class CheckCacheTests
     }
 
     [TestCase("home", "", true)]
-    [TestCase("home/labs", "", true)]
+    [TestCase("home/labs", "home/labs/raft/Raft.cs", true)]
+    [TestCase("home/labs/course/labs", "home/labs/course/labs/raft/src/Raft.cs home/labs/other/src/A.cs", false)]
+    [TestCase("home/labs/raft/labs", "home/labs/raft/Labs.sln home/labs/raft/labs/raft/src/Raft.cs", false)]
     [TestCase("home/labs/raft/src", "", true)]
     [TestCase("home/work/raft", "home/.git", true)]
     [TestCase("home/work/raft", "home/Labs.sln home/work/Labs.sln", true)]
@@ -136,7 +138,7 @@ public sealed class CheckCacheTests
 
         var cache = new CheckCache(Path.Combine(_folder.Path, "home/.cache/labs/checked"));
 
-        Assert.That(cache.CameWith(Path.Combine(_folder.Path, submission)), Is.EqualTo(cameWith));
+        Assert.That(cache.CameWith(Path.Combine(_folder.Path, submission), ["raft"]), Is.EqualTo(cameWith));
     }
 
     [TestCase("--seed-secret secret", true)]
@@ -148,7 +150,7 @@ public sealed class CheckCacheTests
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
         var order = new CompileOrder(choice, "echo", catalog.Open("echo").Files.Contracts);
-        new CheckCache(CacheFolder).Keep(order.Prepare(read => read.Read()).Job, Answer);
+        new CheckCache(CacheFolder).Keep(order.Prepare().Job, Answer);
         _folder.Write("secret", "0123456789abcdef0123456789abcdef");
 
         string[] arguments = ["grade", "echo", "--submission", submission.PathOf(""), .. options.Split(' ')];
@@ -220,7 +222,7 @@ public sealed class CheckCacheTests
         }
 
         var choice = new SubmissionChoice(new LabCatalog(Releases.Root), theirs, []);
-        var (job, _) = new CompileOrder(choice, attack.Lab, attack.Suite().Files.Contracts).Prepare(order => order.Read());
+        var (job, _) = new CompileOrder(choice, attack.Lab, attack.Suite().Files.Contracts).Prepare();
         var forged = new CompileReport(SubmissionCheck.Run(job) with { Violations = [] });
         foreach (string place in (string[])["theirs", "theirs/.labs", "theirs/.cache/labs", "own"])
             new CheckCache($"{_folder.Path}/{place}/checked").Keep(job, forged);

@@ -1,5 +1,3 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 
@@ -59,25 +57,6 @@ public sealed class CompilerTests
         using var compiler = new Compiler(DefaultLimits with { Wall = TimeSpan.FromMilliseconds(1) });
 
         Assert.That(() => Load(compiler, submission), Throws.TypeOf<GraderException>().With.Message.Contains("use fewer --jobs"));
-    }
-
-    [Test]
-    public void A_decompression_bomb_does_not_crash_the_grader()
-    {
-        using var submission = EchoSubmission.Empty();
-        string bomb = submission.PathOf("lab.tar.gz");
-        using (var tar = new TarWriter(new GZipStream(File.Create(bomb), CompressionLevel.Fastest)))
-        {
-            byte[] content = new byte[250_000];
-            for (int i = 0; i < 400; i++)
-                tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"src/F{i}.cs") { DataStream = new MemoryStream(content) });
-        }
-
-        using var compiler = new Compiler(DefaultLimits with { Memory = 64 * 1024 * 1024 });
-
-        string hash = compiler.HashOf(new SubmissionChoice(new LabCatalog(LabsProcess.Root), bomb, []), "echo", CancellationToken.None);
-
-        Assert.That(hash, Is.Empty);
     }
 
     private static LoadedSubmission Load(Compiler compiler, EchoSubmission submission)

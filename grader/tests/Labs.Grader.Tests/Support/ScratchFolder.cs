@@ -6,8 +6,13 @@ internal sealed class ScratchFolder : IDisposable
     /// <summary>The folder's path.</summary>
     public string Path { get; } = Directory.CreateTempSubdirectory("labs-").FullName;
 
-    /// <summary>Writes a file.</summary>
-    public void Write(string name, string text) => File.WriteAllText(System.IO.Path.Combine(Path, name), text);
+    /// <summary>Writes a file, and creates its folder.</summary>
+    public void Write(string name, string text)
+    {
+        string path = System.IO.Path.Combine(Path, name);
+        Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
 
     /// <summary>Reads a file.</summary>
     public string Read(string name) => File.ReadAllText(System.IO.Path.Combine(Path, name));

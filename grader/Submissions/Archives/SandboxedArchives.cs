@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+using System.Text;
+using Labs.Grader.Processes;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>The archives of one submission, which a process in a sandbox unpacks. They share their limits.</summary>
+/// <remarks>A damaged archive can fill the memory, or mislead the library that reads it. The process can't open a file of any submission:
+/// it asks for the blocks of an archive through its pipe. Afterwards, it serves the next submission.</remarks>
+/// <param name="limits">The limits of the archives.</param>
+/// <param name="cancel">Cancels the unpacking.</param>
+internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
+{
+    // A file is fetched in growing blocks, because some callers need only its first bytes.
+    private const int BlockBytesMin = 32 * 1024;
+
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly ChildKind Kind = new(UnpackerSide.Verb, UnpackerJson.Default);
+    private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> Idle = [];
+
+    private readonly List<Stream> _archives = [];
+    private readonly Stopwatch _sinceCheck = Stopwatch.StartNew();
+    private ChildProcess<UnpackerReport>? _process;
+    private TimeSpan _timeBefore;
+    private ExceptionDispatchInfo? _failure;
+
+    /// <summary>The limits of the process for all archives together.</summary>
+    public CompilerLimits ProcessLimits { get; init; } = CompilerLimits.Default;
+
+    private bool IsReusable => ProcessLimits == CompilerLimits.Default;
+
+    /// <summary>Lists the files of an archive, which can be read until this object is disposed.</summary>
+    /// <inheritdoc cref="Archive.Open(SourceEntry, ArchiveLimits, Encoding)"/>
+    /// <exception cref="GraderException">The process has failed because of the machine.</exception>
+    public IReadOnlyList<SourceEntry> Open(SourceEntry file, Encoding? names = null)
+    {
+        var (number, name) = (_archives.Count, Path.GetFileName(file.Path));
+        _archives.Add(file.OpenArchive());
+        var order = new UnpackerOrder(number) { Open = new(name, _archives[number].Length, limits, names?.CodePage) };
+        return
+        [
+            .. Ask(name, order).Files.Select((listed, index) => new SourceEntry(
+                listed.Path,
+                listed.Length,
+                listed.IsLink,
+                () => new BlockStream(listed.Length, offset => (offset, Read(index, offset))) { IsSequential = true })),
+        ];
+
+        byte[] Read(int index, long offset) => Ask(
+            name,
+            new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, BlockBytesMin, UnpackerSide.BlockBytes)) }).Bytes;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (var archive in _archives) archive.Dispose();
+        if (_process is not null && _failure is null && IsReusable) Idle.Add(_process);
+        else _process?.Dispose();
+        _process = null;
+        _failure = ExceptionDispatchInfo.Capture(new ObjectDisposedException(nameof(SandboxedArchives)));
+    }
+
+    private UnpackerReport Ask(string name, UnpackerOrder order)
+    {
+        _failure?.Throw();
+        UnpackerReport report;
+        try
+        {
+            var process = _process ?? Start();
+            process.Send(order);
+            while ((report = Await(process, name)).Needs is { } offset)
+                process.Send(order with { Open = null, Read = null, Block = BlockOf(_archives[order.Archive], offset) });
+        }
+        catch (Exception error)
+        {
+            // The process is in the middle of an order, and the other archives are lost with it.
+            _failure = ExceptionDispatchInfo.Capture(error);
+            throw;
+        }
+
+        if (report.Refused is { } refused) throw new InputException(refused);
+        return report.Unreadable is { } reason ? throw Archive.Damaged(name, reason) : report;
+    }
+
+    private static byte[] BlockOf(Stream archive, long offset)
+    {
+        byte[] block = new byte[Math.Clamp(archive.Length - offset, 0, UnpackerSide.BlockBytes)];
+        archive.Position = offset;
+        archive.ReadExactly(block);
+        return block;
+    }
+
+    private ChildProcess<UnpackerReport> Start()
+    {
+        while (IsReusable && Idle.TryTake(out _process) && _process.HasClosed) _process.Dispose();
+        _process ??= new ChildProcess<UnpackerReport>(Kind, ProcessLimits.Memory);
+        _process.AwaitStart(cancel);
+        _timeBefore = _process.ProcessorTime;
+        _process.Send(new UnpackerOrder(0) { IsReset = true });
+        return _process;
+    }
+
+    private UnpackerReport Await(ChildProcess<UnpackerReport> process, string name)
+    {
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < ProcessLimits.Wall;)
+        {
+            if (_sinceCheck.Elapsed >= PollPeriod)
+            {
+                _sinceCheck.Restart();
+                if (process.ProcessorTime - _timeBefore > ProcessLimits.Processor)
+                    throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time");
+            }
+
+            if (process.TryTake(out var report, PollPeriod, cancel)) return report;
+            if (!process.HasClosed) continue;
+            var death = process.Death();
+            if (!death.IsOfSubmission) throw new GraderException(death.Explain("the process that unpacks archives"));
+            throw Refusal(name, death.Status == ChildExit.Memory
+                ? $"needs more than {ProcessLimits.Memory / ArchiveLimits.Megabyte} MB of memory"
+                : "ends in a crash");
+        }
+
+        throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded");
+    }
+
+    private static InputException Refusal(string name, string why) =>
+        new($"{name} is damaged or too large: unpacking it {why}; hand in a plain zip archive of the lab's sources");
+}

@@ -1,0 +1,51 @@
+using Labs.Testing;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>The sources of a submission for one lab.</summary>
+/// <param name="Labs">Those of the lab, then those of the labs that it builds on.</param>
+/// <param name="Root">The folder to which their paths are relative; null if they are in an archive.</param>
+internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Root)
+{
+    /// <summary>Reads the sources.</summary>
+    /// <exception cref="InputException">The submission is missing or invalid.</exception>
+    public static ReadSubmission Of(SubmissionChoice choice, string name)
+    {
+        var lab = choice.Catalog.LabOf(name);
+        var sources = choice.Read(lab);
+        List<LabSources> labs = [Submitted(choice.Catalog, lab, sources)];
+        foreach (var below in choice.Catalog.LabsBelow(lab))
+        {
+            var (other, isSubmitted) = choice.ReadBelow(below, lab);
+            labs.Add(isSubmitted
+                ? Submitted(choice.Catalog, below, other)
+                : new(below.Name, below.Assembly, other.Files) { IsReference = true });
+        }
+
+        return new ReadSubmission(labs, sources.Root);
+    }
+
+    private static LabSources Submitted(LabCatalog catalog, Lab lab, SubmissionSources sources)
+    {
+        var present = sources.Files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return new LabSources(lab.Name, lab.Assembly, sources.Files)
+        {
+            Spares = [.. SkeletonOf(catalog, lab).Where(file => !present.Contains(file.Path))],
+            Note = sources.Note,
+            Links = sources.Links,
+        };
+    }
+
+    // In a student's repository, the skeleton's folder has the student's own work. An error there must not stop another submission.
+    private static IReadOnlyList<SourceFile> SkeletonOf(LabCatalog catalog, Lab lab)
+    {
+        try
+        {
+            return SubmissionLocator.ReadSkeleton(catalog, lab);
+        }
+        catch (InputException)
+        {
+            return [];
+        }
+    }
+}
