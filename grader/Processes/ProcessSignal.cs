@@ -16,7 +16,7 @@ internal static class ProcessSignal
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(30);
 
     /// <summary>Kills a process with the group that it leads, and doesn't wait for its end.</summary>
-    /// <remarks>.NET's way to kill a tree of processes stops them first, which can hang on macOS as a pause does.</remarks>
+    /// <remarks>.NET's way to kill a tree of processes stops them first. On macOS, that can block .NET as a pause would.</remarks>
     public static void Kill(Process process)
     {
         if (OperatingSystem.IsWindows()) process.Kill();
