@@ -1,4 +1,5 @@
 using System.IO.Pipes;
+using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -17,6 +18,9 @@ internal sealed class ChildSide : IDisposable
     // Released when memory runs out, so that the process can still exit with the right status.
     private static byte[]? _reserve = new byte[ReserveBytes];
 
+    [ThreadStatic]
+    private static bool _isLoading;
+
     private readonly AnonymousPipeClientStream _input;
     private readonly AnonymousPipeClientStream _output;
     private readonly PosixSignalRegistration _interrupt;
@@ -27,6 +31,7 @@ internal sealed class ChildSide : IDisposable
         // Ctrl-C reaches all processes of the terminal, but the grader decides when its children end.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         AppDomain.CurrentDomain.FirstChanceException += (_, raised) => EndWithoutMemory(raised.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += (_, raised) => EndWithoutAssembly(raised.Exception);
         _input = new AnonymousPipeClientStream(PipeDirection.In, orders);
         _output = new AnonymousPipeClientStream(PipeDirection.Out, reports);
         byte[] key = new byte[FrameStream.KeyLength];
@@ -81,6 +86,32 @@ internal sealed class ChildSide : IDisposable
         // The runtime throws the same exception if the system refuses a thread, which only the grader's own code may start.
         if (error.TargetSite?.DeclaringType == typeof(Thread)) Fail("The system refuses to start a thread.");
         Environment.Exit(ChildExit.Memory);
+    }
+
+    // Assemblies are loaded when they are first used, often by a call of the submission, which would get the blame. A submission can throw
+    // the same exceptions, so the assembly is tried once more.
+    private static void EndWithoutAssembly(Exception error)
+    {
+        string? file = (error as FileNotFoundException)?.FileName ?? (error as FileLoadException)?.FileName
+            ?? (error as BadImageFormatException)?.FileName;
+        if (file is null || _isLoading) return;
+        _isLoading = true;
+        try
+        {
+            foreach (string path in $"{AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")}".Split(Path.PathSeparator))
+            {
+                string name = Path.GetFileNameWithoutExtension(path);
+                if (file == path || file.Split(',')[0] == name) Assembly.Load(new AssemblyName(name));
+            }
+        }
+        catch (Exception again) when (again is IOException or BadImageFormatException)
+        {
+            Fail(error.Message);
+        }
+        finally
+        {
+            _isLoading = false;
+        }
     }
 
     private static void Fail(string reason)

@@ -66,6 +66,20 @@ public sealed class MachineFaultTests
     }
 
     [Test]
+    public void A_library_that_is_missing_when_a_submission_first_needs_it_costs_no_points()
+    {
+        using var submission = EchoSubmission.Saying(
+            "node.Persister.Save(new Heard(text)); return text;", "public sealed record Heard(string Text);");
+        using var program = new ProgramCopy();
+        File.Delete(program.PathOf("MessagePack.dll"));
+
+        var outcome = program.Run(submission.Folder, Grade);
+
+        Assert.That(outcome.Status, Is.EqualTo(3), outcome.Output + outcome.Error);
+        Assert.That(outcome.Error, Does.Contain("the worker can't work on this machine").And.Contain("MessagePack"));
+    }
+
+    [Test]
     public void A_grade_works_without_temporary_files_and_if_the_sandbox_would_hide_the_program_from_itself()
     {
         using var submission = EchoSubmission.Saying("return text;");
