@@ -6,7 +6,8 @@ namespace Labs.Checking;
 /// The longest legal beginning of the key's history. It contains all operations that returned before <paramref name="Blocked"/>, and others
 /// that must have happened by then.
 /// </param>
-/// <param name="State">The state of the key after <paramref name="Prefix"/>, for the end of a sentence that begins with 'the key'.</param>
+/// <param name="State">The state of the key after <paramref name="Prefix"/>, for the end of a sentence that begins with 'the key'. For a
+/// <see cref="Model{TState}"/>, the sentence begins with 'the state', and also names the results that the model allows.</param>
 /// <param name="Blocked">The first operation to return that can't follow in this order, nor in any other.</param>
 /// <param name="IsFirst">
 /// Whether <paramref name="Blocked"/> is certainly the first such operation. If not, a limit ended the search before it had tried all
@@ -20,6 +21,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     {
         get
         {
+            if (IsOfOwnModel) return null;
             var appends = Prefix.Reverse().TakeWhile(operation => operation.IsRead || operation.Kind == OperationKind.Append).Reverse()
                 .Where(operation => operation.Kind == OperationKind.Append);
             string? read = Blocked.IsRead ? Blocked.Value : null;
@@ -27,6 +29,9 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
                 ?? Prefix.LastOrDefault(operation => !operation.IsRead);
         }
     }
+
+    // The state of such a model is not that of one key.
+    private bool IsOfOwnModel => Blocked.Kind == OperationKind.Defined;
 
     /// <summary>Describes the contradiction in lines.</summary>
     /// <param name="stepsMax">The largest number of operations to show; the last ones are shown.</param>
@@ -36,18 +41,19 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     public IEnumerable<string> Tell(int stepsMax = 10, Func<Operation, string>? place = null, Func<long, string>? time = null)
     {
         time ??= static number => $"{number}";
-        string key = OperationText.Quote(Key);
+        string key = $"Key {OperationText.Quote(Key)}";
         string Line(Operation operation) => $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time)}";
         if (Prefix.Count == 0 && IsFirst)
         {
-            yield return $"Key {key} {State} at the beginning. No order of the operations explains the result of the one that returned first:";
+            string start = IsOfOwnModel ? $"At the beginning, the state {State}" : $"{key} {State} at the beginning";
+            yield return $"{start}. No order of the operations explains the result of the one that returned first:";
         }
         else
         {
             string shown = Prefix.Count > stepsMax ? $" (here are the last {stepsMax})" : "";
-            yield return $"Key {key}: the longest legal order up to {time(Blocked.Return ?? 0)} has {Counted(Prefix.Count)}{shown}:";
+            yield return $"{(IsOfOwnModel ? "The" : $"{key}: the")} longest legal order up to {time(Blocked.Return ?? 0)} has {Counted(Prefix.Count)}{shown}:";
             foreach (var operation in Prefix.Skip(Prefix.Count - stepsMax)) yield return Line(operation);
-            yield return $"Then the key {State}. {(IsFirst ? "No legal order" : "No order that was tried before the limit")} continues with:";
+            yield return $"Then the {(IsOfOwnModel ? "state" : "key")} {State}. {(IsFirst ? "No legal order" : "No order that was tried before the limit")} continues with:";
         }
 
         yield return Line(Blocked);
@@ -60,7 +66,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
         string orders = IsFirst ? "no order of the operations" : "no order that was tried before the limit";
         string blocked = OperationText.Sentence(Blocked, time ?? (static number => $"{number}"));
         string when = Prefix.Count == 0 ? "at the beginning" : $"after the longest legal order, of {Counted(Prefix.Count)},";
-        return $"{orders} explains this: {blocked}; {when} the key {OperationText.Quote(Key)} {State}";
+        return $"{orders} explains this: {blocked}; {when} the {(IsOfOwnModel ? "state" : $"key {OperationText.Quote(Key)}")} {State}";
     }
 
     private static string Counted(int operations) => operations == 1 ? "1 operation" : $"{operations:N0} operations";

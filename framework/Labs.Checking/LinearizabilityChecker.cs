@@ -5,9 +5,18 @@ namespace Labs.Checking;
 /// <summary>
 /// Checks histories for linearizability: whether each operation can have taken effect at one instant between its call and its return.
 /// </summary>
-/// <param name="model">The legal sequential behaviour.</param>
-public sealed class LinearizabilityChecker(SequentialModel model)
+/// <param name="model">The legal sequential behaviour: a <see cref="SequentialModel"/> or a <see cref="Model{TState}"/>.</param>
+public sealed class LinearizabilityChecker(ServiceModel model)
 {
+    private readonly IOrders _orders =
+        model.Orders ?? throw new ArgumentException($"The model {model.Name} doesn't demand linearizability.", nameof(model));
+
+    /// <summary>Creates a checker for a built-in model.</summary>
+    public LinearizabilityChecker(SequentialModel model)
+        : this((ServiceModel)model)
+    {
+    }
+
     /// <summary>Checks a history.</summary>
     /// <param name="history">The history.</param>
     /// <param name="limit">The limits of the check; none by default.</param>
@@ -22,18 +31,18 @@ public sealed class LinearizabilityChecker(SequentialModel model)
 
         limit ??= CheckLimit.None;
         var search = new SearchLimit(limit);
-        var keys = history.ByKey();
+        var keys = _orders.Split(history);
         var findings = new KeyFinding[keys.Count];
         // Long histories come first. Otherwise, one job might still check a long one when all others have ended.
         int[] order = [.. Enumerable.Range(0, keys.Count).OrderByDescending(i => keys[i].Count)];
         if (limit.Jobs == 1 || keys.Count == 1)
         {
-            foreach (int i in order) findings[i] = new KeyCheck(model, keys[i], search).Run();
+            foreach (int i in order) findings[i] = new KeyCheck(_orders, keys[i], search).Run();
         }
         else
         {
             var jobs = new ParallelOptions { MaxDegreeOfParallelism = limit.Jobs };
-            Parallel.ForEach(order, jobs, i => findings[i] = new KeyCheck(model, keys[i], search).Run());
+            Parallel.ForEach(order, jobs, i => findings[i] = new KeyCheck(_orders, keys[i], search).Run());
         }
 
         return Sum(findings);

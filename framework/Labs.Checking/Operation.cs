@@ -1,3 +1,5 @@
+using Labs.Checking.Models;
+
 namespace Labs.Checking;
 
 /// <summary>An operation of a client, with its result.</summary>
@@ -10,8 +12,15 @@ namespace Labs.Checking;
 /// </param>
 public sealed record Operation(long Client, OperationKind Kind, string Key, long Call, long? Return)
 {
-    /// <summary>The value that is set or appended; for a get or read, the returned value.</summary>
+    /// <summary>The value that is set or appended; for a get or read, the returned value. For an operation of a
+    /// <see cref="Model{TState}"/>, it is the text of the result.</summary>
     public string? Value { get; init; }
+
+    /// <summary>The name of an operation that a <see cref="Model{TState}"/> defines; null for all others.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The text of the input of an operation that a <see cref="Model{TState}"/> defines; null for all others.</summary>
+    public string? Input { get; init; }
 
     /// <summary>The value that a compare-and-set expects.</summary>
     public string? Expected { get; init; }
@@ -27,10 +36,13 @@ public sealed record Operation(long Client, OperationKind Kind, string Key, long
     public int Line { get; init; }
 
     /// <summary>Whether the operation changes nothing.</summary>
-    public bool IsRead => Kind is OperationKind.Get or OperationKind.Read;
+    public bool IsRead => Kind is OperationKind.Get or OperationKind.Read || Meaning is { IsRead: true };
 
     /// <summary>Whether the client can't know if the operation was done.</summary>
     public bool IsUncertain => Return is null || Result == OperationResult.Maybe;
+
+    /// <summary>What the operation does in its <see cref="Model{TState}"/>.</summary>
+    internal ModelCall? Meaning { get; init; }
 
     /// <summary>Describes the operation and its result in one sentence, without a full stop.</summary>
     public string Tell() => OperationText.WithoutTimes(this);

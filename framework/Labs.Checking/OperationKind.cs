@@ -21,4 +21,7 @@ public enum OperationKind
 
     /// <summary>Compare-and-set: sets a register's value if it is the expected one.</summary>
     Cas,
+
+    /// <summary>An operation that a <see cref="Model{TState}"/> defines. <see cref="Operation.Name"/> says which.</summary>
+    Defined,
 }

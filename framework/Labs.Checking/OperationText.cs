@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Checking.Models;
 
 namespace Labs.Checking;
 
@@ -20,6 +21,9 @@ internal static class OperationText
     /// <summary>Describes what a client asked for, and the result.</summary>
     public static string WithoutTimes(Operation operation) => $"client {operation.Client} {DescribeAction(operation)}";
 
+    /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
+    public static string Call(Operation operation) => $"{operation.Name}({ValueText.Short(operation.Input ?? "")})";
+
     /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
     public static string Quote(string? value)
     {
@@ -34,6 +38,7 @@ internal static class OperationText
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
+            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ValueText.Short(operation.Value!)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation)} from {key}",
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",

@@ -26,6 +26,8 @@ public abstract class SequentialModel : ServiceModel
     /// <summary>The state of a key before the first operation.</summary>
     public abstract KeyState Initial { get; }
 
+    internal override IOrders Orders => new KeyOrders(this);
+
     /// <summary>Applies an operation to the state of its key.</summary>
     /// <param name="state">The state before it.</param>
     /// <param name="operation">The operation. An uncertain one is assumed to be done.</param>

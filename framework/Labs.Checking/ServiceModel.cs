@@ -1,4 +1,5 @@
 using Labs.Checking.Replicas;
+using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
@@ -18,6 +19,9 @@ public abstract class ServiceModel
 
     /// <summary>The operations that it knows.</summary>
     public abstract IReadOnlyList<OperationKind> Kinds { get; }
+
+    /// <summary>The model as the search for a legal order needs it; null if histories need not be linearizable.</summary>
+    internal virtual IOrders? Orders => null;
 
     /// <summary>Returns the problem of an operation that no history can contain; null if there is none.</summary>
     /// <param name="operation">The operation.</param>

@@ -23,6 +23,9 @@ internal abstract class Automaton
     /// <remarks>So a legal order stays legal without an operation that leads to this state.</remarks>
     public int Bottom { get; protected init; } = -1;
 
+    /// <summary>The bytes that the automaton has reserved for its states.</summary>
+    public long Reserved { get; protected set; }
+
     /// <summary>Each operation's class.</summary>
     public int[] ClassOf { get; protected init; } = [];
 

@@ -1,7 +1,7 @@
 namespace Labs.Checking.Search;
 
 /// <summary>Checks one key's history, and looks for the first operation that makes it illegal.</summary>
-internal sealed class KeyCheck(SequentialModel model, IReadOnlyList<Operation> operations, SearchLimit limit)
+internal sealed class KeyCheck(IOrders model, IReadOnlyList<Operation> operations, SearchLimit limit)
 {
     // Finding the first illegal operation can take longer than the check itself. This limits the additional configurations.
     private const long StatesForEvidence = 200_000;
@@ -12,7 +12,7 @@ internal sealed class KeyCheck(SequentialModel model, IReadOnlyList<Operation> o
     /// <summary>Checks the history.</summary>
     public KeyFinding Run()
     {
-        var problem = new Problem(model, operations);
+        var problem = new Problem(model, operations, limit);
         try
         {
             var outcome = Search(problem, limit.StatesMax);
@@ -22,6 +22,10 @@ internal sealed class KeyCheck(SequentialModel model, IReadOnlyList<Operation> o
         catch (SearchLimitException error)
         {
             return new KeyFinding(_key, null, _states, error.Limit);
+        }
+        finally
+        {
+            limit.Release(problem.Automaton.Reserved);
         }
     }
 
@@ -62,9 +66,7 @@ internal sealed class KeyCheck(SequentialModel model, IReadOnlyList<Operation> o
             isFirst = false;
         }
 
-        var state = longest.Order.Aggregate(model.Initial, (state, operation) => model.Apply(state, operation)!.Value);
-        var blocked = problem.Operations[problem.ByReturn[longest.Reached]];
-        return new Contradiction(_key, longest.Order, model.Describe(state), blocked, isFirst);
+        return model.Explain(longest.Order, problem.Operations[problem.ByReturn[longest.Reached]], isFirst);
     }
 
     private sealed record Outcome(bool IsFound, int Reached, Operation[] Order);

@@ -9,13 +9,14 @@ internal sealed class Problem
     /// <summary>Prepares one key's operations.</summary>
     /// <param name="model">The model.</param>
     /// <param name="operations">The operations, in any order.</param>
-    public Problem(SequentialModel model, IEnumerable<Operation> operations)
+    /// <param name="limit">The limits of the whole check.</param>
+    public Problem(IOrders model, IEnumerable<Operation> operations, SearchLimit limit)
     {
         // A read that never returned has no result to check.
         Operations = [.. operations.Where(operation => operation.Return is not null || !operation.IsRead)];
         if (!IsInOrder(Operations)) Operations = [.. Operations.OrderBy(operation => operation.Call)];
         Count = Operations.Length;
-        Automaton = model.Compile(Operations);
+        Automaton = model.Compile(Operations, limit);
         Call = new long[Count];
         Return = new long[Count];
         IsOptional = new bool[Count];

@@ -1,0 +1,60 @@
+using Labs.Checking.Models;
+using Labs.Checking.Search;
+
+namespace Labs.Checking;
+
+/// <summary>A model of your own: a state, and what each operation does if operations happen one after the other.</summary>
+/// <remarks>States and results are compared by their content, so they can be records, tuples and collections of any kind. An operation's
+/// function must not change the state that it gets, and must always return the same for the same arguments.</remarks>
+/// <example>
+/// <code>
+/// var stack = new Model&lt;ImmutableStack&lt;int&gt;&gt;("stack", []);
+/// var push = stack.Define&lt;int, bool&gt;("push", (items, item) =&gt; [(true, items.Push(item))]);
+/// var history = new History([push.Returned(client: 0, 7, result: true, called: 1, returned: 2)]);
+/// var verdict = new LinearizabilityChecker(stack).Check(history).Verdict;
+/// </code>
+/// </example>
+/// <param name="name">The model's name in messages.</param>
+/// <param name="initial">The state before the first operation.</param>
+/// <typeparam name="TState">The state of the whole service.</typeparam>
+public sealed class Model<TState>(string name, TState initial) : ServiceModel
+{
+    /// <inheritdoc/>
+    public override string Name => name;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Defined];
+
+    internal override IOrders Orders { get; } = new ModelOrders(initial);
+
+    /// <summary>Defines an operation that may change the state.</summary>
+    /// <param name="name">The operation's name in messages.</param>
+    /// <param name="outcomes">Lists each possible result, with the state after it. A result such as <c>Maybe</c> is listed once for each
+    /// state that it can leave. If the list is empty, the operation must wait for another state.</param>
+    /// <param name="keys">Lists the keys that the operation reads or changes. Operations that no key connects are checked separately,
+    /// which is much faster. By default, it touches the whole state.</param>
+    /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
+    /// <typeparam name="TResult">The result.</typeparam>
+    public ModelOperation<TInput, TResult> Define<TInput, TResult>(
+        string name,
+        Func<TState, TInput, IEnumerable<(TResult Result, TState Next)>> outcomes,
+        Func<TInput, IEnumerable<string>>? keys = null) => Define(name, outcomes, keys, isRead: false);
+
+    /// <summary>Defines an operation that changes nothing, and has one possible result.</summary>
+    /// <param name="name">The operation's name in messages.</param>
+    /// <param name="result">Returns the result.</param>
+    /// <param name="keys">Lists the keys that the operation reads. By default, it reads the whole state.</param>
+    /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
+    /// <typeparam name="TResult">The result.</typeparam>
+    public ModelOperation<TInput, TResult> DefineRead<TInput, TResult>(
+        string name, Func<TState, TInput, TResult> result, Func<TInput, IEnumerable<string>>? keys = null) =>
+        Define<TInput, TResult>(name, (state, input) => [(result(state, input), state)], keys, isRead: true);
+
+    internal ModelOperation<TInput, TResult> Define<TInput, TResult>(
+        string name, Func<TState, TInput, IEnumerable<(TResult, TState)>> outcomes, Func<TInput, IEnumerable<string>>? keys, bool isRead) =>
+        new(name, input => new ModelCall(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
+            outcomes((TState)state!, input).Select(outcome => ((object?)outcome.Item1, (object?)outcome.Item2))));
+
+    private protected override string? Misuse(Operation operation) =>
+        operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
+}

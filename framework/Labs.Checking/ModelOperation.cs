@@ -1,0 +1,38 @@
+using Labs.Checking.Models;
+
+namespace Labs.Checking;
+
+/// <summary>An operation of a <see cref="Model{TState}"/>. It turns the calls that clients have made into entries of a history.</summary>
+/// <typeparam name="TInput">The operation's input.</typeparam>
+/// <typeparam name="TResult">The operation's result.</typeparam>
+public sealed class ModelOperation<TInput, TResult>
+{
+    private readonly string _name;
+    private readonly Func<TInput, ModelCall> _bind;
+
+    internal ModelOperation(string name, Func<TInput, ModelCall> bind) => (_name, _bind) = (name, bind);
+
+    /// <summary>Creates the entry for a call that has returned.</summary>
+    /// <param name="client">The client's number.</param>
+    /// <param name="input">The input.</param>
+    /// <param name="result">The result that the client got.</param>
+    /// <param name="called">The time of the call, in any unit.</param>
+    /// <param name="returned">The time of the return.</param>
+    public Operation Returned(long client, TInput input, TResult result, long called, long returned) =>
+        Pending(client, input, called) with { Return = returned, Value = ValueText.Of(result) };
+
+    /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
+    /// <param name="client">The client's number.</param>
+    /// <param name="input">The input.</param>
+    /// <param name="called">The time of the call, in any unit.</param>
+    public Operation Pending(long client, TInput input, long called)
+    {
+        var call = _bind(input);
+        return new Operation(client, OperationKind.Defined, call.Keys is [var first, ..] ? first : "", called, null)
+        {
+            Name = _name,
+            Input = ValueText.OfArguments(input),
+            Meaning = call,
+        };
+    }
+}

@@ -1,0 +1,84 @@
+using Labs.Checking.Search;
+
+namespace Labs.Checking.Models;
+
+/// <summary>Prepares the operations of a <see cref="Model{TState}"/> for the search, and explains where no order goes on.</summary>
+/// <param name="initial">The state before the first operation.</param>
+internal sealed class ModelOrders(object? initial) : IOrders
+{
+    private const int ShownMax = 3;
+
+    // While orders are counted, states may be this many times as large as usual.
+    private const int LargeStates = 10;
+
+    /// <summary>The state before the first operation.</summary>
+    public object? Initial => initial;
+
+    /// <summary>Splits a history into groups of operations that no key connects.</summary>
+    public IReadOnlyList<IReadOnlyList<Operation>> Split(History history)
+    {
+        var all = history.Operations;
+        if (all.Any(operation => operation.Meaning!.Keys.Length == 0)) return [all];
+        var parents = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (string[] keys in all.Select(operation => operation.Meaning!.Keys))
+        {
+            foreach (string key in keys.Skip(1).Where(key => Root(key) != Root(keys[0]))) parents[Root(key)] = Root(keys[0]);
+        }
+
+        return [.. all.GroupBy(operation => Root(operation.Key)).OrderBy(group => group.Key, StringComparer.Ordinal)
+            .Select(group => group.ToArray())];
+
+        string Root(string key)
+        {
+            string root = key;
+            while (parents.TryGetValue(root, out string? parent)) root = parent;
+            if (root != key) parents[key] = root;
+            return root;
+        }
+    }
+
+    /// <inheritdoc/>
+    public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(initial, operations, limit);
+
+    /// <inheritdoc/>
+    public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
+    {
+        var automaton = new ModelAutomaton(initial, order, new SearchLimit(CheckLimit.None));
+        var states = automaton.StatesOf(automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step)).ToList();
+        var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
+        string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results)}";
+        return new Contradiction(blocked.Key, order, $"is {AnyOf(states)}, so {then}", blocked, isFirst);
+    }
+
+    /// <summary>Counts the configurations that a search visits if it has to try all orders of these operations.</summary>
+    /// <returns>The number; null if there are more than <paramref name="statesMax"/>.</returns>
+    public long? CountOrders(IReadOnlyList<Operation> operations, long statesMax)
+    {
+        long count = 0;
+        foreach (var group in Split(new History(operations)))
+        {
+            long end = group.Max(operation => operation.Return ?? operation.Call) + 1;
+            var impossible = group[0] with { Call = end, Return = end, Name = "", Meaning = group[0].Meaning! with { Outcomes = _ => [] } };
+            var limit = new SearchLimit(new CheckLimit { StatesMax = statesMax * LargeStates });
+            using var search = new LinearizationSearch(new Problem(this, [.. group, impossible], limit), limit, statesMax);
+            try
+            {
+                search.Run();
+            }
+            catch (SearchLimitException)
+            {
+                return null;
+            }
+
+            count = Math.Max(count, search.States);
+        }
+
+        return count;
+    }
+
+    private static string AnyOf(IEnumerable<object?> values)
+    {
+        string[] texts = [.. values.Select(ValueText.Of).Distinct()];
+        return string.Join(" or ", texts.Take(ShownMax).Select(ValueText.Short)) + (texts.Length > ShownMax ? " or the like" : "");
+    }
+}
