@@ -53,7 +53,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     internal ModelOperation<TInput, TResult> Define<TInput, TResult>(
         string name, Func<TState, TInput, IEnumerable<(TResult, TState)>> outcomes, Func<TInput, IEnumerable<string>>? keys, bool isRead) =>
         new(name, input => new ModelCall(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
-            outcomes((TState)state!, input).Select(outcome => ((object?)outcome.Item1, (object?)outcome.Item2))));
+            outcomes((TState)state!, input).Select(outcome => (ContentText.Of(outcome.Item1), (object?)outcome.Item2))));
 
     private protected override string? Misuse(Operation operation) =>
         operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";

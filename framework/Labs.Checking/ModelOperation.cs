@@ -19,7 +19,7 @@ public sealed class ModelOperation<TInput, TResult>
     /// <param name="called">The time of the call, in any unit.</param>
     /// <param name="returned">The time of the return.</param>
     public Operation Returned(long client, TInput input, TResult result, long called, long returned) =>
-        Pending(client, input, called) with { Return = returned, Value = ValueText.Of(result) };
+        Pending(client, input, called) with { Return = returned, Value = ContentText.Of(result) };
 
     /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
     /// <param name="client">The client's number.</param>
@@ -31,7 +31,7 @@ public sealed class ModelOperation<TInput, TResult>
         return new Operation(client, OperationKind.Defined, call.Keys is [var first, ..] ? first : "", called, null)
         {
             Name = _name,
-            Input = ValueText.OfArguments(input),
+            Input = ContentText.OfArguments(input),
             Meaning = call,
         };
     }

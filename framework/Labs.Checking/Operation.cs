@@ -41,7 +41,7 @@ public sealed record Operation(long Client, OperationKind Kind, string Key, long
     /// <summary>Whether the client can't know if the operation was done.</summary>
     public bool IsUncertain => Return is null || Result == OperationResult.Maybe;
 
-    /// <summary>What the operation does in its <see cref="Model{TState}"/>.</summary>
+    /// <summary>The meaning of the operation in its <see cref="Model{TState}"/>.</summary>
     internal ModelCall? Meaning { get; init; }
 
     /// <summary>Describes the operation and its result in one sentence, without a full stop.</summary>

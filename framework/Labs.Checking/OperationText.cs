@@ -22,7 +22,7 @@ internal static class OperationText
     public static string WithoutTimes(Operation operation) => $"client {operation.Client} {DescribeAction(operation)}";
 
     /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
-    public static string Call(Operation operation) => $"{operation.Name}({ValueText.Short(operation.Input ?? "")})";
+    public static string Call(Operation operation) => $"{operation.Name}({ContentText.Short(operation.Input ?? "")})";
 
     /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
     public static string Quote(string? value)
@@ -38,7 +38,7 @@ internal static class OperationText
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
-            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ValueText.Short(operation.Value!)}")}",
+            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {ContentText.Short(operation.Value!)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation)} from {key}",
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",

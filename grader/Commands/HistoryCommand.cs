@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Running;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Simulation;
 
@@ -15,7 +16,7 @@ internal sealed class HistoryCommand(CommandContext context)
     };
 
     private readonly Option<string?> _model = Inputs.Value(
-        "--model", "NAME", $"The model to check against: {Names} (default: the one that the file names or implies)");
+        "--model", "NAME", $"The model to check against: {Names}, or labs/LAB for a declared service (default: the one that the file names or implies)");
 
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The longest time for the check", TimeLimits.History);
     private readonly Option<string?> _html = Inputs.Html();
@@ -34,7 +35,9 @@ internal sealed class HistoryCommand(CommandContext context)
         return named.Check(text, picture, parsed.GetValue(_timeLimit) ?? TimeLimits.History, Context);
     }
 
-    private static HistoryModel Find(string name) =>
+    private HistoryModel Find(string name) =>
         HistoryModel.All.FirstOrDefault(model => model.Name == name)
+        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { } own
+            ? HistoryModel.Of(own) : null)
         ?? throw new InputException($"there is no model '{name}'; {Nearest.Hint(name, HistoryModel.All.Select(model => model.Name))}");
 }

@@ -7,7 +7,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs new NAME</c>: creates a new lab.</summary>
 internal sealed class NewCommand(CommandContext context) : LabsCommand(
-    context, "new", "Creates a new lab that can be built and graded: contract, skeleton, suite, solution, mutant and handout.")
+    context, "new", "Creates a new lab that can be built and graded: contract, declaration, skeleton, solution, mutants and handout.")
 {
     private readonly Argument<string> _name = new("NAME")
     {
@@ -33,7 +33,7 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
               dotnet test labs/{lab.Folder}/tests
               {ShellWord.Launcher} grade {lab.Folder} --submission {Path.GetFileName(Catalog.SolutionsFolder)}
               {ShellWord.Launcher} mutants {lab.Folder}
-              {ShellWord.Launcher} rules {lab.Folder} --search
+              {ShellWord.Launcher} run {lab.Folder} --submission {Path.GetFileName(Catalog.SolutionsFolder)}
             """);
         return ExitStatus.Passed;
     }

@@ -35,7 +35,9 @@ internal sealed class RulesCommand(CommandContext context)
         var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
         List<string> problems = [.. tables.Problems(), .. chain.Problems()];
         problems.ForEach(Context.Print);
-        if (problems.Count == 0) Context.Print($"{lab}: the handout states all {Count(rules.Count, "rule")}, and each has a mutant.");
+        int general = rules.Count(rule => rule.GeneralHints is not null);
+        string mutants = general == 0 ? ", and each has a mutant" : general < rules.Count ? ", and each that you have added has a mutant" : "";
+        if (problems.Count == 0) Context.Print($"{lab}: the handout states all {Count(rules.Count, "rule")}{mutants}.");
         foreach (var rule in rules.Where(rule => rule.OnlyStaged is not null))
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
         var threads = new TrialThreads(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Context);

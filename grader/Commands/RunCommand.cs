@@ -61,6 +61,8 @@ internal sealed partial class RunCommand(CommandContext context)
         var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
         var choice = ChoiceOf(parsed);
         using var disks = DiskFolder.Open(PathOf(parsed, _data), suite.Suite.Lab.Name, servers);
+        if (plan is not null && disks.Number > 1 && deployment is ServiceDeployment { HasOnlyNewKeys: false })
+            throw new InputException($"the answers of {suite.Suite.Lab.Name} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
         var request = new RunRequest(
             suite,
             deployment,
@@ -141,7 +143,7 @@ internal sealed partial class RunCommand(CommandContext context)
         int status = result.Failure is null ? verdict : Fail(result);
         if (status != ExitStatus.PointsLost) return status;
         if (plan.History is null) Context.Print($"The history is in {path = disks.Keep(path)}.");
-        if (request.Deployment.Model is SequentialModel)
+        if (request.Deployment is ServiceDeployment or { Model: SequentialModel })
             Context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
         foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) Context.Print(line);
         return status;
@@ -153,7 +155,7 @@ internal sealed partial class RunCommand(CommandContext context)
         try
         {
             var history = HistoryText.Read(path, Context.Cancel);
-            return HistoryModel.Of(request.Deployment.Model).Check(history, null, TimeLimits.History, Context);
+            return HistoryModel.Of(request.Deployment).Check(history, null, TimeLimits.History, Context);
         }
         catch (InputException error)
         {

@@ -11,7 +11,7 @@ internal sealed class ClientSide
 {
     private static readonly TimeSpan ReportPeriod = 50.Milliseconds();
 
-    private readonly ServiceModel _model;
+    private readonly Deployment _deployment;
     private readonly ReportOutbox _outbox;
     private readonly RealNode[] _nodes;
     private readonly Client[] _clients;
@@ -19,14 +19,14 @@ internal sealed class ClientSide
 
     // Used only by the clients' common thread.
     private List<Operation> _ended = [];
-    private Workload? _load;
+    private IWorkload? _load;
     private int _busy;
     private bool _isOver;
 
     /// <summary>Starts the clients.</summary>
     public ClientSide(NodeJob job, Deployment deployment, Subject subject, NodeHost host, ReportOutbox outbox)
     {
-        (_model, _outbox) = (deployment.Model, outbox);
+        (_deployment, _outbox) = (deployment, outbox);
         string[] servers = [.. job.Addresses(Deployment.ServerAddress)];
         string[] clients = [.. job.Addresses(Address)];
         _clients = new Client[clients.Length];
@@ -66,7 +66,8 @@ internal sealed class ClientSide
             }
             else if (order.Load is { } load)
             {
-                _load = new Workload(_model, load);
+                _load = _deployment is ServiceDeployment declared
+                    ? new DeclaredWorkload(declared, load) : new Workload(_deployment.Model, load);
                 _busy = load.Clients;
                 for (int id = 0; id < load.Clients; id++) Start(id, WorkAsync);
             }

@@ -67,6 +67,9 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>Starts the recording.</summary>
     public void Begin() => _start = Stopwatch.GetTimestamp();
 
+    /// <summary>Adds an operation to the history that has returned before the load, and doesn't count for its figures.</summary>
+    public void AddBeforeStart(Operation operation) => Try(() => _writer.Write(operation with { Call = 0, Return = 0 }));
+
     /// <summary>Records a fault that was just injected.</summary>
     public void Add(InjectedFault fault)
     {

@@ -83,10 +83,17 @@ internal sealed class LoadRun(
 
     private bool AwaitFirstAnswer(RunningService service, CancellationToken cancel)
     {
-        var read = request.Deployment.Model.Kinds.First(kind => kind is OperationKind.Get or OperationKind.Read);
+        var declared = request.Deployment as ServiceDeployment;
+        var first = declared?.FirstOperation()
+            ?? new Operation(
+                0, request.Deployment.Model.Kinds.First(kind => kind is OperationKind.Get or OperationKind.Read), "first", 0, null);
         try
         {
-            return service.AskAsync(new Operation(0, read, "first", 0, null)).Wait((int)TimeLimits.FirstAnswer.TotalMilliseconds, cancel);
+            var asked = service.AskAsync(first);
+            if (!asked.Wait((int)TimeLimits.FirstAnswer.TotalMilliseconds, cancel)) return false;
+            // A declared service may have no operation that leaves its state alone.
+            if (declared is not null) record.AddBeforeStart(asked.Result);
+            return true;
         }
         catch (AggregateException)
         {

@@ -154,7 +154,7 @@ internal sealed partial class Prompt : IDisposable
         new("scenarios", "lists the scenarios that inject these faults in the simulation", _ =>
             Print(SimulatedFaults.Lines(_request, [.. _request.Deployment.Faults.Keys]))),
         new("wait S", "waits for S seconds; for scripts", Wait),
-        new("help", "shows this", _ => Print(_commands.Select(command => $"{command.Usage,-18}{command.Help}"))),
+        new("help", "shows this", _ => Print(_commands.Select(command => $"{command.Usage,-17} {command.Help}"))),
     ];
 
     private void Cut(List<int> servers)

@@ -9,7 +9,7 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The processes of a running service, with the faults that an operator can inject.</summary>
-/// <remarks>Servers are numbered from 0, then come the spares, and then a coordinator. All members are thread-safe.</remarks>
+/// <remarks>Servers are numbered from 0, then come the spares, and then the coordinators. All members are thread-safe.</remarks>
 internal sealed class RunningService : IRealServers, IDisposable
 {
     private const int KeyLength = 32;
@@ -44,7 +44,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         (_request, _disks, _monitor, _printLeader) = (request, disks, new ServiceMonitor(print), printLeader);
         var deployment = request.Deployment;
         _addresses = [.. Enumerable.Range(0, request.Machines).Select(Deployment.ServerAddress)];
-        if (deployment.Coordinator is not null) _addresses = [.. _addresses, deployment.CoordinatorAddress];
+        _addresses = [.. _addresses, .. deployment.Coordinators.Select(name => $"{name}/0")];
         _processes = new NodeProcess?[_addresses.Length];
         _network = new ServiceNetwork(_addresses, _processes, _monitor);
         var ports = LoopbackPorts.Find(_addresses.Length + 1);
@@ -136,16 +136,18 @@ internal sealed class RunningService : IRealServers, IDisposable
     }
 
     /// <summary>Returns a server's name for messages.</summary>
-    public string Name(int server) => server < _request.Machines ? $"server {server}" : _request.Deployment.Coordinator!;
+    public string Name(int server) =>
+        server < _request.Machines ? $"server {server}" : _request.Deployment.Coordinators[server - _request.Machines];
 
     /// <summary>Finds a server by its number, or the coordinator by its name.</summary>
     /// <exception cref="InputException">There is no such server.</exception>
     public int Find(string name)
     {
-        if (name == _request.Deployment.Coordinator) return _request.Machines;
+        List<string> coordinators = [.. _request.Deployment.Coordinators];
+        if (coordinators.Contains(name)) return _request.Machines + coordinators.IndexOf(name);
         if (int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int server) && server < Machines) return server;
         string all = Machines == 1 ? "there is only server 0" : $"servers are 0 to {Machines - 1}";
-        string coordinator = _request.Deployment.Coordinator is { } other ? $", and there is {other}" : "";
+        string coordinator = string.Concat(coordinators.Select(other => $", and there is {other}"));
         throw new InputException($"there is no server '{PlainText.Line(name)}'; {all}{coordinator}");
     }
 
@@ -159,8 +161,8 @@ internal sealed class RunningService : IRealServers, IDisposable
         NodeProcess[] killed;
         lock (_monitor.Gate)
         {
-            if (servers.Contains(_request.Machines))
-                throw new InputException($"{Name(_request.Machines)} can't be killed, because the service depends on it; pause it or cut its connections");
+            if (servers.Any(server => server >= _request.Machines))
+                throw new InputException($"{Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
             killed = [.. servers.Select(Up)];
             foreach (int server in servers) _processes[server] = null;
             foreach (var process in killed) process.Kill();

@@ -23,7 +23,8 @@ internal static class ServerSide
         _ = ReportFailureAsync(host, outbox);
         host.AddNode(address, job.Disk, node =>
         {
-            if (address == deployment.CoordinatorAddress) deployment.StartCoordinator(subject, node);
+            string group = address.Split('/')[0];
+            if (deployment.Coordinators.Contains(group)) deployment.StartCoordinator(subject, node, group, job.Options!);
             else ReportStatus(node, deployment.StartServer(subject, node, job.Options!), outbox);
             outbox.Send(new NodeReport(IsReady: true));
         });

@@ -8,7 +8,7 @@ namespace Labs.Grader.Running;
 /// still detects lost values of old keys. All members run on the clients' thread.</remarks>
 /// <param name="model">The service's legal behaviour.</param>
 /// <param name="load">The keys' prefix and the percentage of gets.</param>
-internal sealed class Workload(ServiceModel model, LoadOrder load)
+internal sealed class Workload(ServiceModel model, LoadOrder load) : IWorkload
 {
     private const int KeysAtOnce = 5;
     private const int OperationsPerKey = 200;
@@ -22,11 +22,10 @@ internal sealed class Workload(ServiceModel model, LoadOrder load)
 
     private int NewestKey => _begun / OperationsPerKey;
 
-    /// <summary>Ends the load.</summary>
-    /// <remarks>Clients only read each key one last time.</remarks>
+    /// <inheritdoc/>
     public void End() => _isEnding = true;
 
-    /// <summary>Sends operations from a client until <see cref="End"/> is called.</summary>
+    /// <inheritdoc/>
     public async Task RunAsync(Client client)
     {
         // The last known state of each key.

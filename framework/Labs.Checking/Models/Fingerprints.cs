@@ -12,9 +12,9 @@ internal sealed class Fingerprints
 
     private readonly Dictionary<string, UInt128> _longStrings = new(ReferenceEqualityComparer.Instance);
     private readonly StringBuilder _text = new();
-    private readonly ValueText _writer;
+    private readonly ContentText _writer;
 
-    public Fingerprints() => _writer = new ValueText(_text, WriteString);
+    public Fingerprints() => _writer = new ContentText(_text, WriteString);
 
     /// <summary>The number of letters that have been read, as a measure of the work and the memory that the states have cost.</summary>
     public long Letters { get; private set; }

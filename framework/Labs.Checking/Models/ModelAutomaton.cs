@@ -61,7 +61,7 @@ internal sealed class ModelAutomaton : Automaton
             var outcomes = _calls++ < CheckedCalls ? call.CheckedOutcomes(before, _fingerprints.Of) : call.Outcomes(before);
             foreach (var (result, after) in outcomes)
             {
-                if (wanted is null || wanted == ValueText.Of(result)) next.Add(ReferenceEquals(before, after) ? one : StateOf(after));
+                if (wanted is null || wanted == result) next.Add(ReferenceEquals(before, after) ? one : StateOf(after));
             }
         }
 

@@ -5,13 +5,13 @@ namespace Labs.Checking.Models;
 /// <param name="Name">The operation's name.</param>
 /// <param name="IsRead">Whether it never changes the state.</param>
 /// <param name="Keys">The keys that it touches; none if it touches the whole state.</param>
-/// <param name="Outcomes">Lists its possible results in a state, each with the next state.</param>
+/// <param name="Outcomes">Lists the texts of its possible results in a state, each with the next state.</param>
 internal sealed record ModelCall(
-    ServiceModel Model, string Name, bool IsRead, string[] Keys, Func<object?, IEnumerable<(object? Result, object? Next)>> Outcomes)
+    ServiceModel Model, string Name, bool IsRead, string[] Keys, Func<object?, IEnumerable<(string Result, object? Next)>> Outcomes)
 {
     /// <summary>Lists the outcomes, and checks that the model's function has left the given state as it was.</summary>
     /// <exception cref="InvalidOperationException">The function has changed the state.</exception>
-    public List<(object? Result, object? Next)> CheckedOutcomes(object? state, Func<object?, UInt128> fingerprint)
+    public List<(string Result, object? Next)> CheckedOutcomes(object? state, Func<object?, UInt128> fingerprint)
     {
         var before = fingerprint(state);
         var outcomes = Outcomes(state).ToList();

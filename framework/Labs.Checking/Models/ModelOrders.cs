@@ -47,7 +47,7 @@ internal sealed class ModelOrders(object? initial) : IOrders
         var states = automaton.StatesOf(automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step)).ToList();
         var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
         string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results)}";
-        return new Contradiction(blocked.Key, order, $"is {AnyOf(states)}, so {then}", blocked, isFirst);
+        return new Contradiction(blocked.Key, order, $"is {AnyOf(states.Select(ContentText.Of))}, so {then}", blocked, isFirst);
     }
 
     /// <summary>Counts the configurations that a search visits if it has to try all orders of these operations.</summary>
@@ -76,9 +76,9 @@ internal sealed class ModelOrders(object? initial) : IOrders
         return count;
     }
 
-    private static string AnyOf(IEnumerable<object?> values)
+    private static string AnyOf(IEnumerable<string> values)
     {
-        string[] texts = [.. values.Select(ValueText.Of).Distinct()];
-        return string.Join(" or ", texts.Take(ShownMax).Select(ValueText.Short)) + (texts.Length > ShownMax ? " or the like" : "");
+        string[] texts = [.. values.Distinct()];
+        return string.Join(" or ", texts.Take(ShownMax).Select(ContentText.Short)) + (texts.Length > ShownMax ? " or the like" : "");
     }
 }

@@ -1,6 +1,6 @@
 namespace Labs.Checking.Search;
 
-/// <summary>What the search for a legal order needs from a model.</summary>
+/// <summary>A model, as the search for a legal order needs it.</summary>
 internal interface IOrders
 {
     /// <summary>Splits a history into groups of operations that can be checked separately.</summary>

@@ -169,9 +169,19 @@ public static class Expect
         Action<Contradiction>? found = null) =>
         Linearizable(world, model, operations, seen => Violation.Read($"{seen}; {otherwise}"), statesMax, found);
 
+    /// <summary>Fails the run if the clients' operations are not linearizable in a lab's own model.</summary>
+    /// <inheritdoc cref="Linearizable(World, SequentialModel, IEnumerable{Operation}, string, long, Action{Contradiction})"/>
+    public static void Linearizable<TState>(
+        World world,
+        Model<TState> model,
+        IEnumerable<Operation> operations,
+        Rule rule,
+        long statesMax = 1_000_000,
+        Action<Contradiction>? found = null) => Linearizable(world, (ServiceModel)model, operations, rule.Describe, statesMax, found);
+
     internal static void Linearizable(
         World world,
-        SequentialModel model,
+        ServiceModel model,
         IEnumerable<Operation> operations,
         Func<string, Violation> describe,
         long statesMax = 1_000_000,

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <summary>Describes how a lab's submission runs as a real service, for <c>labs run</c>: its servers, its clients, and the faults that
 /// it survives.</summary>
 /// <remarks>A suite has one class that derives from this one, with a public constructor without parameters. A lab whose suite has none
-/// can't be run.</remarks>
+/// can't be run, unless it declares a <see cref="Service{TClerk, TState}"/>.</remarks>
 public abstract class Deployment
 {
     /// <summary>The address of a server.</summary>
@@ -29,6 +29,9 @@ public abstract class Deployment
     /// <summary>The group name of one more process that decides over the servers, such as a view service; null if the lab has none. It
     /// may be paused and cut off, but it never crashes.</summary>
     public virtual string? Coordinator => null;
+
+    /// <summary>The group names of all processes like the <see cref="Coordinator"/>; by default, only that one.</summary>
+    public virtual IReadOnlyList<string> Coordinators => Coordinator is null ? [] : [Coordinator];
 
     /// <summary>The faults that the service promises to survive, each with the scenarios of the suite that create it; the simplest
     /// scenario comes first.</summary>
@@ -54,6 +57,10 @@ public abstract class Deployment
 
     /// <summary>Creates the submission's <see cref="Coordinator"/> on its node.</summary>
     public virtual void StartCoordinator(Subject subject, INode node) => throw new NotSupportedException("the lab has no coordinator");
+
+    /// <summary>Creates one of the <see cref="Coordinators"/> on its node.</summary>
+    public virtual void StartCoordinator(Subject subject, INode node, string name, ServiceOptions options) =>
+        StartCoordinator(subject, node);
 
     /// <summary>Creates a client on its node.</summary>
     /// <param name="subject">The submission.</param>
@@ -117,7 +124,8 @@ public abstract class Deployment
     /// <summary>Finds the deployment of a suite.</summary>
     /// <param name="suite">The suite's assembly.</param>
     /// <returns>The deployment; null if the suite has none.</returns>
-    public static Deployment? Find(Assembly suite) => Find<Deployment>(suite);
+    public static Deployment? Find(Assembly suite) =>
+        Find<Deployment>(suite) ?? (DeclaredSuite.ClassIn(suite) is { } declared ? new ServiceDeployment(declared) : null);
 
     internal static T? Find<T>(Assembly suite)
         where T : class

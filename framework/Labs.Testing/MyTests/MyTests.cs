@@ -85,10 +85,10 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         {
             return
             [
-                .. Suite.Methods(assembly).Values.OrderBy(one => one.Method.MetadataToken).Select(one => Scenario.From(
+                .. Suite.Methods(assembly, []).Values.OrderBy(one => one.Method!.MetadataToken).Select(one => Scenario.From(
                     one.Method,
                     one.Attribute,
-                    new LabScenario(one.Method.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
+                    new LabScenario(one.Method!.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
                     isMine: true)),
             ];
         }

@@ -20,7 +20,9 @@ internal static class TestTree
         }
         catch (Exception error) when (error is LabException or SubjectException)
         {
-            // The first test reports the error.
+            // The first test reports the error. A suite with a declared service may have no other.
+            if (!ScenariosIn(root).Any())
+                Add(root, assembly.GetName().Name!, [("The_suite_can_be_loaded", "")]);
         }
     }
 
@@ -28,7 +30,9 @@ internal static class TestTree
     private static void Arrange(TestAssembly root, TestedSuite tested)
     {
         var suite = tested.Load(weave: false);
-        var tests = ScenariosIn(root).ToDictionary(test => test.MethodName!);
+        if (suite.Scenarios.Where(scenario => scenario.IsDeclared).ToList() is [_, ..] ladder)
+            Add(root, $"{suite.Lab.Assembly}.Ladder", ladder.Select(scenario => (scenario.Name, scenario.Part)));
+        var tests = ScenariosIn(root).ToDictionary(test => test.Name);
         foreach (string name in tests.Keys.Except(suite.Scenarios.Select(scenario => scenario.Name)))
             Remove(tests[name]);
         // With a filter, NUnit may have found only some tests.
@@ -42,13 +46,23 @@ internal static class TestTree
     {
         // NUnit calls an assembly without tests invalid, but the student may have only plans, or nothing.
         root.RunState = RunState.Runnable;
-        if (plans.Count == 0)
-            return;
-        var fixture = new TestFixture(new TypeWrapper(typeof(Plans)));
-        foreach (var plan in plans)
+        if (plans.Count > 0)
+            Add(root, typeof(Plans).FullName!, plans.Select(plan => (plan.Name, "")));
+    }
+
+    // Adds scenarios that have no method.
+    private static void Add(TestAssembly root, string fixtureName, IEnumerable<(string Name, string Part)> scenarios)
+    {
+        root.RunState = RunState.Runnable;
+        var fixture = new TestFixture(new TypeWrapper(typeof(Plans))) { Name = fixtureName.Split('.')[^1], FullName = fixtureName };
+        foreach (var (name, part) in scenarios)
         {
-            var run = new MethodWrapper(typeof(Plans), nameof(Plans.Run));
-            fixture.Add(new TestMethod(run, fixture) { Name = plan.Name, FullName = $"{fixture.FullName}.{plan.Name}" });
+            var test = new TestMethod(new MethodWrapper(typeof(Plans), nameof(Plans.Run)), fixture) { Name = name };
+            test.FullName = $"{fixtureName}.{name}";
+            test.Properties.Set(PropertyNames.Order, fixture.Tests.Count);
+            if (part.Length > 0)
+                test.Properties.Add(PropertyNames.Category, part);
+            fixture.Add(test);
         }
 
         root.Add(fixture);

@@ -16,8 +16,7 @@ public record Rule
 
     private protected Rule(FailureKind kind, string id, string table, string sentence, string hints, string path)
     {
-        string[] folders = path.Split('/', '\\');
-        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, folders[Array.LastIndexOf(folders, "labs") + 1]);
+        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, LabOf(path));
     }
 
     /// <summary>The name in reports and result files, such as <c>one-leader</c>.</summary>
@@ -40,6 +39,10 @@ public record Rule
 
     /// <summary>The reason why no search can check the rule; <see langword="null"/> if one does.</summary>
     public string? OnlyStaged { get; init; }
+
+    /// <summary>For a rule of a declared service, the section that <c>labs rules --write</c> adds to <see cref="HintsFile"/> if it has
+    /// none; <see langword="null"/> for a lab's own rule. The framework checks these rules, so they need no mutants.</summary>
+    public string? GeneralHints { get; internal init; }
 
     /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
     public string See => $"labs/{_lab}/{HintsFile}#{Hints}";
@@ -113,6 +116,13 @@ public record Rule
 
     /// <summary>Returns what was seen, together with the rule and its hints.</summary>
     public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence };
+
+    /// <summary>Returns the name of the lab to which a source file belongs.</summary>
+    internal static string LabOf(string path)
+    {
+        string[] folders = path.Split('/', '\\');
+        return folders[Array.LastIndexOf(folders, "labs") + 1];
+    }
 
     private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)
         ? sentence.Replace("{}", limit, StringComparison.Ordinal)

@@ -10,26 +10,15 @@ namespace Labs.Testing;
 public abstract class KvSearch : PlanSearch
 {
     private const int RepeatsMax = 600;
-    private const int KeysMax = 6;
     private const int ReadsMax = 100;
-    private const int RecentMessages = 500;
 
     private readonly ClientHistory _history;
-    private readonly HashSet<string> _repeatedTypes = [];
+    private readonly TextDraw _texts;
+    private readonly ClientMoves<KvClient> _moves;
     private readonly List<(string Key, string Value)> _puts = [];
     private readonly Action<KvClient, string, string, int> _appendOften;
     private readonly Action<KvClient, string, string, int> _restartOften;
-    private string[] _keys = ["k"];
-    private IReadOnlyList<string> _values = [];
     private IReadOnlyList<OperationKind> _kinds = [OperationKind.Get, OperationKind.Append];
-    private (int Race, int LostAnswer, int EarlierRequest) _percent;
-    private (SimulatedNode? From, SimulatedNode? To, TimeSpan Most, int Left) _slow;
-    private KvClient? _unanswered;
-    private string? _key;
-    private int _newKeyPercent;
-    private int _oldValuePercent;
-    private int _racesLeft;
-    private int _written;
 
     /// <summary>Creates a search that allows no faults yet.</summary>
     /// <param name="cluster">The cluster. Its operations get no time limit.</param>
@@ -55,6 +44,8 @@ public abstract class KvSearch : PlanSearch
             }));
         Await = Steps.Passive.Define("wait for the answer to {}, at most {}", client, StepWord.Time, (one, time) =>
             Time.WaitUntil(time, () => IsReady(one)));
+        _texts = new TextDraw(Dice);
+        _moves = new ClientMoves<KvClient>(Parts, Dice, servers, clients, new(AnyReady, DrawOperation, Await));
     }
 
     /// <summary>The nodes that answer operations.</summary>
@@ -80,71 +71,32 @@ public abstract class KvSearch : PlanSearch
 
     /// <summary>Draws the keys and values of a trial: one key or many, plain or unusual, and values that differ or repeat.</summary>
     /// <param name="mayRepeat">Whether values may repeat. If not, they are <c>[1]</c>, <c>[2]</c> and so on.</param>
-    protected void DrawInput(bool mayRepeat = true)
-    {
-        _keys = Dice.Chance(KvOdds.UnusualKeys)
-            ? [.. Dice.Shuffled(Dice.Pick(UnusualTexts.Groups)).Take(Dice.Pick(KvOdds.UnusualKeyCounts))]
-            : ((string[])["k", "K", "m"])[..Dice.Pick(KvOdds.PlainKeyCounts)];
-        _values = !mayRepeat || Dice.Chance(KvOdds.UniqueValues) ? []
-            : Dice.Chance(KvOdds.TwoValues) ? ["x", Dice.OneOf("y", "y", "")]
-            : ["", .. Dice.Shuffled(UnusualTexts.All).Take(KvOdds.UnusualValueCount)];
-        (_newKeyPercent, _oldValuePercent) = (Dice.Pick(KvOdds.NewKey), mayRepeat ? Dice.Pick(KvOdds.OldValue) : 0);
-    }
+    protected void DrawInput(bool mayRepeat = true) => _texts.DrawStyle(mayRepeat);
 
     /// <summary>Draws the style of the next steps: the kinds of operation, and what happens at points.</summary>
     protected void DrawStyle()
     {
-        RandomFaults.DrawStyle();
-        (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(KvOdds.FaultsPerMille), Dice.Pick(KvOdds.FaultCounts));
+        _moves.DrawFaultStyle();
         _kinds = [OperationKind.Get, .. Dice.OneOf<OperationKind[]>(
             [OperationKind.Append],
             [OperationKind.Append, OperationKind.Append],
             [OperationKind.Put],
             [OperationKind.Put, OperationKind.Append])];
-        _percent = (Dice.Pick(KvOdds.Race), Dice.Pick(KvOdds.LostAnswer), Dice.Pick(KvOdds.EarlierRequest));
-        (_racesLeft, _slow) = (KvOdds.RacesMax, default);
-        _repeatedTypes.Clear();
+        _moves.DrawPointStyle();
     }
 
     /// <summary>Lets no more steps happen at points, until the next style is drawn.</summary>
-    protected void DrawNothingAtPoints() => (RandomFaults.Left, _percent, _slow) = (0, default, default);
+    protected void DrawNothingAtPoints() => _moves.DrawNothingAtPoints();
 
     /// <summary>Draws the usual faults, and also late messages, operations that race with others, and answers that don't arrive.</summary>
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        if (point.Message is not { } message)
-            return;
-        if (_slow.Left > 0 && (message.From, message.To) == (_slow.From, _slow.To) && Dice.Chance(KvOdds.LateOnSlowLink))
-        {
-            _slow.Left--;
-            Messages.Hold(Dice.Between(_slow.Most / 4, _slow.Most));
-        }
-
-        if (point.IsIdle)
-            return;
-        if (message.IsReply && Servers.Contains(message.From) && Clients.Any(client => client.Node == message.To)
-            && (message.To == _unanswered?.Node || Dice.Chance(_percent.LostAnswer)))
-        {
-            // Anything can happen to the service before the client repeats its request.
-            (_percent.LostAnswer, _unanswered) = (0, null);
-            Messages.Lose();
-            Faults.CutOff(message.To, SearchFaults.Forever);
-        }
-        else if (Dice.Chance(_percent.Race) && _racesLeft-- > 0)
-        {
-            DrawOperation();
-        }
-        else if (Dice.Chance(_percent.EarlierRequest) && Predecessor(message) is { } earlier)
-        {
-            // An earlier request of the same type arrives first.
-            Messages.Deliver(earlier);
-        }
+        _moves.DrawAt(point);
     }
 
     /// <summary>Lets the next messages from one node to another be late.</summary>
-    protected void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
-        _slow = (from, to, Dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), Dice.Pick(KvOdds.SlowLinkMessages));
+    protected void DrawSlowLink(SimulatedNode from, SimulatedNode to) => _moves.DrawSlowLink(from, to);
 
     /// <summary>Draws an operation of a client that is ready, if there is one.</summary>
     protected void DrawOperation() => DrawOperation(AnyReady());
@@ -158,16 +110,13 @@ public abstract class KvSearch : PlanSearch
         if (client is null || !IsReady(client))
             return;
         var kind = isWrite == false ? OperationKind.Get : _kinds[Dice.Between(isWrite == true ? 1 : 0, _kinds.Count - 1)];
-        if (kind != OperationKind.Get && _keys.Length < KeysMax && Dice.Chance(_newKeyPercent))
-            _keys = [.. _keys, _key = $"k{_keys.Length}"];
-        else if (Dice.Chance(KvOdds.OtherKey) || _key is null)
-            _key = Dice.Pick(_keys);
+        string key = _texts.NextKey(isWrite: kind != OperationKind.Get);
         if (kind == OperationKind.Get)
-            Get(client, _key);
+            Get(client, key);
         else if (kind == OperationKind.Put)
-            DrawPut(client, _key);
+            DrawPut(client, key);
         else
-            Append(client, NextValue(), _key);
+            Append(client, _texts.NextValue(), key);
         if (within > TimeSpan.Zero && !IsReady(client))
             Await(client, within);
     }
@@ -177,13 +126,7 @@ public abstract class KvSearch : PlanSearch
     protected void DrawRetry(Action meanwhile)
     {
         ArgumentNullException.ThrowIfNull(meanwhile);
-        if (AnyReady() is not { } client)
-            return;
-        DrawOperation(_unanswered = client, Dice.Chance(KvOdds.RetryOfWrite));
-        if (Dice.Chance(KvOdds.OperationBeforeRetry))
-            DrawOperation();
-        meanwhile();
-        DrawEndOfRetry(client);
+        _moves.DrawRetry(meanwhile);
     }
 
     /// <summary>Draws an append whose answer is lost, and which its client can repeat only after a long time or after many other
@@ -194,13 +137,13 @@ public abstract class KvSearch : PlanSearch
     {
         if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions) || AnyReady() is not { } client)
             return;
-        Append(_unanswered = client, NextValue(), _key ??= _keys[0]);
+        Append(_moves.Unanswered = client, _texts.NextValue(), _texts.Key);
         DrawOperation(AnyReady(), isWrite: false, 3 * RandomFaults.Timeout);
         // A put in the same key would hide that the append is executed twice, so the repeated operation has its own key.
         if (AnyReady() is { } other)
-            Put(other, NextValue(), "other");
+            Put(other, _texts.NextValue(), "other");
         Scale.DrawNow();
-        DrawEndOfRetry(client);
+        _moves.DrawEndOfRetry(client);
     }
 
     /// <summary>Draws a long run of operations: those of one clerk, or of a new clerk each.</summary>
@@ -230,39 +173,20 @@ public abstract class KvSearch : PlanSearch
     }
 
     /// <summary>Draws a wait below, around or above <see cref="RandomFaults.Timeout"/>.</summary>
-    protected void DrawWait() =>
-        Time.Wait(Dice.Between(1.Milliseconds(), TimeSpan.FromTicks(RandomFaults.Timeout.Ticks * Dice.Pick(KvOdds.WaitPercents) / 100)));
+    protected void DrawWait() => _moves.DrawWait();
 
     /// <summary>Draws a wait after which a solution may be tempted to give up, or to forget.</summary>
     /// <remarks>A search that allows <see cref="Dimensions.Durations"/> doesn't need it.</remarks>
     protected void DrawLongWait() => Time.Wait(Dice.Pick(KvOdds.LongWaitSeconds).Seconds());
 
     /// <summary>Draws a fault of a client.</summary>
-    protected void DrawClientFault()
-    {
-        var node = Dice.Pick(Clients).Node;
-        if (Dice.Chance(KvOdds.ClientRestarts))
-            Faults.Crash(node, TimeSpan.Zero);
-        else if (Dice.Chance(KvOdds.ClientClockJumps))
-            Faults.Jump(node, Dice.Pick(KvOdds.JumpSeconds));
-        else
-            RandomFaults.HarmNode(node);
-    }
+    protected void DrawClientFault() => _moves.DrawClientFault();
 
     /// <summary>Draws old requests that a node gets once more.</summary>
-    protected void DrawOldMessages(SimulatedNode node)
-    {
-        int left = Dice.Pick(KvOdds.OldMessageCounts);
-        for (; left > 0 && RandomFaults.OldMessage(node, Dice.Pick(KvOdds.OldMessageAges)) is { } old; left--)
-            Messages.Deliver(old);
-    }
+    protected void DrawOldMessages(SimulatedNode node) => _moves.DrawOldMessages(node);
 
     /// <summary>Ends the faults of each node with a probability in percent.</summary>
-    protected void DrawRecovery(int percent)
-    {
-        foreach (var node in Faults.InForce.Select(fault => fault.Node).Distinct().ToList().Where(_ => Dice.Chance(percent)))
-            Faults.Recover(node);
-    }
+    protected void DrawRecovery(int percent) => _moves.DrawRecovery(percent);
 
     /// <summary>Waits for the operations under way, and then lets the first client get each key. Call it after the repair.</summary>
     protected async Task ReadAllAsync()
@@ -276,32 +200,13 @@ public abstract class KvSearch : PlanSearch
     protected KvClient? AnyReady() =>
         Clients.Where(client => client != Reserved && IsReady(client)).ToList() is { Count: > 0 } ready ? Dice.Pick(ready) : null;
 
-    private void DrawEndOfRetry(KvClient client)
-    {
-        DrawOperation(AnyReady(), isWrite: true, 3 * RandomFaults.Timeout);
-        _unanswered = null;
-        Faults.Recover(client.Node);
-        Await(client, 3 * RandomFaults.Timeout);
-        DrawOperation(client, isWrite: false);
-    }
-
-    // A server that has missed some puts may wrongly skip one that brings an old value back.
     private void DrawPut(KvClient client, string key)
     {
         var earlier = _puts.FindAll(put => put.Key == key);
-        string value = earlier.Count > 1 && Dice.Chance(_oldValuePercent) ? Dice.Pick(earlier.TakeLast(3).SkipLast(1).ToList()).Value
-            : NextValue();
+        string value = _texts.NextValue(earlier.ConvertAll(put => put.Value));
         _puts.Add((key, value));
         Put(client, value, key);
     }
-
-    private string NextValue() => _values.Count > 0 ? Dice.Pick(_values) : $"[{++_written}]";
-
-    // Each type of request is repeated only once in a round, so that frequent types leave room for rare ones.
-    private SearchMessage? Predecessor(SearchMessage message) =>
-        !message.IsReply && !_repeatedTypes.Contains(message.Type) && Messages.All.TakeLast(RecentMessages).LastOrDefault(
-            old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step) is { } earlier
-        && _repeatedTypes.Add(message.Type) ? earlier : null;
 
     private void Repeat(KvClient client, int count, Action operate)
     {

@@ -44,7 +44,7 @@ public abstract class PlanSearch
         Faults = new SearchFaults(World, _gate, Steps, Time);
         Messages = new SearchMessages(World, _run, _gate, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
-        var parts = new SearchParts(cluster, _run, _gate, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
+        var parts = Parts = new SearchParts(cluster, _run, _gate, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
         (Scale, Endings) = (new SearchScale(parts), new SearchEndings(parts));
     }
 
@@ -84,6 +84,8 @@ public abstract class PlanSearch
 
     /// <summary>The operations that <see cref="Operate"/> has begun, as one task.</summary>
     protected Task Operations => Task.WhenAll(_operations.Select(operation => operation.Done));
+
+    private protected SearchParts Parts { get; }
 
     // The schedule that has the plan; null if the plan is drawn.
     private Schedule? Given => World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;

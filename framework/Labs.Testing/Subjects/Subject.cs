@@ -15,6 +15,9 @@ public sealed class Subject
     /// <summary>Creates a subject whose code runs in real processes. The objects that it creates only forward calls.</summary>
     internal Subject(IStandIns standIns) => StandIns = standIns;
 
+    /// <summary>A subject without classes, for a cluster that is created only to be read.</summary>
+    internal static Subject None { get; } = new(Array.Empty<Assembly>());
+
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
     public string Name => _assemblies[0].GetName().Name ?? "";
 

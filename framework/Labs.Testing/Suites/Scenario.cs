@@ -6,15 +6,14 @@ namespace Labs.Testing;
 /// <summary>A scenario of a suite: a test that runs with any seed.</summary>
 public sealed class Scenario
 {
-    private readonly MethodInfo _method;
     private readonly ScenarioAttribute _attribute;
-    private readonly ConstructorInfo _suite;
-    private readonly ConstructorInfo _cluster;
+    private readonly Func<Trial, Task> _run;
+    private readonly bool _drawsPlans;
     private readonly int[] _sizes;
 
-    private Scenario(MethodInfo method, ScenarioAttribute attribute, LabScenario listed, ConstructorInfo suite, ConstructorInfo cluster)
+    private Scenario(ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, bool drawsPlans)
     {
-        (_method, _attribute, _suite, _cluster) = (method, attribute, suite, cluster);
+        (_attribute, _run, _drawsPlans) = (attribute, run, drawsPlans);
         _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [attribute.Servers];
         (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _sizes.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
@@ -68,8 +67,8 @@ public sealed class Scenario
     /// <summary>The share of the trials that may fail with a liveness or budget failure.</summary>
     public Tolerance Tolerance { get; }
 
-    /// <summary>Whether the scenario is a search, whose name begins with <c>Search_</c>.</summary>
-    public bool IsSearch => NamesSearch(_method.Name);
+    /// <summary>Whether the scenario draws plans: its name begins with <c>Search_</c>, or a declared service brings it.</summary>
+    public bool IsSearch => _drawsPlans;
 
     /// <summary>The oldest release in which a seed draws the same plan in this search; null if all releases do.</summary>
     public string? DrawnSince { get; internal set; }
@@ -77,16 +76,21 @@ public sealed class Scenario
     /// <summary>The ids of the rules that only give advice.</summary>
     internal IReadOnlyList<string> AdviceRules { get; set; } = [];
 
+    /// <summary>Whether a declared service brings the scenario.</summary>
+    internal bool IsDeclared => _attribute.Declared is not null && Plan is null;
+
     /// <summary>The number of servers in an exhaustive search: the first one that the scenario lists.</summary>
     public int UsualServers => _sizes[0];
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
     public int ServersOf(ulong seed) => _sizes[DeterministicRandom.Mix(seed) % (ulong)_sizes.Length];
 
-    /// <summary>Creates a scenario from a method of the suite.</summary>
+    /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>
-    internal static Scenario From(MethodInfo method, ScenarioAttribute attribute, LabScenario listed, bool isMine = false)
+    internal static Scenario From(MethodInfo? method, ScenarioAttribute attribute, LabScenario listed, bool isMine = false)
     {
+        if (method is null)
+            return new Scenario(attribute, listed, attribute.Declared!, drawsPlans: true);
         string at = $"{method.DeclaringType?.Name}.{method.Name}";
         if (method.IsStatic || method.ContainsGenericParameters || method.ReturnType != typeof(Task)
             || method.GetParameters() is not [{ } parameter])
@@ -97,22 +101,23 @@ public sealed class Scenario
             throw new LabException($"{at}: Servers, LimitSeconds and Trials must be at least 1.");
         if (attribute.Needs is { IsInterface: false })
             throw new LabException($"{at}: Needs is {attribute.Needs.Name}, which is not an interface; name the interface of the part.");
-        return new Scenario(
-            method,
-            attribute,
-            listed,
-            method.DeclaringType?.GetConstructor(Type.EmptyTypes)
-                ?? throw new LabException($"{at}: its class needs a public constructor without parameters."),
-            parameter.ParameterType.GetConstructor([typeof(Trial)])
-                ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial)."))
+        var suite = method.DeclaringType?.GetConstructor(Type.EmptyTypes)
+            ?? throw new LabException($"{at}: its class needs a public constructor without parameters.");
+        var cluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
+            ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial).");
+        return new Scenario(attribute, listed, InvokeAsync, NamesSearch(method.Name)) { IsMine = isMine };
+
+        async Task InvokeAsync(Trial trial)
         {
-            IsMine = isMine,
-        };
+            object nodes = cluster.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [trial], culture: null);
+            object target = suite.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [], culture: null);
+            await (Task)method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, [nodes], culture: null)!;
+        }
     }
 
     /// <summary>Creates the scenario that runs one plan of this search.</summary>
     internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines) =>
-        new(_method, _attribute, new LabScenario(plan.Name, 0, 1, Tolerance.None), _suite, _cluster)
+        new(_attribute, new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _drawsPlans)
         {
             IsMine = true,
             Plan = plan,
@@ -131,26 +136,19 @@ public sealed class Scenario
     }
 
     /// <summary>Creates the cluster and runs the scenario's method.</summary>
-    internal Task RunAsync(Trial trial) => IsMine && Plan is null ? RunMineAsync(trial) : InvokeAsync(trial);
+    internal Task RunAsync(Trial trial) => IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
 
     // An exception in the lab's scenario leaves the trial undecided. In the student's own, it is a failure with a line and a picture.
     private async Task RunMineAsync(Trial trial)
     {
         try
         {
-            await InvokeAsync(trial);
+            await _run(trial);
         }
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
             var failure = FailureOf(error, trial.World.Now);
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
-    }
-
-    private async Task InvokeAsync(Trial trial)
-    {
-        object cluster = _cluster.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [trial], culture: null);
-        object suite = _suite.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [], culture: null);
-        await (Task)_method.Invoke(suite, BindingFlags.DoNotWrapExceptions, binder: null, [cluster], culture: null)!;
     }
 }

@@ -28,4 +28,7 @@ public sealed partial class ScenarioAttribute : NUnitAttribute
 
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; init; } = TimeLimits.ScenarioSeconds;
+
+    /// <summary>Runs a trial of a scenario that a declared service brings, which has no method.</summary>
+    internal Func<Trial, Task>? Declared { get; init; }
 }

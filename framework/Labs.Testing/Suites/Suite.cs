@@ -29,7 +29,9 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     {
         ArgumentNullException.ThrowIfNull(assembly);
         var lab = Lab.Load(path);
-        var methods = Methods(assembly);
+        var declared = DeclaredSuite.In(assembly);
+        declared.Check(lab, path);
+        var methods = Methods(assembly, declared.Scenarios);
         // A course may leave an optional part out, and so does a file that is older than the part.
         var needed = methods.Where(one => one.Value.Attribute.Needs is null || lab.Parts.Any(part => part.Name == one.Value.Attribute.Part))
             .Select(one => one.Key);
@@ -37,7 +39,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.");
         var suite = new Suite(lab, [.. lab.Scenarios.Select(listed => Make(listed, lab, methods, path, assembly))])
         {
-            Rules = RuleList.In(assembly),
+            Rules = [.. declared.Rules, .. RuleList.In(assembly)],
         };
         string[] advice = suite.AdviceRules(path);
         foreach (var scenario in suite.Scenarios)
@@ -69,7 +71,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     private static Scenario Make(
         LabScenario listed,
         Lab lab,
-        Dictionary<string, (MethodInfo Method, ScenarioAttribute Attribute)> methods,
+        Dictionary<string, (MethodInfo? Method, ScenarioAttribute Attribute)> methods,
         string path,
         Assembly assembly)
     {
@@ -81,11 +83,12 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             : throw new LabException($"{path}: 'parts' lacks {scenario.Part}, the part of {scenario.Name}; add it.");
     }
 
-    /// <summary>Finds the methods that are scenarios, by name.</summary>
+    /// <summary>Finds the methods that are scenarios, by name, and adds them to those of a declaration.</summary>
     /// <exception cref="LabException">Two of them have the same name.</exception>
-    internal static Dictionary<string, (MethodInfo Method, ScenarioAttribute Attribute)> Methods(Assembly assembly)
+    internal static Dictionary<string, (MethodInfo? Method, ScenarioAttribute Attribute)> Methods(
+        Assembly assembly, IReadOnlyList<(string Name, ScenarioAttribute Attribute)> declared)
     {
-        var methods = new Dictionary<string, (MethodInfo Method, ScenarioAttribute Attribute)>();
+        var methods = declared.ToDictionary(one => one.Name, one => ((MethodInfo?)null, one.Attribute));
         foreach (var method in assembly.GetTypes().SelectMany(type => type.GetMethods(
             BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly)))
         {

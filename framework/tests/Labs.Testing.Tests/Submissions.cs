@@ -89,7 +89,7 @@ internal static class Submissions
             """);
         try
         {
-            return Suite.Load(Assembly.Load(image.Assembly), path);
+            return Suite.Load(Assembly.Load(image.Assembly, image.Symbols), path);
         }
         finally
         {

@@ -21,7 +21,8 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     public IEnumerable<string> Problems()
     {
         string[] ids = [.. Rules.Select(rule => rule.Id)];
-        foreach (string id in ids.Except(_witnesses.SelectMany(mutant => mutant.Breaks)))
+        foreach (string id in Rules.Where(rule => rule.GeneralHints is null).Select(rule => rule.Id)
+            .Except(_witnesses.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
         foreach (var mutant in _witnesses)
         {

@@ -11,9 +11,18 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 {
     private string[] Pages => [.. Directory.EnumerateFiles(folder, "*.md").Order(StringComparer.Ordinal)];
 
-    /// <summary>Writes the tables again.</summary>
+    private HashSet<string?> Anchors =>
+        [.. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile).SelectMany(File.ReadLines).Select(Handout.AnchorOf)];
+
+    /// <summary>Writes the tables again, and adds the general hints of a declared service that the lab has not replaced.</summary>
     public void Write()
     {
+        foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !Anchors.Contains(rule.Hints)))
+        {
+            string heading = char.ToUpperInvariant(rule.Hints[0]) + rule.Hints[1..].Replace('-', ' ');
+            File.AppendAllText(Path.Combine(folder, Rule.HintsFile), $"\n## {heading}\n\n{rule.GeneralHints}\n");
+        }
+
         foreach (string page in Pages)
         {
             string text = File.ReadAllText(page);
@@ -38,7 +47,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
                 yield return $"{page}: the rules of '{table.Groups["name"].Value}' are inside a fold; move them out, so that every student sees them";
         }
 
-        var anchors = texts.GetValueOrDefault(Name(Rule.HintsFile), "").Split('\n').Select(Handout.AnchorOf).ToHashSet();
+        var anchors = Anchors;
         foreach (var rule in suite.Rules.Where(rule => !anchors.Contains(rule.Hints)))
             yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
     }

@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Creates a new lab with one small scenario that works, including contract, skeleton, solution and handout.</summary>
+/// <summary>Creates a new lab with a declared service that works, including contract, skeleton, solution and handout.</summary>
 /// <param name="catalog">The repository.</param>
 internal sealed partial class Scaffold(LabCatalog catalog)
 {

@@ -1,4 +1,5 @@
 using Labs.Checking;
+using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
@@ -8,10 +9,9 @@ internal sealed class HistoryFile
 {
     private readonly Dictionary<Operation, int> _lines = new(ReferenceEqualityComparer.Instance);
 
-    private HistoryFile(HistoryText text, ServiceModel model, CancellationToken cancel)
+    private HistoryFile(HistoryText text, ServiceModel model, IEnumerable<(int Line, Operation Item)> read)
     {
         var operations = new List<Operation>();
-        var read = text.Items(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel);
         foreach (var (line, operation) in read)
         {
             if (model.Objection(operation) is { } objection) throw text.Mistake(line, objection);
@@ -27,7 +27,24 @@ internal sealed class HistoryFile
     /// <summary>Reads a history file.</summary>
     /// <exception cref="InputException">The file has an invalid line.</exception>
     /// <exception cref="OperationCanceledException">The read was canceled.</exception>
-    public static HistoryFile Read(HistoryText text, ServiceModel model, CancellationToken cancel) => new(text, model, cancel);
+    public static HistoryFile Read(HistoryText text, ServiceModel model, CancellationToken cancel) =>
+        new(text, model, text.Items(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel));
+
+    /// <summary>Reads the history of a declared service.</summary>
+    /// <inheritdoc cref="Read(HistoryText, ServiceModel, CancellationToken)"/>
+    public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
+    {
+        var wrongFormat = new FormatException($"a history of {service.Model.Name} must be in the format that 'labs run' writes");
+        return new(text, service.Model, text.Items(line => service.InModel(Read(line)), _ => throw wrongFormat, cancel));
+
+        static Operation Read(HistoryLine line) =>
+            new(line.Required("client"), OperationKind.Defined, "", line.Required("call"), line.Number("return"))
+            {
+                Name = line.Text("op"),
+                Input = line.Text("input") ?? "",
+                Value = line.Text("value") ?? (line.Number("return") is null ? null : throw new FormatException("value is missing")),
+            };
+    }
 
     /// <summary>Returns the line number of an operation.</summary>
     public int Line(Operation operation) => _lines[operation];

@@ -22,6 +22,7 @@ internal sealed class HistoryLine
         ("client", [JsonTokenType.Number], "a whole number"),
         ("key", [JsonTokenType.String, JsonTokenType.Null], "a string"),
         ("op", [JsonTokenType.String], "a string"),
+        ("input", [JsonTokenType.String, JsonTokenType.Null], "a string"),
         ("value", Texts, "a string or null"),
         ("expected", Texts, "a string or null"),
         ("call", [JsonTokenType.Number], "a whole number"),

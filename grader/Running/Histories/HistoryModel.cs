@@ -1,5 +1,6 @@
 using Labs.Checking;
 using Labs.Grader.Terminal;
+using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
@@ -14,7 +15,9 @@ internal abstract class HistoryModel
     public abstract string Name { get; }
 
     /// <summary>Finds the check for a service's model.</summary>
-    public static HistoryModel Of(ServiceModel model) => All.First(history => history.Name == model.Name);
+    public static HistoryModel Of(Deployment deployment) => deployment is ServiceDeployment declared
+        ? new LinearizableHistory(declared.Model, declared)
+        : All.First(history => history.Name == deployment.Model.Name);
 
     /// <summary>Checks a history, and prints the verdict with the evidence.</summary>
     /// <param name="text">The file.</param>

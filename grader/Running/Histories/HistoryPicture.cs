@@ -8,7 +8,7 @@ namespace Labs.Grader.Running;
 /// <param name="history">The history.</param>
 /// <param name="model">The model against which it was checked.</param>
 /// <param name="result">The result of the check.</param>
-internal sealed class HistoryPicture(History history, SequentialModel model, CheckResult result)
+internal sealed class HistoryPicture(History history, ServiceModel model, CheckResult result)
 {
     private const int PlacesMax = 50;
 
@@ -25,7 +25,8 @@ internal sealed class HistoryPicture(History history, SequentialModel model, Che
     public RunPage Draw()
     {
         var contradictions = result.Contradictions;
-        var keys = contradictions.Select(found => found.Key).ToHashSet(StringComparer.Ordinal);
+        var keys = contradictions.SelectMany(found => found.Prefix.Append(found.Blocked), (_, operation) => operation.Key)
+            .ToHashSet(StringComparer.Ordinal);
         Operation[] operations = [.. history.Operations.Where(operation => keys.Count == 0 || keys.Contains(operation.Key))];
         var calls = operations.Select(operation => (Time: operation.Call, IsReturn: false, Operation: operation));
         var returns = operations.Where(operation => operation.Return is not null)

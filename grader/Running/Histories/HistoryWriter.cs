@@ -16,8 +16,9 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         if (model == ServiceModel.Sessions && operation.Result == OperationResult.Maybe) operation = operation with { Return = null };
         _json.WriteStartObject();
         _json.WriteNumber("client", operation.Client);
-        _json.WriteString("key", operation.Key);
-        _json.WriteString("op", OperationReader.Name(operation.Kind));
+        if (operation.Name is null) _json.WriteString("key", operation.Key);
+        _json.WriteString("op", operation.Name ?? OperationReader.Name(operation.Kind));
+        if (operation.Input is not null) _json.WriteString("input", operation.Input);
         if (!operation.IsRead || operation.Return is not null) _json.WriteString("value", operation.Value);
         if (operation.Kind == OperationKind.Cas) _json.WriteString("expected", operation.Expected);
         if (model == SequentialModel.VersionedKv || model == ServiceModel.Sessions) _json.WriteNumber("version", operation.Version);

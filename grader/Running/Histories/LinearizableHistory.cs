@@ -2,12 +2,15 @@ using System.Diagnostics;
 using Labs.Checking;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Operations on single keys, which must be linearizable.</summary>
-internal sealed class LinearizableHistory(SequentialModel model) : HistoryModel
+/// <summary>Operations that must be linearizable.</summary>
+/// <param name="model">The legal sequential behaviour.</param>
+/// <param name="declared">The service that has declared the model; null for a built-in one.</param>
+internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment? declared = null) : HistoryModel
 {
     private const int KeysMax = 5;
 
@@ -17,7 +20,7 @@ internal sealed class LinearizableHistory(SequentialModel model) : HistoryModel
     /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
-        var file = HistoryFile.Read(text, model, context.Cancel);
+        var file = declared is null ? HistoryFile.Read(text, model, context.Cancel) : HistoryFile.Read(text, declared, context.Cancel);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.Cancel);
         deadline.CancelAfter(timeLimit);
         long start = Stopwatch.GetTimestamp();
@@ -42,12 +45,13 @@ internal sealed class LinearizableHistory(SequentialModel model) : HistoryModel
     {
         string work = $"{result.States:N0} configurations in {time.TotalSeconds:N3} s";
         int keys = file.History.Operations.Select(operation => operation.Key).Distinct().Count();
-        string history = $"{Count(file.History.Operations.Count, "operation")} on {Count(keys, "key")}";
-        string illegal = Count(result.Contradictions.Count, "key");
+        bool hasKeys = declared is null || declared.HasOnlyNewKeys;
+        string history = $"{Count(file.History.Operations.Count, "operation")}{(hasKeys ? $" on {Count(keys, "key")}" : "")}";
+        string illegal = hasKeys ? $": {Count(result.Contradictions.Count, "key")} without a legal order" : "";
         writer.WriteLine(result.Verdict switch
         {
             CheckVerdict.Ok => $"OK: {history}, linearizable as {model.Name}; {work}.",
-            CheckVerdict.Illegal => $"ILLEGAL: {history}, not linearizable as {model.Name}: {illegal} without a legal order; {work}.",
+            CheckVerdict.Illegal => $"ILLEGAL: {history}, not linearizable as {model.Name}{illegal}; {work}.",
             _ => $"UNKNOWN: {history}, undecided as {model.Name}; {work}.",
         });
         foreach (var contradiction in result.Contradictions.Take(KeysMax))
@@ -56,7 +60,8 @@ internal sealed class LinearizableHistory(SequentialModel model) : HistoryModel
         }
 
         if (result.Contradictions.Count > KeysMax) writer.WriteLine($"{result.Contradictions.Count - KeysMax:N0} more keys have no legal order.");
-        foreach (var (key, limit) in result.OutOf.Take(KeysMax)) writer.WriteLine($"Key \"{PlainText.Line(key)}\": out of {limit}.");
+        foreach (var (key, limit) in result.OutOf.Take(KeysMax))
+            writer.WriteLine(hasKeys ? $"Key \"{PlainText.Line(key)}\": out of {limit}." : $"The check ran out of {limit}.");
         if (result.OutOf.Count > KeysMax) writer.WriteLine($"{result.OutOf.Count - KeysMax:N0} more keys are undecided.");
     }
 }

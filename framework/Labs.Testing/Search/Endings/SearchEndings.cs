@@ -28,6 +28,9 @@ public sealed class SearchEndings
     /// restart would clear what the faults have left behind.</summary>
     public bool ChecksHealth => _last is not null;
 
+    /// <summary>Returns the time for which the repaired nodes run before some of them stay away.</summary>
+    internal Func<TimeSpan> Rest { get; set; } = () => TimeSpan.Zero;
+
     /// <summary>Defines the ending in which no new operation begins after the repair.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
@@ -130,7 +133,7 @@ public sealed class SearchEndings
         var faults = _search.Faults;
         var fault = harm switch { Harm.Cut => faults.CutOff, Harm.Crash => faults.Crash, _ => faults.Pause };
         // The constructors of the nodes that the repair has started must run first.
-        await _search.Cluster.PassAsync(TimeSpan.Zero);
+        await _search.Cluster.PassAsync(Rest());
         _search.World.Tell($"{string.Join(", ", away.Select(node => node.Address))} must stay away, and the others must work");
         _search.Run.Unrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
         await check(away);

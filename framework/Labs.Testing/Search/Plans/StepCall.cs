@@ -8,11 +8,14 @@ internal readonly record struct StepCall(StepForm Form, object?[] Values)
 
     public bool HasTexts => Texts > 0;
 
-    /// <summary>Returns the step with other texts. The function gets each text, and its place among the step's texts.</summary>
+    /// <summary>Returns the step with other texts. The function gets each text, and its place among the step's texts. Keys
+    /// come last.</summary>
     public StepCall WithTexts(Func<string, int, string> change)
     {
-        var (words, place) = (Form.Words, 0);
-        return this with { Values = [.. Values.Select((value, i) => words[i].ChangeTexts(value, text => change(text, place++)))] };
+        var (words, values, place) = (Form.Words, Values.ToArray(), 0);
+        foreach (int i in Enumerable.Range(0, values.Length).OrderBy(i => words[i].IsKey))
+            values[i] = words[i].ChangeTexts(values[i], text => change(text, place++));
+        return this with { Values = values };
     }
 
     public void Perform() => Form.Perform(Values);

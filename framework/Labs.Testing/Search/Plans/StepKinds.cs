@@ -61,6 +61,13 @@ public sealed class StepKinds
         return (one, two, three, four) => _run.Call(new(form, [one, two, three, four]));
     }
 
+    /// <summary>Defines a step with any number of values.</summary>
+    internal Action<object?[]> Define(string sentence, IStepWord[] words, Action<object?[]> perform)
+    {
+        var form = Add(sentence, words, perform);
+        return values => _run.Call(new(form, values));
+    }
+
     private StepForm Add(string sentence, IStepWord[] words, Action<object?[]> perform)
     {
         var form = new StepForm(sentence, words, perform) { Role = _role };

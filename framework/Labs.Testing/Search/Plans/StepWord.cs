@@ -11,7 +11,7 @@ public static partial class StepWord
 
     /// <summary>A time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>
     public static StepWord<TimeSpan> Time { get; } =
-        new("TIME", Write, ReadTime, () => "a time such as 250 ms or 1.5 s") { Examples = ["250 ms"] };
+        new("TIME", Write, ReadTime, () => "a time such as 250 ms or 1.5 s") { Examples = ["250 ms"], Draw = dice => dice.Time() };
 
     /// <summary>The length of a fault: <c>for a moment</c> (zero), <c>for 250 ms</c>, or <c>forever</c>.</summary>
     public static StepWord<TimeSpan> Duration { get; } = new(
@@ -26,6 +26,7 @@ public static partial class StepWord
         () => "'for a moment', 'for 250 ms' or 'forever'")
     {
         Examples = ["for 250 ms"],
+        Draw = dice => dice.Duration(),
     };
 
     /// <summary>Any text, in quotation marks.</summary>
@@ -39,6 +40,9 @@ public static partial class StepWord
         ChangeTexts = (text, change) => change(text),
     };
 
+    /// <summary>Any text that is a key of a declared service, such as the name of an account.</summary>
+    public static StepWord<string> Key { get; } = Text with { Name = "\"KEY\"", IsKey = true };
+
     /// <summary>Creates a word for a whole number from a range, which includes both ends.</summary>
     public static StepWord<int> Number(int min, int max) => new(
         "NUMBER",
@@ -49,6 +53,7 @@ public static partial class StepWord
         () => $"a number from {min} to {max}")
     {
         Examples = [min.ToString(CultureInfo.InvariantCulture)],
+        Draw = dice => dice.Number(min, max),
     };
 
     /// <summary>Creates a word for one of these nodes, which is written as its address.</summary>
@@ -69,6 +74,7 @@ public static partial class StepWord
         () => $"one of {string.Join(", ", values.Select(write))}")
     {
         Examples = values.Select(write),
+        Values = [.. values.Cast<object?>()],
     };
 
     /// <summary>Creates a word for a list of different values, separated by commas.</summary>
@@ -88,6 +94,7 @@ public static partial class StepWord
             () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}")
         {
             Examples = word.Examples,
+            Draw = dice => [.. dice.SomeOf(word).Cast<T>()],
             ChangeTexts = word.ChangeTexts is { } inOne ? (values, change) => [.. values.Select(value => inOne(value, change))] : null,
         };
     }

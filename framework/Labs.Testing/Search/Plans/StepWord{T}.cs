@@ -18,7 +18,36 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     /// texts. A large trial uses it to make texts long, or new in each repetition.</summary>
     public Func<T, Func<string, string>, T>? ChangeTexts { get; init; }
 
+    /// <summary>Whether the value is a key of a declared service: it names the only part of the state that the operation touches. A trial
+    /// uses few keys, so that its operations meet.</summary>
+    public bool IsKey { get; init; }
+
+    internal IReadOnlyList<object?>? Values { get; init; }
+
+    internal ResultSource? Source { get; init; }
+
+    /// <summary>Draws a value. Without it, one of the examples is drawn, with new texts.</summary>
+    internal Func<WordDice, T>? Draw { get; init; }
+
     bool IStepWord.HasTexts => ChangeTexts is not null;
+
+    IReadOnlyList<object?>? IStepWord.Values => Values;
+
+    ResultSource? IStepWord.Source => Source;
+
+    Type IStepWord.Type => typeof(T);
+
+    bool IStepWord.TryDraw(WordDice dice, out object? value)
+    {
+        value = null;
+        if (Draw is not null)
+            value = Draw(dice);
+        else if (Examples.Select(Read).Where(example => example.IsRight).ToList() is [_, ..] examples)
+            value = ((IStepWord)this).ChangeTexts(dice.Dice.Pick(examples).Value, _ => dice.Text(IsKey));
+        else
+            return false;
+        return true;
+    }
 
     object? IStepWord.ChangeTexts(object? value, Func<string, string> change) =>
         ChangeTexts is null ? value : ChangeTexts((T)value!, change);

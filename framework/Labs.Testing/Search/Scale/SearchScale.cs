@@ -67,8 +67,7 @@ public sealed class SearchScale
     /// <summary>Draws how often the last step is repeated, with new keys or by new clients. Any trial may have it, and becomes large by
     /// it.</summary>
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
-    public void DrawRepetitions(int most) =>
-        Steps.Repeat(1, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
+    public void DrawRepetitions(int most) => DrawCrowd(most, steps: 1);
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
@@ -84,6 +83,10 @@ public sealed class SearchScale
         var run = Steps.Run ?? throw new InvalidOperationException("Scale.DrawRun is for stopped clocks; call StopClocks before Scale.Allow");
         run(nodes, LargeTrial.DrawTime(_dice, most));
     }
+
+    /// <summary>Draws how often the last one, two or three steps are repeated, with new keys or by new clients.</summary>
+    internal void DrawCrowd(int most, int steps) =>
+        Steps.Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)

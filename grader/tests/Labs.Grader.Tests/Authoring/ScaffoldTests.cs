@@ -28,12 +28,12 @@ internal sealed class ScaffoldTests
     public void DeleteLab() => _root.Dispose();
 
     [Test]
-    public void A_new_lab_has_rules_and_its_name_in_every_place()
+    public void A_new_lab_has_a_declaration_and_its_name_in_every_place()
     {
         var written = Files(_root.Path);
 
         Assert.That((_outcome.Status, _outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(written.Keys, Is.SupersetOf(["labs/keeper/tests/Rules.cs", "labs/keeper/FAILURES.md"]));
+        Assert.That(written.Keys, Is.SupersetOf(["labs/keeper/tests/KeeperService.cs", "labs/keeper/FAILURES.md"]));
         Assert.That(written.Keys.Concat(written.Values), Has.None.Match(@"\$\w+\$"));
         foreach (string path in written.Keys) Assert.That(_outcome.Output, Does.Contain($"  {path}\n"));
     }

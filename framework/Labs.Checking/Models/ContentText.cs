@@ -11,7 +11,7 @@ namespace Labs.Checking.Models;
 /// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>.</remarks>
 /// <param name="text">The text to append to.</param>
 /// <param name="writeString">Appends a string.</param>
-internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string> writeString)
+internal sealed class ContentText(StringBuilder text, Action<StringBuilder, string> writeString)
 {
     private const int DepthMax = 200;
     private const int ShownMax = 100;
@@ -23,15 +23,15 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
 
     /// <summary>Returns the text of a value.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
-    public static string Of(object? value)
+    public static string Of<T>(T value)
     {
         var text = new StringBuilder();
-        new ValueText(text, Quote).Write(value);
+        new ContentText(text, Quote).Write(value, typeof(T));
         return text.ToString();
     }
 
     /// <summary>Returns the text of an input, as it stands between the parentheses of a call.</summary>
-    public static string OfArguments(object? input) => input is ITuple ? Of(input)[1..^1] : Of(input);
+    public static string OfArguments<T>(T input) => input is ITuple ? Of(input)[1..^1] : Of(input);
 
     /// <summary>Shortens a long text in the middle.</summary>
     public static string Short(string text)
@@ -58,7 +58,10 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
     }
 
     /// <summary>Appends a value.</summary>
-    public void Write(object? value, int depth = 0)
+    /// <param name="value">The value.</param>
+    /// <param name="declared">The type of its variable, if known. A sorted set that stands for a list is written as a list.</param>
+    /// <param name="depth">The number of values that it is a part of.</param>
+    public void Write(object? value, Type? declared = null, int depth = 0)
     {
         if (depth > DepthMax || value is Delegate or Type or Task)
             throw new InvalidOperationException($"a state or result contains {value?.GetType().Name}, which is nested too deeply or is not data; use records and collections");
@@ -66,9 +69,11 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
         {
             case string letters: writeString(text, letters); break;
             case char letter: writeString(text, $"{letter}"); break;
-            case ReadOnlyMemory<byte> bytes: Write(bytes.ToArray(), depth); break;
+            case ReadOnlyMemory<byte> bytes: Write(bytes.ToArray(), null, depth); break;
             case ITuple tuple: WriteAll("(", Enumerable.Range(0, tuple.Length).Select(i => tuple[i]), ")", depth); break;
-            case IEnumerable items when ShapeOf(value).IsUnordered: WriteSorted(items, depth); break;
+            case IEnumerable items when ShapeOf(declared is { IsInterface: true } ? declared : value.GetType()).IsUnordered:
+                WriteSorted(items, depth);
+                break;
             case IEnumerable items: WriteAll("[", items, "]", depth); break;
             case null or bool or IFormattable: text.Append(Simple(value)); break;
             default: WriteFields(value, depth); break;
@@ -83,21 +88,23 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
         _ => "null",
     };
 
-    private static (bool IsUnordered, FieldInfo[] Fields) ShapeOf(object value) => Shapes.GetOrAdd(value.GetType(), static type =>
-        (type.GetInterfaces().Any(one => one.IsGenericType && Unordered.Contains(one.GetGenericTypeDefinition())), [.. FieldsOf(type)]));
+    private static (bool IsUnordered, FieldInfo[] Fields) ShapeOf(Type type) => Shapes.GetOrAdd(type, static type => (
+        type.GetInterfaces().Append(type).Any(one => one.IsGenericType && Unordered.Contains(one.GetGenericTypeDefinition())),
+        [.. FieldsOf(type)]));
 
     private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null ? [] : FieldsOf(type.BaseType).Concat(
         type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
             .OrderBy(field => field.MetadataToken));
 
-    private void WriteAll(string open, IEnumerable items, string close, int depth)
+    private void WriteAll(string open, IEnumerable items, string close, int depth, FieldInfo[]? fields = null)
     {
         text.Append(open);
-        int start = text.Length;
+        int place = 0;
         foreach (object? item in items)
         {
-            text.Append(text.Length > start ? ", " : "");
-            Write(item, depth + 1);
+            text.Append(place > 0 ? ", " : "");
+            Write(item, fields?[place].FieldType, depth + 1);
+            place++;
         }
 
         text.Append(close);
@@ -108,7 +115,7 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
         var (start, texts) = (text.Length, new List<string>());
         foreach (object? item in items)
         {
-            Write(item, depth + 1);
+            Write(item, null, depth + 1);
             texts.Add(text.ToString(start, text.Length - start));
             text.Length = start;
         }
@@ -119,15 +126,15 @@ internal sealed class ValueText(StringBuilder text, Action<StringBuilder, string
 
     private void WriteFields(object value, int depth)
     {
-        var (type, fields) = (value.GetType(), ShapeOf(value).Fields);
+        var (type, fields) = (value.GetType(), ShapeOf(value.GetType()).Fields);
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>))
         {
-            Write(fields[0].GetValue(value), depth + 1);
+            Write(fields[0].GetValue(value), fields[0].FieldType, depth + 1);
             text.Append(": ");
-            Write(fields[1].GetValue(value), depth + 1);
+            Write(fields[1].GetValue(value), fields[1].FieldType, depth + 1);
             return;
         }
 
-        WriteAll($"{type.Name.Split('`')[0]}(", fields.Select(field => field.GetValue(value)), ")", depth);
+        WriteAll($"{type.Name.Split('`')[0]}(", fields.Select(field => field.GetValue(value)), ")", depth, fields);
     }
 }

@@ -1,0 +1,171 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Labs.Checking;
+using Labs.Checking.Models;
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>The deployment of a declared service, which <see cref="Deployment.Find"/> returns if the suite has no other.</summary>
+/// <remarks>Operations pass between processes, and into history files, with their input as JSON.</remarks>
+public sealed class ServiceDeployment : Deployment
+{
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        IncludeFields = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        Converters = { new JsonStringEnumConverter() },
+    };
+
+    private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
+        [(FaultKind.Kill, Harm.Crash), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
+
+    private readonly Type _type;
+    private readonly Declaration _service;
+    private readonly KnownResults _known;
+    private ServiceLoad? _load;
+
+    internal ServiceDeployment(Type type)
+    {
+        (_type, _service) = (type, Declare(type, Subject.None, servers: 3));
+        _known = new KnownResults(_service.Operations);
+        Faults = RealFaults.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
+            .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(one.Harm)]);
+    }
+
+    /// <inheritdoc/>
+    public override ServiceModel Model => _service.Model;
+
+    /// <inheritdoc/>
+    public override int ServersMax => _service.GroupSizes.Max();
+
+    /// <inheritdoc/>
+    public override int ServersDefault => _service.GroupSizes[0];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Coordinators => [.. _service.Given.Select(given => given.Name)];
+
+    /// <inheritdoc/>
+    public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; }
+
+    /// <inheritdoc/>
+    public override string Weakness => "its handout doesn't allow this fault";
+
+    /// <inheritdoc/>
+    public override TimeSpan? Recovery => _service.Recovery;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
+        string.Join(
+            ' ', operation.Words.Select(word => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal)).Prepend(operation.Name)),
+        $"calls the clerk's operation {operation.Name}",
+        EndsWithText: operation.Words is [.., { HasTexts: true, IsKey: false }]))];
+
+    /// <summary>Whether a load uses only new keys, so that it can run on the disks of an earlier run.</summary>
+    public bool HasOnlyNewKeys => _service.HasOnlyTextKeys;
+
+    /// <inheritdoc/>
+    public override Func<ServerStatus> StartServer(Subject subject, INode node)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        Declare(_type, subject, node.GroupSize).Servers.Start(node);
+        return () => new ServerStatus("is up");
+    }
+
+    /// <inheritdoc/>
+    public override void StartCoordinator(Subject subject, INode node, string name, ServiceOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        Declare(_type, subject, options.Servers).Given.First(given => given.Name == name).Start(node);
+    }
+
+    /// <inheritdoc/>
+    public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
+    {
+        ArgumentNullException.ThrowIfNull(servers);
+        var service = Declare(_type, subject, servers.Count);
+        object clerk = service.Clients.Start(node);
+        return async asked =>
+        {
+            var (operation, input) = Read(asked);
+            var answer = await service.Operations.First(own => own.Name == operation.Name).CallAsync(clerk, input);
+            _known.Learn(node.Id, operation, input, answer);
+            return InModel(asked) with { Value = answer.Text };
+        };
+    }
+
+    /// <inheritdoc/>
+    public override Func<CommandCall, Task<CommandReply>> StartCommands(
+        Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
+    {
+        var operation = _service.Operations.First(one => one.Name == call.Name);
+        object?[] input = new object?[operation.Words.Count];
+        foreach (var (i, word) in operation.Words.Index())
+        {
+            // A text needs no quotation marks at the prompt.
+            if (!word.TryRead(call.Arguments[i], out input[i]) && !word.TryRead(StepWord.Text.Write(call.Arguments[i]), out input[i]))
+                return new CommandReply(
+                    CommandOutcome.Invalid, $"'{call.Arguments[i]}' doesn't fit into {call.Name}; write {word.Expected}");
+        }
+
+        long start = node.Clock.GetTimestamp();
+        var done = await perform(Write(operation, input));
+        return new CommandReply(CommandOutcome.Done, FormattableString.Invariant($"{done.Value} ({node.Clock.GetElapsedTime(start).TotalMilliseconds:0.0} ms)"));
+    };
+
+    /// <summary>Returns an operation that the service can answer at its start.</summary>
+    public Operation FirstOperation()
+    {
+        var first = _service.Operations.OrderBy(operation => operation.Role)
+            .FirstOrDefault(one => one.Outcomes(_service.Initial, FinalReads.ExampleOf(one.Words)).Length > 0, _service.Operations[0]);
+        return Write(first, FinalReads.ExampleOf(first.Words));
+    }
+
+    /// <summary>Lets a client of a load test call operations without a pause. The last client to stop reads what is stored.</summary>
+    /// <param name="node">The client's node. All clients share one thread.</param>
+    /// <param name="perform">Carries out an operation, and records it.</param>
+    /// <param name="prefix">The beginning of each key.</param>
+    /// <param name="readsPercent">The share of the reads; null for about half.</param>
+    /// <param name="isOver">Whether the load has ended.</param>
+    public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
+        (_load ??= new ServiceLoad(_service, _known, prefix, readsPercent))
+            .RunAsync(node, async (operation, input) => (await perform(Write(operation, input))).Value, isOver);
+
+    /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
+    /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
+    public Operation InModel(Operation operation)
+    {
+        var (declared, input) = Read(operation);
+        var entry = declared.Begin(0, input, 0);
+        return operation with { Key = entry.Key, Meaning = entry.Meaning };
+    }
+
+    private static Declaration Declare(Type type, Subject subject, int servers) =>
+        ((IDeclared)DeclaredSuite.Create(type, subject, servers)).Declaration;
+
+    private static Operation Write(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
+    {
+        Name = operation.Name,
+        Input = string.Join(", ", input.Zip(operation.Words, (value, word) => JsonSerializer.Serialize(value, word.Type, Json))),
+    };
+
+    private (ServiceOperation Operation, object?[] Input) Read(Operation written)
+    {
+        ArgumentNullException.ThrowIfNull(written);
+        var operation = _service.Operations.FirstOrDefault(one => one.Name == written.Name) ?? throw new FormatException(
+            $"{Model.Name} has no op '{ContentText.Short(written.Name ?? "")}'; write one of {string.Join(", ", _service.Operations.Select(one => one.Name))}");
+        try
+        {
+            var values = JsonSerializer.Deserialize<JsonElement[]>($"[{written.Input}]")!;
+            if (values.Length == operation.Words.Count)
+                return (operation, [.. values.Zip(operation.Words, (value, word) => value.Deserialize(word.Type, Json))]);
+        }
+        catch (JsonException)
+        {
+            // The message below says what is right.
+        }
+
+        throw new FormatException($"the input doesn't fit into {operation.Name}({string.Join(", ", operation.Words.Select(word => word.Name))})");
+    }
+}

@@ -1,0 +1,153 @@
+using Labs.Framework;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The moves of a search that concern the clients of any service, and their messages. The clocks must run.</summary>
+/// <param name="search">The search.</param>
+/// <param name="dice">The search's random choices.</param>
+/// <param name="servers">The nodes that answer operations.</param>
+/// <param name="clients">The clients.</param>
+/// <param name="operations">Draws the service's operations.</param>
+internal sealed class ClientMoves<TClient>(
+    SearchParts search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients, OperationDraw<TClient> operations)
+    where TClient : NodeHandle
+{
+    private const int RecentMessages = 500;
+
+    private readonly HashSet<string> _repeatedTypes = [];
+    private readonly SearchFaults _faults = search.Faults;
+    private readonly SearchMessages _messages = search.Messages;
+    private readonly RandomFaults _random = search.RandomFaults;
+    private (int Race, int LostAnswer, int EarlierRequest) _percent;
+    private (SimulatedNode? From, SimulatedNode? To, TimeSpan Most, int Left) _slow;
+    private int _racesLeft;
+
+    /// <summary>The client whose next answer is lost.</summary>
+    public TClient? Unanswered { get; set; }
+
+    /// <summary>Draws the kinds and the number of the faults at points.</summary>
+    public void DrawFaultStyle()
+    {
+        _random.DrawStyle();
+        (_random.PerMille, _random.Left) = (dice.Pick(KvOdds.FaultsPerMille), dice.Pick(KvOdds.FaultCounts));
+    }
+
+    /// <summary>Draws how often the other moves happen at points.</summary>
+    public void DrawPointStyle()
+    {
+        _percent = (dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest));
+        (_racesLeft, _slow) = (KvOdds.RacesMax, default);
+        _repeatedTypes.Clear();
+    }
+
+    /// <summary>Lets no more steps happen at points, until the next style is drawn.</summary>
+    public void DrawNothingAtPoints() => (_random.Left, _percent, _slow) = (0, default, default);
+
+    /// <summary>Draws late messages, operations that race with others, and answers that don't arrive.</summary>
+    public void DrawAt(SearchPoint point)
+    {
+        if (point.Message is not { } message)
+            return;
+        if (_slow.Left > 0 && (message.From, message.To) == (_slow.From, _slow.To) && dice.Chance(KvOdds.LateOnSlowLink))
+        {
+            _slow.Left--;
+            _messages.Hold(dice.Between(_slow.Most / 4, _slow.Most));
+        }
+
+        if (point.IsIdle)
+            return;
+        if (message.IsReply && servers.Contains(message.From) && clients.Any(client => client.Node == message.To)
+            && (message.To == Unanswered?.Node || dice.Chance(_percent.LostAnswer)))
+        {
+            // Anything can happen to the service before the client repeats its request.
+            (_percent.LostAnswer, Unanswered) = (0, null);
+            _messages.Lose();
+            _faults.CutOff(message.To, SearchFaults.Forever);
+        }
+        else if (dice.Chance(_percent.Race) && _racesLeft-- > 0)
+        {
+            Draw(operations.AnyReady());
+        }
+        else if (dice.Chance(_percent.EarlierRequest) && Predecessor(message) is { } earlier)
+        {
+            // An earlier request of the same type arrives first.
+            _messages.Deliver(earlier);
+        }
+    }
+
+    /// <summary>Lets the next messages from one node to another be late.</summary>
+    public void DrawSlowLink(SimulatedNode from, SimulatedNode to) =>
+        _slow = (from, to, dice.Pick(KvOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(KvOdds.SlowLinkMessages));
+
+    /// <summary>Draws an operation whose answer is lost. Its client is cut off, and can repeat it only after something else has
+    /// happened.</summary>
+    public void DrawRetry(Action meanwhile)
+    {
+        if (operations.AnyReady() is not { } client)
+            return;
+        Draw(Unanswered = client, dice.Chance(KvOdds.RetryOfWrite));
+        if (dice.Chance(KvOdds.OperationBeforeRetry))
+            Draw(operations.AnyReady());
+        meanwhile();
+        DrawEndOfRetry(client);
+    }
+
+    /// <summary>Draws another write, and then lets a client repeat its operation and read.</summary>
+    public void DrawEndOfRetry(TClient client)
+    {
+        Draw(operations.AnyReady(), isWrite: true, 3 * _random.Timeout);
+        Unanswered = null;
+        _faults.Recover(client.Node);
+        operations.Await(client, 3 * _random.Timeout);
+        Draw(client, isWrite: false);
+    }
+
+    /// <summary>Draws a wait below, around or above the usual timeout.</summary>
+    public void DrawWait() =>
+        search.Time.Wait(dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_random.Timeout.Ticks * dice.Pick(KvOdds.WaitPercents) / 100)));
+
+    /// <summary>Draws a fault of a client.</summary>
+    public void DrawClientFault()
+    {
+        var node = dice.Pick(clients).Node;
+        if (dice.Chance(KvOdds.ClientRestarts))
+            _faults.Crash(node, TimeSpan.Zero);
+        else if (dice.Chance(KvOdds.ClientClockJumps))
+            _faults.Jump(node, dice.Pick(KvOdds.JumpSeconds));
+        else
+            _random.HarmNode(node);
+    }
+
+    /// <summary>Draws old requests that a node gets once more.</summary>
+    public void DrawOldMessages(SimulatedNode node)
+    {
+        int left = dice.Pick(KvOdds.OldMessageCounts);
+        for (; left > 0 && _random.OldMessage(node, dice.Pick(KvOdds.OldMessageAges)) is { } old; left--)
+            _messages.Deliver(old);
+    }
+
+    /// <summary>Ends the faults of each node with a probability in percent.</summary>
+    public void DrawRecovery(int percent)
+    {
+        foreach (var node in _faults.InForce.Select(fault => fault.Node).Distinct().ToList().Where(_ => dice.Chance(percent)))
+            _faults.Recover(node);
+    }
+
+    private void Draw(TClient? client, bool? isWrite = null, TimeSpan within = default) => operations.Draw(client, isWrite, within);
+
+    // Each type of request is repeated only once in a round, so that frequent types leave room for rare ones.
+    private SearchMessage? Predecessor(SearchMessage message) =>
+        !message.IsReply && !_repeatedTypes.Contains(message.Type) && _messages.All.TakeLast(RecentMessages).LastOrDefault(
+            old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step) is { } earlier
+        && _repeatedTypes.Add(message.Type) ? earlier : null;
+}
+
+/// <summary>The ways in which a search draws the operations of its service.</summary>
+/// <param name="AnyReady">Draws a client that can begin an operation; returns null if there is none.</param>
+/// <param name="Draw">Draws an operation of a client that is ready: a write, a read, or any. The plan waits for the answer for the given
+/// time.</param>
+/// <param name="Await">The step that lets time pass until a client is ready, or the time is over.</param>
+internal sealed record OperationDraw<TClient>(
+    Func<TClient?> AnyReady, Action<TClient?, bool?, TimeSpan> Draw, Action<TClient, TimeSpan> Await)
+    where TClient : NodeHandle;

@@ -1,0 +1,74 @@
+using Labs.Checking;
+using Labs.Checking.Models;
+
+namespace Labs.Testing;
+
+/// <summary>Tries the model of a declared service with one operation after the other, before any solution is judged by it.</summary>
+internal static class ModelWalk
+{
+    private const int Walks = 12;
+    private const int Steps = 25;
+
+    /// <summary>Tries the model.</summary>
+    /// <exception cref="DeclarationException">The model has a mistake.</exception>
+    public static ModelFacts Run(Declaration service)
+    {
+        var facts = new ModelFacts([], []);
+        for (int walk = 0; walk < Walks; walk++)
+        {
+            var history = Walk(service, new Dice(service.Cluster.World.RandomFor("model", walk)), facts);
+            // The walk is legal as a whole. If one key's share of it is not, the keys don't keep the operations apart.
+            var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
+            if (result.Contradictions is [var wrong, ..])
+            {
+                throw new DeclarationException(
+                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than the earlier calls with its keys; if operations share other state, declare their inputs with StepWord.Text instead of StepWord.Key, and let the model use no fields");
+            }
+        }
+
+        return facts;
+    }
+
+    private static List<Operation> Walk(Declaration service, Dice dice, ModelFacts facts)
+    {
+        var (inputs, known, fingerprints) =
+            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), new Fingerprints());
+        inputs.DrawStyle();
+        List<Operation> history = [];
+        object? state = service.Initial;
+        for (int step = 0; step < Steps; step++)
+        {
+            var operation = dice.Pick(service.Operations);
+            object?[] input = known.Resolve(0, operation, inputs.Draw(operation));
+            var entry = operation.Begin(0, input, 2 * step);
+            try
+            {
+                entry.Meaning!.CheckedOutcomes(state, fingerprints.Of);
+            }
+            catch (Exception error)
+            {
+                throw new DeclarationException($"{OperationText.Call(entry)} fails in the model: {error.Message.TrimEnd('.')}", error);
+            }
+
+            if (operation.Outcomes(state, input) is not [_, ..] outcomes)
+            {
+                facts.Blocking.Add(operation.Name);
+                continue;
+            }
+
+            var before = fingerprints.Of(state);
+            (var answer, state) = dice.Pick(outcomes);
+            if (fingerprints.Of(state) != before)
+                facts.Changing.Add(operation.Name);
+            known.Learn(0, operation, input, answer);
+            history.Add(entry with { Return = (2 * step) + 1, Value = answer.Text });
+        }
+
+        return history;
+    }
+}
+
+/// <summary>The behaviour that the operations of a model have shown.</summary>
+/// <param name="Blocking">The names of the operations that had to wait for another state.</param>
+/// <param name="Changing">The names of the operations that changed the state.</param>
+internal sealed record ModelFacts(HashSet<string> Blocking, HashSet<string> Changing);

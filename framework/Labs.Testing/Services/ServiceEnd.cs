@@ -1,0 +1,69 @@
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>Demands progress of a declared service at the end of a trial.</summary>
+/// <param name="service">The service.</param>
+/// <param name="mayBlock">Whether the model is known to let calls wait.</param>
+/// <param name="isReady">Whether a client can begin an operation, as far as the caller knows.</param>
+internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHandle, bool> isReady)
+{
+    private readonly ServiceHistory _history = service.History;
+
+    /// <summary>A client that can begin an operation; null if all of them rightly wait.</summary>
+    public NodeHandle? Client =>
+        service.ClientHandles.FirstOrDefault(client => isReady(client) && !_history.Waiting.Any(call => call.Client == client));
+
+    /// <summary>Demands the pending answers, reads all that is stored, and then demands that a change can be made and seen.</summary>
+    public async Task ServeAsync(TimeRule rule)
+    {
+        await AnswerAsync(rule);
+        await ReadAsync(rule, [.. _history.Calls]);
+        if (await ChangeAsync(rule) is { } change)
+            await ReadAsync(rule, [change]);
+    }
+
+    /// <summary>Demands the pending answers, and then one change.</summary>
+    public async Task<ServiceCall?> ChangeAsync(TimeRule rule)
+    {
+        await AnswerAsync(rule);
+        var change = service.Operations.Where(operation => operation.Role != OperationRole.Read).MinBy(operation => operation.IsObserver)!;
+        return await CallAsync(rule, change, FinalReads.ExampleOf(change.Words));
+    }
+
+    /// <summary>Demands an answer to each pending call, unless the model may let them wait.</summary>
+    public async Task AnswerAsync(TimeRule rule)
+    {
+        while (_history.Waiting.FirstOrDefault() is { } call)
+        {
+            var blocked = UntilBlockedAsync(call, mayBlock ? service.Timeout : rule.Limit - 1.Milliseconds());
+            await service.Cluster.WithinAsync(rule, "the end of an operation", $"{call}", Task.WhenAny(call.Ended, blocked));
+            if (!call.Ended.IsCompleted)
+            {
+                await blocked;
+                return;
+            }
+        }
+    }
+
+    private Task ReadAsync(TimeRule rule, IEnumerable<ServiceCall> after) => new FinalReads(
+        service,
+        [.. after.Select(call => (call.Operation, call.Input))],
+        async (operation, input) => (await CallAsync(rule, operation, input))?.Answer?.Text).RunAsync();
+
+    private async Task<ServiceCall?> CallAsync(TimeRule rule, ServiceOperation operation, object?[] input)
+    {
+        if (Client is not { } client)
+            return null;
+        var call = _history.Begin(client, operation, input);
+        await AnswerAsync(rule);
+        return call;
+    }
+
+    private async Task UntilBlockedAsync(ServiceCall call, TimeSpan period)
+    {
+        do
+            await service.Cluster.PassAsync(period);
+        while (!call.Ended.IsCompleted && !_history.MayAllBeBlocked());
+    }
+}

@@ -1,0 +1,85 @@
+namespace Labs.Testing;
+
+/// <summary>The probabilities with which the scenarios of a declared service draw, in percent unless the name says otherwise.</summary>
+/// <remarks>From a list, one value is drawn. <see cref="KvOdds"/> has those of the keys, the texts and the clients' messages.</remarks>
+internal static class ServiceOdds
+{
+    // The numbers of trials that are suggested for lab.json.
+    public const int TrialsWithoutFaults = 30;
+    public const int TrialsOfOneFault = 50;
+    public const int TrialsOfAllFaults = 100;
+    public const int TrialsOfSearch = 500;
+
+    // Operations that a large trial repeats don't count, because they don't overlap.
+    public const int OperationsMax = 70;
+
+    // The state of a service without keys is written out after each operation, so the cost of its check grows with the square of this.
+    public const int RepetitionsWithoutKeysMax = 1500;
+
+    // A call with an old version or receipt must be refused, but only the others make progress.
+    public const int NewestResult = 70;
+    public const int LearnFirst = 85;
+
+    // Operations that the model hardly ever lets change the state are drawn only in this way.
+    public const int AnyOperation = 15;
+
+    // A transfer to the same account is a classic.
+    public const int SameKeyTwice = 10;
+
+    // Tables of clients that overflow, and numbers of clerks that collide.
+    public const int Crowd = 10;
+    public const int CrowdMax = 500;
+
+    // Faults during the start find few bugs, and delay everything else.
+    public const int WaitForFirstAnswer = 90;
+
+    public const int RoundsMax = 3;
+    public const int MovesMax = 6;
+
+    // Most faults hit the server that has answered last, which is usually a leader, a primary, a head or a tail.
+    public const int HitsBusiest = 70;
+
+    // A deposed server keeps some of its peers, or its last replies are held, so that it learns of the change only later.
+    public const int KeepsSomePeers = 40;
+    public const int LosesOnlyGiven = 40;
+    public const int HoldLastReply = 70;
+
+    // The others can go on sooner if the client doesn't first try the deposed server.
+    public const int WriterLeaves = 60;
+
+    public const int RecoveryAfterRound = 70;
+
+    // What the clients were told must survive on the disks, and on the other servers.
+    public const int RestartAtEnd = 40;
+
+    // No server runs for long between two restarts, so a counter that begins at each start stays small.
+    public const int RestartOften = 8;
+    public const int RestartsMax = 8;
+
+    public const int WithoutServers = 35;
+    public const int Quiet = 10;
+    public const int BadLinks = 5;
+    public const int HealthyAgain = 15;
+    public const int Large = 10;
+
+    // State that expires.
+    public const int SleepSecondsMax = 1000;
+
+    // Operations that begin in the middle of other work. The scenario with concurrent clients has nothing else.
+    public static readonly int[] RaceWithoutFaults = [10, 30, 70];
+
+    // Servers that take equal requests of two clients for one.
+    public static readonly int[] SameCallAgain = [0, 0, 15, 40];
+
+    // A scenario with one kind of fault must have some.
+    public static readonly int[] FaultsPerMilleOfOneKind = [20, 50, 150];
+
+    // A fault strikes at one of the first points of an operation.
+    public static readonly int[] StrikePointsMax = [3, 8, 20];
+
+    // The share of the operations that only observe.
+    public static readonly int[] Observers = [25, 45, 60];
+
+    // The number of times that the busiest server is replaced at the end.
+    public static readonly int[] Failovers = [0, 0, 1, 2];
+}

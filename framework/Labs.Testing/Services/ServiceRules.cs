@@ -1,0 +1,123 @@
+namespace Labs.Testing;
+
+/// <summary>The rules of a declared service, with the hints that fit any protocol.</summary>
+internal sealed class ServiceRules
+{
+    private const string Table = "service";
+
+    private const string WrongAnswerHints = """
+        No order of the operations explains all answers. The picture shows the longest legal order, and the answer that doesn't fit.
+
+        <details>
+        <summary>Hints: what to look for</summary>
+
+        - **An effect is missing.** Does a client get its answer before the change is saved, or before enough servers have it?
+        - **An effect shows twice.** A clerk sends a request again if it gets no reply, and the network can duplicate one. How does a server
+          recognize a request that it has executed, also after a crash, and if another server has executed it?
+        - **An answer is old.** Can a server answer although the others have gone on without it?
+        - **An answer belongs to another request.** A reply can arrive after its caller has given up.
+        - Everything can change during an `await`. Does your code check again afterwards?
+
+        </details>
+        """;
+
+    private const string NoAnswerHints = """
+        An operation did not return in time, although the service had all that it needs.
+
+        <details>
+        <summary>Hints: what to look for</summary>
+
+        - A call returns `null` if no reply came. Does the caller try again, and does it try another server?
+        - A call without a timeout waits for 10 s. Does one silent server hold up the calls to the others?
+        - Does your code wait for all servers where some are enough?
+        - Does a server that was away get what it has missed, even if no new operation comes?
+
+        </details>
+        """;
+
+    private static readonly (Harm Harm, string Text)[] OfNodes =
+    [
+        (Harm.Crash, "crash"), (Harm.Pause, "be paused"), (Harm.Cut, "be cut off"),
+        (Harm.Drift, "have a clock that is up to 10 % fast or slow"), (Harm.Jump, "have its time of day changed"),
+    ];
+
+    private static readonly (Harm Harm, string Text)[] OfCalls = [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
+
+    public ServiceRules(Declaration service)
+    {
+        var limit = service.ProgressLimit;
+        Linearizable = General(Rule.Safety(
+            "linearizable",
+            Table,
+            "Under any faults, each operation takes effect once, at an instant between its call and its return, and has the result that "
+            + "the contract states.",
+            path: service.Path));
+        Answer = Within(
+            "answer",
+            "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
+            + "A text can be any string of up to 100,000 letters, and a trial can have thousands of operations.",
+            limit);
+        AfterFaults = Within("after-faults", $"{FaultsOf(service)}Once all faults have ended, an operation returns within {{}}.", limit);
+        var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
+            .Select(size => $"{service.MayBeAway(size)} of {size}").ToList();
+        ServersAway = Within(
+            "servers-away",
+            $"An operation also returns within {{}} if up to {List(away, "or")} servers stay away, whichever they are.",
+            limit);
+        SlowMessage = service.Timeout / 10;
+        BadLinks = Within(
+            "bad-links",
+            $"An operation returns within {{}}, even if the messages of one server keep taking {TraceText.Seconds(SlowMessage)}, or up to half of them are lost.",
+            4 * limit) with { IsAdvice = true };
+        HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
+        List<Rule?> all = [Linearizable, Answer, service.Faults == Harm.None ? null : AfterFaults, away.Count == 0 ? null : ServersAway];
+        All = [.. all.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
+
+        TimeRule Within(string id, string sentence, TimeSpan time) =>
+            Rule.Within(id, Table, sentence, time, "no-answer", service.Path) with { GeneralHints = NoAnswerHints };
+
+        static Rule General(Rule rule) => rule with { GeneralHints = WrongAnswerHints };
+    }
+
+    public Rule Linearizable { get; }
+
+    public TimeRule Answer { get; }
+
+    public TimeRule AfterFaults { get; }
+
+    public TimeRule ServersAway { get; }
+
+    public TimeRule BadLinks { get; }
+
+    /// <summary>Whether the fault model allows links that stay slow or lossy.</summary>
+    public bool HasBadLinks { get; }
+
+    /// <summary>The longest time of a message over a bad link.</summary>
+    public TimeSpan SlowMessage { get; }
+
+    /// <summary>The rules that the service's scenarios check.</summary>
+    public IReadOnlyList<Rule> All { get; }
+
+    // The handout must state the fault model, so it is a part of a rule.
+    private static string FaultsOf(Declaration service)
+    {
+        var sentences = service.Kinds.GroupBy(kind => kind.Faults).SelectMany(kinds =>
+        {
+            string who = List([.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")], "or");
+            string[] own = Allowed(OfNodes), calls = Allowed(OfCalls);
+            return new[]
+            {
+                own.Length == 0 ? "" : $"{char.ToUpperInvariant(who[0])}{who[1..]} can {List(own, "or")}. ",
+                calls.Length == 0 ? "" : $"The messages of {(own.Length == 0 ? $"calls by {who}" : "its calls")} can be {List(calls, "or")}. ",
+            };
+
+            string[] Allowed((Harm Harm, string Text)[] faults) =>
+                [.. faults.Where(one => kinds.Key.HasFlag(one.Harm)).Select(one => one.Text)];
+        });
+        string rest = service.Recovery is { } time ? $"A server crashes only after {TraceText.Seconds(time)} without any fault. " : "";
+        return string.Concat(sentences) + rest;
+    }
+
+    private static string List(IReadOnlyList<string> items, string word) =>
+        items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {word} {items[^1]}";
+}

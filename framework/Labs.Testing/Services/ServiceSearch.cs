@@ -1,0 +1,116 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>A scenario of a declared service: its fault model, its steps and its endings.</summary>
+/// <remarks><see cref="ServiceMoves"/> draws the plan.</remarks>
+internal sealed class ServiceSearch : PlanSearch
+{
+    // A service with much data needs more time to copy it.
+    private const int GraceShare = 8;
+
+    private readonly Declaration _service;
+    private readonly Rung _rung;
+    private readonly ServiceEnd _end;
+    private readonly ServiceMoves _moves;
+    private TimeSpan _lastFault;
+
+    public ServiceSearch(Declaration service, Rung rung, ModelFacts facts)
+        : base(service.Cluster)
+    {
+        // Shrinking tries fewer servers, and a student can edit a plan.
+        if (!service.GroupSizes.Contains(service.Size))
+            throw new InconclusiveException($"the service runs on {string.Join(" or ", service.GroupSizes.Distinct())} servers, not on {service.Size}");
+        (_service, _rung, service.Operate, service.Cluster.Patience) = (service, rung, Operate, null);
+        RandomFaults.Timeout = service.Timeout;
+        AllowFaults();
+        NodeHandle[] clients = [.. service.ClientHandles.Take(rung.Clients)];
+        bool mayBlock = facts.Blocking.Count > 0;
+        _end = new ServiceEnd(service, mayBlock, client => clients.Contains(client) && IsReady(client));
+        var calls = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
+        {
+            MayBlock = mayBlock && rung.Faults == Harm.None,
+        };
+        int first = Parts.Run.Forms.Count;
+        if (rung.HasOwnSteps)
+            service.DefineSteps(Steps, Faults, Time);
+        _moves = new ServiceMoves(Parts, Dice, service, rung, calls, Scale) { OwnSteps = Parts.Run.Forms[first..], Rest = Rest };
+        DefineStart("a change, and then each read", calls.Example);
+        foreach (var operation in service.Operations)
+            Sometimes($"{operation.Name} returns", _ =>
+                service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
+        DefineEndings();
+        if (!service.HasOnlyTextKeys)
+            Scale.RepetitionsMax = ServiceOdds.RepetitionsWithoutKeysMax;
+        if (rung.IsSearch)
+            Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, ServiceOdds.Large);
+    }
+
+    protected override void Draw() => _moves.Draw();
+
+    protected override void DrawAt(SearchPoint point) => _moves.DrawAt(point);
+
+    protected override async Task FinishAsync()
+    {
+        Repair();
+        // The lab's own steps may have made faults that the search doesn't know.
+        if (_moves.OwnSteps.Count > 0)
+            _service.Cluster.EndFaults();
+        await _end.ServeAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
+        if (_rung.Faults == Harm.None)
+            await CheckHealthAsync();
+    }
+
+    private TimeSpan Rest() => _service.Recovery is { } time ? time + (_service.Cluster.Grace / GraceShare) : TimeSpan.Zero;
+
+    private void AllowFaults()
+    {
+        foreach (var kind in _service.Kinds)
+            Faults.Allow(kind.Faults & _rung.Faults, kind.Nodes);
+        if (_service.Recovery is null)
+            return;
+        Faults.Changed = (harm, node, _) => _lastFault = Disturbs(harm, node) ? World.Now : _lastFault;
+        Faults.Permits = (harm, node, _) => harm != Harm.Crash || !_service.Servers.Nodes.Contains(node)
+            || (World.Now - _lastFault >= Rest() && !Faults.InForce.Any(fault => Disturbs(fault.Harm, fault.Node)));
+
+        static bool Disturbs(Harm harm, SimulatedNode node) => !node.IsClient || harm is not (Harm.Crash or Harm.Pause);
+    }
+
+    private void DefineEndings()
+    {
+        var (rules, servers, away) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));
+        Endings.Rest = Rest;
+        if (away > 0 && (servers.Faults & _rung.Faults & Declaration.Absences) != Harm.None)
+            Endings.WithoutMinority(
+                ServiceOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.ServeAsync(rules.ServersAway));
+        if (!_rung.IsSearch || _rung.Faults == Harm.None)
+            return;
+        Endings.Quiet(ServiceOdds.Quiet, QuietAsync);
+        if (rules.HasBadLinks)
+            Endings.OverBadLinks(ServiceOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.ChangeAsync(rules.BadLinks));
+        if (_service.HealthChecks.Count > 0)
+            Endings.HealthyAgain(ServiceOdds.HealthyAgain, HealthyAgainAsync);
+    }
+
+    // A service that has been idle for a while must still work, so the usual end follows.
+    private async Task QuietAsync()
+    {
+        await _end.AnswerAsync(_service.Rules.AfterFaults);
+        await _service.Cluster.PassAsync(_service.ProgressLimit);
+    }
+
+    // Servers that were away get time to catch up, and the client finds its server again.
+    private async Task HealthyAgainAsync()
+    {
+        await _service.Cluster.PassAsync(_service.ProgressLimit);
+        await _end.ChangeAsync(_service.Rules.Answer);
+        await CheckHealthAsync();
+    }
+
+    private async Task CheckHealthAsync()
+    {
+        _service.Cluster.PatienceRule = _service.Rules.Answer;
+        foreach (var check in _service.HealthChecks)
+            await (_end.Client is { } client ? check(client) : Task.CompletedTask);
+    }
+}

@@ -1,0 +1,145 @@
+namespace Labs.Testing;
+
+/// <summary>The steps in which the clients of a declared service call its operations, and the way to draw them.</summary>
+internal sealed class ServiceSteps
+{
+    private const int AttemptsMax = 5;
+
+    private readonly Dice _dice;
+    private readonly Declaration _service;
+    private readonly ServiceHistory _history;
+    private readonly Func<NodeHandle, bool> _isReady;
+    private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
+    private readonly List<ServiceOperation> _observers;
+    private readonly List<ServiceOperation> _changers;
+    private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
+    private IReadOnlyList<ServiceOperation> _changersOfRound;
+    private int _observerPercent;
+    private int _againPercent;
+
+    public ServiceSteps(
+        SearchParts search,
+        Dice dice,
+        Declaration service,
+        ModelFacts facts,
+        IReadOnlyList<NodeHandle> clients,
+        Func<NodeHandle, bool> isReady,
+        Action<NodeHandle, Func<Task>> operate)
+    {
+        (_dice, _service, _history, Clients, _isReady) = (dice, service, service.History, clients, isReady);
+        Inputs = new InputDraw(dice, service.Timeout);
+        var word = StepWord.OneOf(clients);
+        foreach (var operation in service.Operations)
+        {
+            string sentence = $"{{}} calls {operation.Name}({string.Join(", ", operation.Words.Select(_ => "{}"))})";
+            _steps[operation] = search.Steps.Define(sentence, [word, .. operation.PlanWords], values =>
+            {
+                var client = (NodeHandle)values[0]!;
+                operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
+            });
+        }
+
+        Await = search.Steps.Passive.Define("wait for the answer to {}, at most {}", word, StepWord.Time, (client, time) =>
+            search.Time.WaitUntil(time, () => isReady(client)));
+        _observers = Some(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
+        _changersOfRound = _changers = Some(
+            operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
+            operation => operation.Role != OperationRole.Read);
+
+        List<ServiceOperation> Some(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
+            [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
+    }
+
+    public IReadOnlyList<NodeHandle> Clients { get; }
+
+    public InputDraw Inputs { get; }
+
+    /// <summary>Whether the last ready client should avoid a call that the model lets wait, because that would end the work.</summary>
+    public bool MayBlock { get; init; }
+
+    /// <summary>The step that lets time pass until a client is ready, or the time is over.</summary>
+    public Action<NodeHandle, TimeSpan> Await { get; }
+
+    /// <summary>The clients that get only the operations that are drawn for them by name.</summary>
+    public List<NodeHandle> Reserved { get; } = [];
+
+    /// <summary>Whether the next operations use a key of the last change, so that they show its effect.</summary>
+    public bool FollowsKey { get; set; }
+
+    /// <summary>The number of operations that have been drawn.</summary>
+    public int Drawn => _drawn.Count;
+
+    /// <summary>Draws the kinds of operation of the next steps.</summary>
+    public void DrawStyle() => (_observerPercent, _againPercent, _changersOfRound) =
+        (_dice.Pick(ServiceOdds.Observers), _dice.Pick(ServiceOdds.SameCallAgain), _dice.SomeOf(_changers));
+
+    /// <summary>Draws a client that is ready and not reserved; returns null if there is none.</summary>
+    public NodeHandle? AnyReady() => Clients.Except(Reserved).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
+
+    /// <summary>Draws an operation of a client, if it is ready.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="isWrite">Whether the operation changes the state or observes it; by default, any.</param>
+    /// <param name="within">The time for which the plan waits for the answer.</param>
+    public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
+    {
+        for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
+        {
+            var changers = attempt == 0 ? _changersOfRound : _changers;
+            var operation = _dice.Pick(isWrite is null && _dice.Chance(ServiceOdds.AnyOperation) ? _service.Operations
+                : (isWrite ?? !_dice.Chance(_observerPercent)) ? changers : _observers);
+            var last = FollowsKey ? _history.Calls.LastOrDefault(call => !call.Entry.IsRead) : null;
+            object?[] values = Inputs.Draw(operation, last is null ? null : (last.Operation, last.Input));
+            bool isAgain = _drawn.FindAll(one => one.Operation == operation) is [_, ..] && _dice.Chance(_againPercent);
+            if (isAgain)
+                values = _dice.Pick(_drawn.FindAll(one => one.Operation == operation).TakeLast(2).ToList()).Values;
+            if (MayBlock && Clients.Count(_isReady) == 1
+                && _history.MayAllBeBlocked(operation.Begin(0, _history.Known.Resolve(client!.Id, operation, values), 0)))
+            {
+                isWrite = null;
+                continue;
+            }
+
+            if (!isAgain)
+                Learn(client!, operation, values, within);
+            Call(client!, operation, values, within);
+            return;
+        }
+    }
+
+    /// <summary>Calls the steps of a small situation, without random choices.</summary>
+    public void Example()
+    {
+        foreach (var (i, operation) in _observers.Prepend(_changers[0]).Index())
+        {
+            _steps[operation]([Clients[i % Clients.Count], .. FinalReads.ExampleOf(operation.PlanWords)]);
+            Await(Clients[i % Clients.Count], _service.ProgressLimit);
+        }
+    }
+
+    private bool CanCall(NodeHandle? client) =>
+        client is not null && _isReady(client) && _drawn.Count < ServiceOdds.OperationsMax && _history.HasRoom();
+
+    // A call that needs an earlier result, such as a version, succeeds only if that result is fresh.
+    private void Learn(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
+    {
+        string? key = operation.KeyOf(values);
+        foreach (string name in operation.Words.Select(word => word.Source?.Operation).OfType<string>())
+        {
+            var last = _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
+            if (last is null || (last.Operation.Name == name && last.Answer is not null) || !_dice.Chance(ServiceOdds.LearnFirst))
+                continue;
+            var source = _service.Operations.First(one => one.Name == name);
+            Call(client, source, Inputs.Draw(source, (operation, values)), within);
+        }
+    }
+
+    private void Call(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
+    {
+        if (!CanCall(client))
+            return;
+        _drawn.Add((operation, values));
+        _steps[operation]([client, .. values]);
+        if (within > TimeSpan.Zero && !_isReady(client))
+            Await(client, within);
+    }
+}

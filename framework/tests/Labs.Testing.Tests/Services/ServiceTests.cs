@@ -1,0 +1,118 @@
+using Labs.Simulation;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests;
+
+/// <summary>Tests the suite that Labs makes from the declaration of a small queue.</summary>
+public sealed class ServiceTests
+{
+    private const string More = "/* more */";
+    private const string Waiting = """Update("wait-for-job", clerk => clerk.AskAsync(null, waits: true), jobs => jobs.IsEmpty ? [] : [(jobs[0], jobs.RemoveAt(0))]);""";
+
+    private static readonly string Source =
+        File.ReadAllText(Path.Combine(Submissions.Root, "framework/tests/Labs.Testing.Tests/Services/Jobs.cs.txt"));
+
+    private static readonly string[] Listed =
+    [
+        "One_client_gets_right_answers", "Concurrent_clients_get_right_answers", "The_service_works_with_lost_messages",
+        "The_service_works_with_crashes", "The_service_works_with_all_faults", "Search_in_all_situations", "Two_jobs",
+    ];
+
+    private static readonly Subject Any = Submissions.Load(Submissions.Toy());
+
+    [TestCase("")]
+    [TestCase(Waiting)]
+    public void A_correct_queue_passes_each_scenario(string more)
+    {
+        var suite = Load(more: more);
+
+        Assert.That(suite.Scenarios.Select(scenario => FirstFailure(scenario)?.Run).OfType<RunResult>()
+            .Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.Empty);
+    }
+
+    [TestCase("stack", "", "One_client_gets_right_answers", "linearizable")]
+    [TestCase("asks twice", "", "One_client_gets_right_answers", "requests")]
+    [TestCase("never wakes", Waiting, "Concurrent_clients_get_right_answers", "answer")]
+    [TestCase("no filter", "", "The_service_works_with_lost_messages", "linearizable")]
+    [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable")]
+    [TestCase("poked", "", "The_service_works_with_all_faults", "poked")]
+    public void A_bug_first_fails_in_the_simplest_scenario_that_can_show_it(string bug, string more, string name, string rule)
+    {
+        var failures = Load(bug, more).Scenarios.Select(scenario => (scenario.Name, FirstFailure(scenario)?.Run.Failure?.Rule));
+
+        Assert.That(failures.First(failure => failure.Rule is not null), Is.EqualTo((name, rule)));
+    }
+
+    [Test]
+    public void A_staged_scenario_is_checked_against_the_model_and_shows_the_wrong_answer()
+    {
+        var run = TrialRunner.Run(Load("stack").Find("Two_jobs")!, Any, seed: 1, new TrialOptions { KeepTrace = true }).Run;
+
+        Assert.That(run.Failure?.Reason, Does.Contain("""called take() and got "b",""").And.Contain("""the state is ["a", "b"], so the result must be "a";"""));
+        Assert.That(
+            RunIndex.Of(run).Operations.Take(3).Select(operation => (operation.Place, operation.IsWrong)),
+            Is.EqualTo([(1, false), (2, false), (0, true)]));
+    }
+
+    [Test]
+    public void Plans_give_the_same_run_after_they_are_saved()
+    {
+        const string Receipt = """Update("redo", ResultOf("take", (string? job) => job, ""), (clerk, job) => clerk.AskAsync(job), (jobs, job) => [(null, jobs.Add(job))]);""";
+        var check = new PlanCheck(Load(more: Receipt).Find("Search_in_all_situations")!, Any);
+
+        Assert.That(check.Run([.. Enumerable.Range(0, 20).Select(seed => (ulong)seed)]), Is.Null);
+        Assert.That(check.Checked, Is.SupersetOf(["NODE calls add(\"TEXT\")", "NODE calls redo(RESULT)", "NODE pokes with NUMBER"]));
+    }
+
+    [Test]
+    public void The_rules_state_the_fault_model()
+    {
+        var rules = Load().Rules;
+
+        Assert.That(rules.Select(rule => rule.Id), Is.EqualTo(["linearizable", "answer", "after-faults", "requests", "poked"]));
+        Assert.That(rules[2].Sentence, Is.EqualTo(
+            "A server can crash. A client can crash. The messages of its calls can be lost. Once all faults have ended, an operation returns within 15 s."));
+    }
+
+    [TestCase("MayBeAway = _ => 1;", "MayBeAway returns 1 for 1 servers; return a number from 0 to 0")]
+    [TestCase("""Read("take", clerk => clerk.AskAsync(null), _ => "");""", "two operations are named 'take'; rename one")]
+    [TestCase("""Read("kill", clerk => clerk.AskAsync(null), _ => "");""", "'kill' is a command of the prompt")]
+    [TestCase("""Read("peek", clerk => clerk.AskAsync(null), jobs => jobs[0]);""", "peek() fails in the model: ")]
+    [TestCase("""ResultOf("peek", (string job) => job, "");""", "no operation named 'peek' is declared before this line")]
+    [TestCase("""AddGiven("client", Harm.None, node => node);""", "a given node can't be named 'client'")]
+    [TestCase("Timeout = 10.Seconds();", "ProgressLimit from four timeouts")]
+    public void A_mistake_in_the_declaration_gets_one_message(string mistake, string message)
+    {
+        Assert.That(
+            () => Load(more: mistake), Throws.TypeOf<LabException>().With.Message.StartsWith("Subject.cs").And.Message.Contains(message));
+    }
+
+    [Test]
+    public void Keys_that_share_their_state_are_refused()
+    {
+        string source = Source.Replace("StepWord.Text", "StepWord.Key", StringComparison.Ordinal)
+            .Replace("clerk => clerk.AskAsync(null), jobs =>", "StepWord.Key, (clerk, _) => clerk.AskAsync(null), (jobs, _) =>",
+                StringComparison.Ordinal)
+            .Replace("Func<NodeHandle, Task<string?>>", "Delegate", StringComparison.Ordinal);
+
+        Assert.That(
+            () => Submissions.LoadSuite(source, Listed), Throws.TypeOf<LabException>().With.Message.Contains("depends on more than"));
+    }
+
+    [Test]
+    public void A_lab_json_must_list_exactly_the_scenarios_of_the_allowed_faults()
+    {
+        Assert.That(
+            () => Submissions.LoadSuite(Source, [.. Listed, "The_service_works_with_pauses"]),
+            Throws.TypeOf<LabException>().With.Message.Contains("lists The_service_works_with_pauses, but no node may suffer Harm.Pause"));
+        Assert.That(
+            () => Submissions.LoadSuite(Source, Listed[1..]),
+            Throws.TypeOf<LabException>().With.Message.Contains("""{ "name": "One_client_gets_right_answers", "points": 5,"""));
+    }
+
+    private static Suite Load(string bug = "", string more = "") => Submissions.LoadSuite(
+        Source.Replace("Name = \"\"", $"Name = \"{bug}\"", StringComparison.Ordinal).Replace(More, more, StringComparison.Ordinal), Listed);
+
+    private static TrialResult? FirstFailure(Scenario scenario) => Enumerable.Range(0, 40)
+        .Select(seed => TrialRunner.Run(scenario, Any, (ulong)seed)).FirstOrDefault(result => result.Verdict != Verdict.Passed);
+}
