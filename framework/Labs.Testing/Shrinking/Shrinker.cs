@@ -223,9 +223,15 @@ public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<Tria
             return;
         Reduce();
         Vary();
-        if (Best.Keys.Count > before.Keys.Count + DeviationsExtraMax)
+        if (Best.Keys.Count > before.Keys.Count + DeviationsExtraMax || HasLostPremise(before))
             _best = before;
     }
+
+    // A limit holds under the scenario's faults, such as a slow minority, and the simulation lets none of these be left out. But with fewer
+    // servers, the scenario may inject no such fault at all. Whatever is late then is late for another reason.
+    private bool HasLostPremise(Finding before) => before.Failure.Kind is FailureKind.Liveness or FailureKind.Budget
+        && before.Keys.Where(key => !DeviationKinds.IsNoise(key) && !DeviationKinds.IsOperation(key)).Select(DeviationKinds.Of)
+            .Except(Best.Keys.Select(DeviationKinds.Of)).Any();
 
     // ---- Attempts ------------------------------------------------------------------------------------------------------------
 

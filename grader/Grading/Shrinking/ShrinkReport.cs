@@ -39,6 +39,8 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
         foreach (string line in Story.Of(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
         foreach (string line in FailureDetails.After(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
         Print("");
+        foreach (string line in ShrinkDoubts.Of(before, after, run.OriginalStall, Stall.In(smallest.Run)))
+            Print(fromHere(PlainText.Line(line, LineMax)));
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -19,6 +20,9 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
     /// <summary>The smallest failing run, with its events.</summary>
     public TrialResult? Traced { get; private set; }
+
+    /// <summary>The explanation of the trial before it was shrunk; null unless it stalled.</summary>
+    public Stall? OriginalStall { get; private set; }
 
     /// <summary>Whether two runs with the same seed and the same schedule have differed.</summary>
     public bool IsNondeterministic { get; private set; }
@@ -51,6 +55,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         // This run is the purpose of the whole search, so it isn't canceled when the time is up.
         var order = TrialOrder.For(scenario, shrinker.Best.Attempt, keepTrace: true);
         Traced = pool.RunAlone(job, order, CancellationToken.None);
+        if (shrinker.Original!.Failure.Kind == FailureKind.Liveness && !cancel.IsCancellationRequested)
+            OriginalStall = Stall.In(pool.RunAlone(job, TrialOrder.For(scenario, failing, keepTrace: true), CancellationToken.None).Run);
         IsNondeterministic = Divergence.IsOfSubmission(
             shrinker.Best, Traced, attempt => pool.RunAlone(job, TrialOrder.For(scenario, attempt), cancel));
         _watch.Stop();

@@ -140,6 +140,18 @@ public sealed class ShrinkerTests
         Assert.That((shrinker.Best.Attempt.Servers, shrinker.Best.Keys.Count), Is.EqualTo((5, 0)));
     }
 
+    [TestCase(FailureKind.Safety, 3)]
+    [TestCase(FailureKind.Liveness, 5)]
+    public void A_timeout_keeps_its_servers_if_the_scenario_has_no_faults_with_fewer(FailureKind kind, int servers)
+    {
+        var shrinker = new Shrinker(attempts => attempts.Select(attempt => Play(
+            new Attempted(attempt), run => attempt.Servers == 3 || run.Contains(All[61]) ? "late" : null, (_, _) => true, kind)));
+
+        shrinker.Run(1, 5);
+
+        Assert.That(shrinker.Best.Attempt.Servers, Is.EqualTo(servers));
+    }
+
     [Test]
     public void Other_random_numbers_can_make_a_shorter_run_fail()
     {
@@ -204,9 +216,10 @@ public sealed class ShrinkerTests
         TrialResult PlayOne(Attempt attempt) => Play(new Attempted(attempt), fails, occurs ?? ((_, _) => true));
     }
 
-    private static TrialResult Play(Attempted run, Func<Attempted, string?> fails, Func<Attempted, string, bool> occurs)
+    private static TrialResult Play(
+        Attempted run, Func<Attempted, string?> fails, Func<Attempted, string, bool> occurs, FailureKind kind = FailureKind.Safety)
     {
-        var failure = fails(run) is { } reason ? new Failure(FailureKind.Safety, reason, TimeSpan.FromSeconds(1)) : null;
+        var failure = fails(run) is { } reason ? new Failure(kind, reason, TimeSpan.FromSeconds(1)) : null;
         var result = new RunResult(failure, null, TimeSpan.FromSeconds(1), 0, 0, 0, 0, [], [])
         {
             Deviations = [.. All.Where(key => run.Contains(key) && occurs(run, key)).Select(key => new Deviation(key, "", TimeSpan.Zero))],
