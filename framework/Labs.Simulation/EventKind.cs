@@ -114,7 +114,7 @@ public enum EventKind
     /// <summary>The scenario begins a wait that never ends.</summary>
     Expects,
 
-    /// <summary>A node's code begins a wait that never ends.</summary>
+    /// <summary>A node's code begins a wait that is long, or that has not ended when the run stalls.</summary>
     Waits,
 
     /// <summary>The scenario calls a node, and never gets a result.</summary>

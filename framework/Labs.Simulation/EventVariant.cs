@@ -29,4 +29,16 @@ public enum EventVariant
 
     /// <summary>A note says that the full trace has dropped events.</summary>
     Gap,
+
+    /// <summary>A wait is for <c>Task.WhenAll</c>.</summary>
+    ForAll,
+
+    /// <summary>A wait is for <c>Task.WhenAny</c>.</summary>
+    ForAny,
+
+    /// <summary>A wait is for an <c>AsyncLock</c>.</summary>
+    ForLock,
+
+    /// <summary>A wait is for a channel.</summary>
+    ForChannel,
 }

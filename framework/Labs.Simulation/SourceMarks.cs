@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Labs.Framework;
 
 namespace Labs.Simulation;
 
@@ -26,6 +27,26 @@ public static class SourceMarks
     public static void Awaits(Task? task, string file, int line)
     {
         if (Kernel is { } kernel && task is { IsCompleted: false })
-            kernel.Waits!.Await(task, new SourceLine(file, line));
+            kernel.Waits!.Code.Await(task, new SourceLine(file, line));
+    }
+
+    /// <summary>Marks a line that is about to await a channel.</summary>
+    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line));
+
+    /// <summary>Marks a line that continues after an await.</summary>
+    public static void Resumes(string file, int line) => Kernel?.Waits!.Code.Resume(new SourceLine(file, line));
+
+    /// <summary>Marks a line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
+    public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Code.Promise(task, new SourceLine(file, line));
+
+    /// <summary>Marks a task that <c>Task.WhenAll</c> or <c>Task.WhenAny</c> has returned.</summary>
+    public static void Combines(Task task, bool isAll) =>
+        Kernel?.Waits!.Code.Name(task, isAll ? EventVariant.ForAll : EventVariant.ForAny, isAll ? "Task.WhenAll" : "Task.WhenAny");
+
+    /// <summary>Marks a line that has asked for a lock, and returns the task that it got.</summary>
+    public static Task<IDisposable> Enters(AsyncLock gate, Task<IDisposable> turn, string file, int line)
+    {
+        Kernel?.Waits!.Code.Enter(gate, turn, new SourceLine(file, line));
+        return turn;
     }
 }

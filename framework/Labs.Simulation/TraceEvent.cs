@@ -26,6 +26,9 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The facts of a client's operation; <see langword="null"/> for other events, and if the suite gives none.</summary>
     public OperationDetail? Operation { get; init; }
 
+    /// <summary>The facts of a wait; <see langword="null"/> for other events, and if none are known.</summary>
+    public WaitDetail? Wait { get; init; }
+
     /// <summary>The nodes that the node is cut off from in at least one direction; <see langword="null"/> if that has not
     /// changed.</summary>
     public IReadOnlyList<string>? CutOff { get; init; }
@@ -42,6 +45,11 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <remarks>For a message that arrives, it is the event that sent the message. Otherwise it is the event in which the node's code was
     /// called, or in which it began to wait.</remarks>
     public int Cause { get; init; }
+
+    /// <summary>The number of the activity whose code made the event; 0 for a constructor's or a timer's code, and for no code.</summary>
+    /// <remarks>An activity begins when a request arrives, when the scenario calls a node, and when a constructor calls
+    /// <c>INode.Start</c>. It includes the code after each await, and the code that it starts.</remarks>
+    public int Activity { get; init; }
 
     /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>
     public int Incarnation { get; init; }
@@ -80,7 +88,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>Whether all values of two events are equal.</summary>
     public bool Equals(TraceEvent? other) => other is not null
         && (At, Node, Kind, Text, Incarnation) == (other.At, other.Node, other.Kind, other.Text, other.Incarnation)
-        && (Id, Iteration, Cause, Call) == (other.Id, other.Iteration, other.Cause, other.Call)
+        && (Id, Iteration, Cause, Call, Activity, Wait) == (other.Id, other.Iteration, other.Cause, other.Call, other.Activity, other.Wait)
         && (Peer, Type, Size, Content) == (other.Peer, other.Type, other.Size, other.Content)
         && (Source, Caller, Variant, Value, Operation) == (other.Source, other.Caller, other.Variant, other.Value, other.Operation)
         && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])

@@ -208,7 +208,7 @@ public sealed partial class World
     }
 
     /// <summary>Says which wait has taken too long, just before the scenario fails because of it.</summary>
-    /// <remarks>This is needed if several activities of the scenario wait at once. The clues then begin at this wait.</remarks>
+    /// <remarks>This is needed if several activities of the scenario wait at once. The explanation then begins at this wait.</remarks>
     /// <param name="what">The value that <see cref="WaitingFor"/> got when the wait began.</param>
     public void NoteTimeout(string what) => Kernel.Waits?.TimeOut(what);
 

@@ -146,6 +146,7 @@ internal sealed partial class Kernel
     /// <remarks>If the failure may depend on a fault that was left out, it proves nothing, and the run is inconclusive.</remarks>
     public void FailScenario(FailureException failure)
     {
+        Waits?.EndBy(failure);
         var before = failure.DependsOnEarlierFaults ? Deviations?.FirstSuppressedFault : null;
         if ((before ?? SuppressedFault?.ToString()) is { } suppressed)
             End($"the failure may depend on something that was left out ({suppressed}): {failure.Message}");

@@ -1,66 +1,83 @@
-using System.Runtime.CompilerServices;
-using Labs.Framework;
-
 namespace Labs.Simulation;
 
 /// <summary>Remembers what the scenario and the nodes' code are waiting for, in a run that keeps its events.</summary>
-/// <remarks>Nearly all waits end, and would only fill the trace. So a wait becomes an event only if the run fails for lack of progress.
-/// The event is at the moment when the wait began. Likewise, a call of the scenario becomes events only if its result is wrong.</remarks>
+/// <remarks>Nearly all waits end soon, and would only fill the trace. So a wait becomes an event only if the run fails for lack of
+/// progress. The event is at the moment when the wait began. Likewise, a call of the scenario becomes events only if its result is
+/// wrong.</remarks>
 internal sealed class OpenWaits(Kernel kernel)
 {
-    private const int ShownMax = 100;
+    private const int CallsMax = 100;
+    private const int WaitsMax = 1000;
 
-    private readonly List<Wait> _waits = [];
+    private readonly Dictionary<Task, (Incarnation Node, TraceEvent Begin)> _calls = [];
     private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
     private readonly HashSet<int> _operations = [];
     private readonly Dictionary<int, (TraceEvent Call, TraceEvent Return)> _returned = [];
-    private TraceEvent? _current;
+    private readonly Dictionary<Exception, TraceEvent> _thrown = [];
     private TraceEvent? _overdue;
-    private int _waitsKept = 64;
-    private (Task? Task, EventVariant Variant, string Text) _named;
+    private (long At, WaitDetail? Detail) _lacking;
+
+    /// <summary>The waits of the nodes' code.</summary>
+    public CodeWaits Code { get; } = new(kernel);
+
+    /// <summary>The event of the wait that the scenario has begun last; null if it has ended.</summary>
+    public TraceEvent? Current { get; private set; }
+
+    private WaitDetail? Lacking => _lacking.At == kernel.Now ? _lacking.Detail : null;
 
     /// <summary>Records that the scenario begins to wait for something; null if its wait has ended.</summary>
     public void Expect(string? what)
     {
-        _current = what is null
+        _lacking = default;
+        Current = what is null
             ? null
             : kernel.Trace.Reserve(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
-        if (_current is not null)
-            _expected[_current.Text] = _current;
+        if (Current is not null)
+            _expected[Current.Text] = Current;
     }
 
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
-    public void TimeOut(string what) => _overdue = _expected.GetValueOrDefault(what);
+    public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
 
-    /// <summary>Describes a task that a node's code is about to await, such as <c>a delay of 3 s</c>.</summary>
-    public void Name(Task task, EventVariant variant, string text) => _named = (task, variant, text);
+    /// <summary>Records the exception of a wait that has taken too long. Several waits can do so at once, but only one ends the
+    /// run.</summary>
+    public void TimeOut(TraceEvent wait, Exception error) => _thrown[error] = wait with { Wait = Lacking };
 
-    /// <summary>Records that a line of the running node awaits a task.</summary>
-    public void Await(Task task, SourceLine line)
+    /// <summary>Records the exception that ends the run.</summary>
+    public void EndBy(Exception error) => _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
+
+    /// <summary>Records which nodes lack what the scenario waits for. It counts only if the wait ends at this instant.</summary>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="state">The names of the shown values that they lack; null if these nodes are only the ones that are needed, which
+    /// says less.</param>
+    public void NoteLacking(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
     {
-        if (kernel.Current is not { IsAlive: true, IsTester: false } node || kernel.IsExplaining)
-            return;
-        var (variant, text) = _named.Task == task ? (_named.Variant, $"for {_named.Text}") : (EventVariant.None, "for a task");
-        if (!IsAsyncMethod(task))
-            Add(task, node, TraceEvent.Of(default, "", EventKind.Waits, text) with { Variant = variant, Source = line });
-        else if (_waits is [.., { Begin: { Event: EventKind.Waits, Caller: null } } inner] && inner.Turn == kernel.Trace.Turn)
-            _waits[^1] = inner with { Begin = inner.Begin with { Caller = line } };
+        if (state is not null || Lacking?.Nodes is not [_, ..])
+            _lacking = (kernel.Now, new() { Nodes = [.. nodes.Select(node => node.Address)], State = state ?? Lacking?.State });
     }
 
     /// <summary>Records that the scenario calls a node, and makes the call the cause of what the node does next.</summary>
-    public void Call(Task returned, Incarnation node) =>
-        kernel.Trace.BeginPart(
-            Add(returned, node, TraceEvent.Of(default, "", EventKind.Pending, "the scenario calls this node, and never gets a result")));
+    public void Call(Task returned, Incarnation node)
+    {
+        const string Text = "the scenario calls this node, and never gets a result";
+        kernel.Trace.BeginActivity();
+        var call = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
+        _calls[returned] = (node, kernel.Trace.Reserve(call with { Incarnation = node.Node.Incarnation }));
+        kernel.Trace.BeginPart(_calls[returned].Begin);
+    }
 
     /// <summary>Records a step of an operation that the suite shows itself, so that the call which follows needs no events.</summary>
     public void NoteOperation(int step) => _operations.Add(step);
 
     /// <summary>Records that a call of the scenario ends, and makes that the cause of what follows.</summary>
-    public void Return(Task returned)
+    /// <param name="returned">The call's task.</param>
+    /// <param name="hasWaited">Whether it has waited. Otherwise it is already among the causes of what follows.</param>
+    public void Return(Task returned, bool hasWaited)
     {
         var now = TimeSpan.FromTicks(kernel.Now);
-        if (_waits.FindLast(wait => wait.Task == returned)?.Begin is not { } call || _operations.Contains(call.Cause))
+        if (!_calls.Remove(returned, out var pending) || !hasWaited || _operations.Contains(pending.Begin.Cause))
             return;
+        var call = pending.Begin;
         var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
         var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node") with { Iteration = call.Iteration };
         _returned[end.Id] = (begin with { Id = call.Id, Cause = call.Cause, Call = call.Id }, end with { Call = call.Id });
@@ -74,40 +91,13 @@ internal sealed class OpenWaits(Kernel kernel)
             kernel.Trace.Insert([wrong.Call, wrong.Return]);
     }
 
-    /// <summary>Adds the waits that have not ended to the trace, except short ones on nodes that the scenario doesn't wait for.</summary>
+    /// <summary>Adds the scenario's wait to the trace, with its calls that have not returned, and the waits of the nodes' code.</summary>
     public void Note()
     {
-        var expected = _overdue ?? _current;
-        var now = TimeSpan.FromTicks(kernel.Now);
-        var least = (now - (expected?.At ?? TimeSpan.Zero)) / 4;
-        TraceEvent[] open = [.. _waits.Where(wait => wait.IsOpen).Select(wait => wait.Begin)];
-        TraceEvent[] calls = [.. open.Where(wait => wait.Event == EventKind.Pending && now - wait.At >= least).Take(ShownMax)];
-        var waits = open.Where(wait =>
-            wait.Event == EventKind.Waits && (now - wait.At >= least || calls.Any(call => call.Node == wait.Node)));
-        kernel.Trace.Insert([.. calls, .. waits.Take(ShownMax), .. expected is null ? [] : new[] { expected }]);
-    }
-
-    // The method itself waits for something, which says more.
-    private static bool IsAsyncMethod(Task task) =>
-        task.GetType().GenericTypeArguments is [_, var machine] && machine.Assembly != typeof(OpenWaits).Assembly
-        && machine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(machine);
-
-    private TraceEvent Add(Task task, Incarnation node, TraceEvent happened)
-    {
-        if (_waits.Count >= 2 * _waitsKept)
-        {
-            _waits.RemoveAll(wait => !wait.IsOpen);
-            _waitsKept = Math.Max(_waitsKept, _waits.Count);
-        }
-
-        var reserved = kernel.Trace.Reserve(
-            happened with { At = TimeSpan.FromTicks(kernel.Now), Node = node.Node.Address, Incarnation = node.Node.Incarnation });
-        _waits.Add(new Wait(task, node, kernel.Trace.Turn, reserved));
-        return reserved;
-    }
-
-    private sealed record Wait(Task Task, Incarnation Node, int Turn, TraceEvent Begin)
-    {
-        public bool IsOpen => !Task.IsCompleted && Node.IsAlive;
+        var expected = _overdue ?? (Current is null ? null : Current with { Wait = Lacking });
+        TraceEvent[] calls =
+            [.. _calls.Values.Where(call => call.Node.IsAlive).Select(call => call.Begin).OrderBy(call => call.Id).Take(CallsMax)];
+        var waits = Code.Events(expected?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
+        kernel.Trace.Insert([.. calls, .. waits.Take(WaitsMax), .. expected is null ? [] : new[] { expected }]);
     }
 }

@@ -7,6 +7,9 @@ internal sealed class Trace(bool isKept, int limit)
 {
     private const int TextLimit = 2000;
 
+    // The base library carries it across each await, and the kernel clears it before each event.
+    private static readonly AsyncLocal<int> Running = new();
+
     private readonly List<TraceEvent> _events = [];
 
     // The last state of each node in the dropped events, because later events have only changes.
@@ -24,6 +27,10 @@ internal sealed class Trace(bool isKept, int limit)
     private int _turnStart;
     private int _noted;
     private int _dropped;
+    private int _activities;
+
+    /// <summary>The number of the activity whose code is running; see <see cref="TraceEvent.Activity"/>.</summary>
+    public static int Activity => Running.Value;
 
     public bool IsKept => isKept;
 
@@ -51,6 +58,14 @@ internal sealed class Trace(bool isKept, int limit)
             return;
         Turn = _causes.Count;
         _causes.Add(cause);
+    }
+
+    /// <summary>Makes the running code, and all that follows its awaits, part of an activity.</summary>
+    /// <param name="known">The activity; 0 for a new one.</param>
+    public void BeginActivity(int known = 0)
+    {
+        if (isKept)
+            Running.Value = known > 0 ? known : ++_activities;
     }
 
     /// <summary>Adds the execution of an event to the hash.</summary>
@@ -95,6 +110,7 @@ internal sealed class Trace(bool isKept, int limit)
         {
             Id = ++_noted,
             Iteration = _iteration,
+            Activity = Activity,
             Cause = happened.Cause > 0 ? happened.Cause : Cause,
             Text = text.Length <= TextLimit ? text : text[..TextLimit] + "...",
         });
@@ -103,7 +119,8 @@ internal sealed class Trace(bool isKept, int limit)
 
     /// <summary>Gives an event its number and its cause, but leaves it out of the list until <see cref="Insert"/> adds it.</summary>
     /// <remarks>As long as it is left out, its effects count as those of its cause.</remarks>
-    public TraceEvent Reserve(TraceEvent happened) => happened with { Id = ++_noted, Iteration = _iteration, Cause = Cause };
+    public TraceEvent Reserve(TraceEvent happened) =>
+        happened with { Id = ++_noted, Iteration = _iteration, Cause = Cause, Activity = Activity };
 
     /// <summary>Makes a reserved event the cause of everything that the current turn does and schedules from now on.</summary>
     public void BeginPart(TraceEvent reserved)
@@ -172,6 +189,7 @@ internal sealed class Trace(bool isKept, int limit)
                 : happened.Iteration,
             Cause = numbers.GetValueOrDefault(happened.Cause),
             Call = numbers.GetValueOrDefault(happened.Call),
+            Wait = happened.Wait is { } wait ? wait with { Event = numbers.GetValueOrDefault(wait.Event) } : null,
         });
         if (_dropped == 0)
             return events;

@@ -71,6 +71,7 @@ internal sealed partial class Incarnation
     public void Receive(Envelope envelope)
     {
         Kernel.Trace.Add(TraceKind.Receive, Node.Index, envelope.Key);
+        Kernel.Trace.BeginActivity();
         if (Kernel.Trace.IsKept)
             Kernel.Trace.Cause = envelope.Note(Node, EventKind.Receive, envelope.Text, envelope.Sent);
         if (!_handlers.TryGetValue(envelope.Type.Request, out var handler))
@@ -116,6 +117,7 @@ internal sealed partial class Incarnation
 
     private async void ReplyLater<TReply>(Envelope envelope, Task<TReply> reply, Origin? registered)
     {
+        Kernel.Waits?.Code.Return(reply);
         try
         {
             Reply(envelope, reply is null ? null : (object?)await reply, registered);

@@ -29,12 +29,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         target.Node.World.CompleteForTester(() => _returned.SetException(down));
     }
 
-    // A call that returns without waiting is already among the causes of what follows.
-    private void NoteReturn()
-    {
-        if (_hasWaited)
-            target.Kernel.Waits?.Return(Task);
-    }
+    private void NoteReturn() => target.Kernel.Waits?.Return(Task, _hasWaited);
 
     private async void Await(TService service)
     {

@@ -193,7 +193,11 @@ public sealed partial class SimulatedNode
     }
 
     internal static TTask NotNull<TTask>(TTask? task)
-        where TTask : Task => task ?? throw new InvalidOperationException("it returned null instead of a task");
+        where TTask : Task
+    {
+        SourceMarks.Kernel?.Waits!.Code.Return(task);
+        return task ?? throw new InvalidOperationException("it returned null instead of a task");
+    }
 
     internal void Died()
     {

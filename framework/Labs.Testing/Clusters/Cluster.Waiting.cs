@@ -48,6 +48,21 @@ public abstract partial class Cluster
         TimeSpan within, string what, Func<Task<T>> ask, Func<T, bool> isRight, string see, Func<T, string>? describe = null) =>
         AskAsync(within, what, ask, isRight, answer => TimedOut(within, WithAnswer(what, answer, describe), see));
 
+    /// <summary>Whether all of these nodes have what the scenario waits for. Call it in the condition of a wait.</summary>
+    /// <remarks>If the wait takes too long, its explanation then begins at the nodes that are late.</remarks>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="has">Whether a node has it.</param>
+    /// <param name="state">The names of the values of <c>World.ShowState</c> that the wait is about. The report compares them.</param>
+    public bool AllHave<TNode>(IEnumerable<TNode> nodes, Func<TNode, bool> has, params IReadOnlyList<string> state)
+        where TNode : NodeHandle
+    {
+        if (World.Kernel.Waits is not { } waits)
+            return nodes.All(has);
+        SimulatedNode[] lacking = [.. nodes.Where(node => !has(node)).Select(node => node.Node)];
+        waits.NoteLacking(lacking, state);
+        return lacking.Length == 0;
+    }
+
     /// <summary>Describes the state of the servers in one line, for the message of a wait that took too long.</summary>
     public virtual string Describe() => "";
 
@@ -76,16 +91,12 @@ public abstract partial class Cluster
     private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        World.WaitingFor = $"{what} ({of})";
+        var wait = BeginWait($"{what} ({of})");
         var start = World.Now;
         while (!holds())
         {
             if (World.Now - start >= Limit(within))
-            {
-                World.NoteTimeout($"{what} ({of})");
-                throw timedOut();
-            }
-
+                throw Overdue(wait, timedOut());
             await PassAsync(NextPoll(start));
         }
 
@@ -99,15 +110,14 @@ public abstract partial class Cluster
     {
         using var ended = new CancellationTokenSource();
         var start = World.Now;
-        World.WaitingFor = $"{what} ({of})";
+        var wait = BeginWait($"{what} ({of})");
         // The trial may become large while this wait is under way.
         for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
         {
             left = start + Limit(within) - World.Now;
             if (left > TimeSpan.Zero && Grace > TimeSpan.Zero)
                 continue;
-            World.NoteTimeout($"{what} ({of})");
-            throw timedOut();
+            throw Overdue(wait, timedOut());
         }
 
         ended.Cancel();
@@ -120,7 +130,7 @@ public abstract partial class Cluster
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(isRight);
         var start = World.Now;
-        World.WaitingFor = what;
+        var wait = BeginWait(what);
         while (true)
         {
             var answer = await ask();
@@ -131,9 +141,22 @@ public abstract partial class Cluster
             }
 
             if (World.Now - start >= Limit(within))
-                throw timedOut(answer);
+                throw Overdue(wait, timedOut(answer));
             await PassAsync(NextPoll(start));
         }
+    }
+
+    private TraceEvent? BeginWait(string what)
+    {
+        World.WaitingFor = what;
+        return World.Kernel.Waits?.Current;
+    }
+
+    private Exception Overdue(TraceEvent? wait, Exception error)
+    {
+        if (wait is not null)
+            World.Kernel.Waits!.TimeOut(wait, error);
+        return error;
     }
 
     // A large trial may wait for many minutes, and each look at its data is costly. So it looks less often the longer it has waited.

@@ -204,12 +204,18 @@ public abstract class Cluster<TServer> : Cluster
     /// <param name="needed">The servers that are needed.</param>
     /// <param name="count">The number of these servers that is needed; all by default.</param>
     protected Exception TimedOut(TimeRule rule, string what, IReadOnlyList<TServer> needed, int? count = null) =>
-        IsMajority(needed, count ?? needed.Count) ? base.TimedOut(rule, what) : NoMajority(what);
+        CouldSucceed(needed, count) ? base.TimedOut(rule, what) : NoMajority(what);
 
     /// <summary>Creates the exception for a wait of these servers that took too long, and that belongs to no rule.</summary>
     protected Exception TimedOut(
         TimeSpan within, string what, IReadOnlyList<TServer> needed, string see, int? count = null) =>
-        IsMajority(needed, count ?? needed.Count) ? base.TimedOut(within, what, see) : NoMajority(what);
+        CouldSucceed(needed, count) ? base.TimedOut(within, what, see) : NoMajority(what);
+
+    private bool CouldSucceed(IReadOnlyList<TServer> needed, int? count)
+    {
+        World.Kernel.Waits?.NoteLacking(needed.Select(server => server.Node), state: null);
+        return IsMajority(needed, count ?? needed.Count);
+    }
 
     private InconclusiveException NoMajority(string what) => new(
         $"the scenario waited for {what}, but no majority of the {Servers.Count} servers was up and connected");

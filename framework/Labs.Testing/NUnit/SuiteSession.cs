@@ -111,7 +111,7 @@ internal sealed class SuiteSession
         return TrialRunner.Run(scenario, _subject, seed, options);
     }
 
-    // Editors jump to the frames of this text. Without an exception, the line at which a stall's clue was seen is all that is known.
+    // Editors jump to the frames of this text. Without an exception, the last line of a stall's chain is all that is known.
     private static string StackTraceOf(FailureReport report) => CodePlace.In(report.Details) is not null
         ? string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has))
         : report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : "";

@@ -38,8 +38,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The last exception that a server threw, with its place; empty if there was none, or if it is the failure itself.</summary>
     public string Thrown { get; init; } = "";
 
-    /// <summary>The strongest clue of a run that stalled; null for other failures, and if the run has kept no events.</summary>
-    public StallClue? Why { get; init; }
+    /// <summary>The last link with a line of code in the chain of a run that stalled, or else its last link; null for other failures, and
+    /// if the run has kept no events.</summary>
+    public StallClue? Why { get; init => (field, Chain) = (value, null); }
 
     /// <summary>The share of the scenario's trials that failed in this way, from 0 to 1.</summary>
     public double Share { get; init; }
@@ -75,6 +76,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
     private bool HasPrinted { get; init; }
+
+    /// <summary>The whole chain that ends in <see cref="Why"/>; null if only that link is known.</summary>
+    private Stall? Chain { get; init; }
 
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
@@ -112,9 +116,10 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public FailureReport WithEventsOf(TrialResult traced)
     {
         ArgumentNullException.ThrowIfNull(traced);
-        // The report shows an exception on a separate line.
-        var why = Stall.In(traced.Run)?.Clues.FirstOrDefault(clue => clue.Event.Event != EventKind.Throw);
-        return this with { Thrown = LastThrown(traced), Why = why, HasPrinted = traced.Console.Length > 0 };
+        var stall = Stall.In(traced.Run);
+        var why = stall?.Clues.LastOrDefault(clue => clue.Source is not null) ?? stall?.Clues[^1];
+        string thrown = why?.Event.Event == EventKind.Throw ? "" : LastThrown(traced);
+        return this with { Thrown = thrown, Why = why, Chain = stall, HasPrinted = traced.Console.Length > 0 };
     }
 
     /// <summary>Returns the last exception that a server threw in a run with events; empty if there was none, or if it is the failure
@@ -139,8 +144,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public IReadOnlyList<string> Lines()
     {
         List<string> after = [];
-        Add(after, "why", TraceText.Plain(Why?.Text ?? ""));
-        Add(after, "seen at", Why?.Source is { } line ? $"{PathFor(line.File)}:{line.Line} (the bug may be elsewhere)" : "");
+        foreach (var (i, line) in WhyLines().Index())
+            Add(after, i == 0 ? "why" : "", line);
         Add(after, "code", Frame());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "rule", Violation.RuleText());
@@ -165,6 +170,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         if (text.Length > 0)
             lines.Add($"  {title,-7}  {text}");
     }
+
+    private IEnumerable<string> WhyLines() => Why is null ? [] : (Chain ?? new Stall(null, [Why])).Lines(PathFor);
 
     // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
     private string MissingCode() =>

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -6,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Tells the story of a run in plain sentences, in the order of time: faults, operations of clients, notes of the suite, and the
 /// failure.</summary>
 /// <remarks>If there is only one group of servers, they are called <c>server 1</c>, as in the suite's messages.</remarks>
-public static partial class Story
+public static class Story
 {
     private const int SentencesMax = 40;
     private const int SentencesFirst = 10;
@@ -47,11 +46,11 @@ public static partial class Story
         ArgumentNullException.ThrowIfNull(run);
         string end = run.Failure?.Reason ?? run.Inconclusive ?? "nothing failed";
         int last = run.Trace.Count == 0 ? 0 : run.Trace[^1].Id;
-        string? group = OnlyGroup(run);
+        string? group = NodeNames.OnlyGroup(RunIndex.Of(run));
         return
         [
             .. SentencesBeforeEnd(run).Append(new StorySentence(run.Failure?.At ?? run.VirtualTime, end, last))
-                .Select(sentence => sentence with { Text = WithNames(sentence.Text, group) }),
+                .Select(sentence => sentence with { Text = NodeNames.In(sentence.Text, group) }),
         ];
     }
 
@@ -59,11 +58,11 @@ public static partial class Story
     public static IReadOnlyList<string> Lasting(RunResult run)
     {
         ArgumentNullException.ThrowIfNull(run);
-        string? group = OnlyGroup(run);
+        string? group = NodeNames.OnlyGroup(RunIndex.Of(run));
         return
         [
             .. run.Deviations.Where(deviation => DeviationKinds.IsLasting(deviation.Key))
-                .Select(deviation => WithNames(deviation.Text, group)),
+                .Select(deviation => NodeNames.In(deviation.Text, group)),
         ];
     }
 
@@ -72,16 +71,6 @@ public static partial class Story
         && RunIndex.Of(run).Last(EventKind.Conflict) is { Cause: > 0 and int answer } ? answer : int.MaxValue;
 
     // Returns the name of the only group of servers; null if there are several.
-    private static string? OnlyGroup(RunResult run) =>
-        RunIndex.Of(run).Nodes.Select(TracedEvents.GroupOf).Distinct().Except(["client"]).ToList() is [var only] ? only : null;
-
-    private static string WithNames(string text, string? onlyGroup) => Address().Replace(text, address =>
-    {
-        string group = address.Groups["group"].Value;
-        string? name = group is "client" or "worker" ? group : group == onlyGroup ? "server" : null;
-        return name is null ? address.Value : $"{name} {address.Groups["id"].Value}";
-    });
-
     // Deviations are in the order of the trace, which contains them, too. The beginning of a long trace may be missing.
     private static IEnumerable<StorySentence> SentencesBeforeEnd(RunResult run)
     {
@@ -148,8 +137,4 @@ public static partial class Story
             => null,
     };
 #pragma warning restore CS8524
-
-    // Some suites write 'server' before the address.
-    [GeneratedRegex(@"(?:\bserver )?(?<![\w-])(?<group>[a-z]+)/(?<id>\d+)\b", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Address();
 }

@@ -2,16 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The explanation of a run that failed for lack of progress. No single event breaks such a run, so there are clues.</summary>
-/// <remarks>Clues come only from the trace, so they need no probe and fit any design. They never affect a verdict.</remarks>
+/// <summary>The explanation of a run that failed for lack of progress: a chain from what was late to the last thing that it waited
+/// for.</summary>
+/// <remarks>The chain comes only from the trace, so it needs no probe and fits any design. It never affects a verdict.</remarks>
 /// <param name="Expected">The event at which the scenario began to wait; null if it is unknown.</param>
-/// <param name="Clues">The clues, the most telling one first; not empty.</param>
+/// <param name="Clues">The links of the chain, beginning with what was late; not empty.</param>
 public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
 {
-    private const int CluesMax = 3;
+    /// <summary>The largest number of links in a chain.</summary>
+    internal const int CluesMax = 4;
+
+    /// <summary>The lines of a table that compares the servers' state for the failure's key or index; empty if there is none.</summary>
+    internal IReadOnlyList<string> Table { get; init; } = [];
 
     /// <summary>Explains a run that has kept its events.</summary>
-    /// <returns>The explanation; null if the run didn't stall, if there is no clue, or if a probe has already shown a wrong
+    /// <returns>The explanation; null if the run didn't stall, if there is no chain, or if a probe has already shown a wrong
     /// state.</returns>
     public static Stall? In(RunResult run)
     {
@@ -19,33 +24,26 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         if (run is not { Failure.Kind: FailureKind.Liveness, Explanation: null, Trace.Count: > 0 })
             return null;
         var stalled = new StalledRun(RunIndex.Of(run));
-        var refusals = new Refusals(stalled.Index);
-        var states = new StateClues(stalled);
-        StallClue[] clues =
-        [
-            .. new WaitClues(stalled).Find().Concat(new CallClues(stalled, refusals, states.Differing).Find())
-                .Concat(new RefusalClues(stalled, refusals).Find()).Concat(states.Find())
-                .Concat(new OddReplyClues(stalled).Find()).Concat(new DelayClues(stalled).Find()).Concat(new RoleClues(stalled).Find())
-                .OrderByDescending(clue => clue.Weight).ThenBy(clue => clue.Event.Id)
-                .DistinctBy(clue => clue.Weight).DistinctBy(clue => clue.Event.Id),
-        ];
-        // Weak clues are true of many correct runs, too, so they would only distract from a strong one.
-        StallClue[] strong = [.. clues.Where(clue => clue.Weight >= ClueWeight.SilentNode)];
-        if (strong.Length > 0)
-            return new Stall(stalled.Expected, [.. strong.Take(CluesMax)]);
-        // Without a wait, a check may have failed at once, as for a needless election. Its causes then say more than a weak clue.
-        return stalled.Expected is null || clues.Length == 0 ? null : new Stall(stalled.Expected, clues[..1]);
+        var chain = new WaitChain(stalled);
+        List<StallClue> clues = [.. chain.Follow()];
+        while (clues.Count > CluesMax)
+            Shorten(clues);
+        return clues.Count == 0 ? null : new Stall(stalled.Expected, clues) { Table = chain.State.Table() };
     }
 
-    /// <summary>Returns the clues as lines for a terminal, each with the line of code at which it was seen.</summary>
-    public IEnumerable<string> Lines()
+    /// <summary>Returns the chain as lines for a terminal, after a title.</summary>
+    public IEnumerable<string> Lines() => Lines(static path => path).Select(line => $"  {line}").Prepend("Why it is stuck:");
+
+    /// <summary>Returns a sentence for each link, with its line of code, and then the table.</summary>
+    internal IEnumerable<string> Lines(Func<string, string> pathFor) =>
+        Clues.Select(clue => clue.Sentence(pathFor)).Concat(Table.Select(row => $"  {row}")).Select(TraceText.Plain);
+
+    // Two links at one line make one sentence. Otherwise a link is left out, but not at the two ends, which say most.
+    private static void Shorten(List<StallClue> clues)
     {
-        yield return "Why it is stuck, the strongest clue first:";
-        foreach (var clue in Clues)
-        {
-            yield return $"  - {TraceText.Plain(clue.Text)}";
-            if (clue.Source is { } line)
-                yield return $"    seen at {line}";
-        }
+        int at = Enumerable.Range(1, clues.Count - 1).LastOrDefault(i => clues[i].Source is { } line && line == clues[i - 1].Source);
+        if (at > 0 && (clues[at - 1], clues[at].Text) is var (first, second))
+            clues[at - 1] = first with { Text = $"{first.Text}; {char.ToLowerInvariant(second[0])}{second[1..]}" };
+        clues.RemoveAt(at > 0 ? at : Math.Max(1, clues.FindLastIndex(clue => clue.IsAside)));
     }
 }

@@ -2,13 +2,27 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>An observation that may explain why a run made no progress.</summary>
+/// <summary>One link of the chain that explains why a run made no progress.</summary>
 /// <param name="Text">A sentence without a full stop. It names no place in the code.</param>
-/// <param name="Event">The event to look at first.</param>
+/// <param name="Event">The event that shows it.</param>
 public sealed record StallClue(string Text, TraceEvent Event)
 {
-    /// <summary>The submission's line at which the clue was seen; null if none is known. The bug is often elsewhere.</summary>
+    /// <summary>The submission's line that did what the sentence says; null if none is known. The bug may be elsewhere.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
 
-    internal ClueWeight Weight { get; init; }
+    /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
+    internal SourceLine? Caller { get; init; } = Event.Caller;
+
+    /// <summary>Whether the chain can be understood without this link, so that it is the first to be left out of a long one.</summary>
+    internal bool IsAside { get; init; }
+
+    /// <summary>Returns the whole sentence, with its place in the code.</summary>
+    internal string Sentence(Func<string, string> pathFor) => (Source, Caller) switch
+    {
+        (null, _) => $"{Text}.",
+        ({ } line, null) => $"{Text} ({pathFor(line.File)}:{line.Line}).",
+        ({ } line, { } caller) when caller.File == line.File =>
+            $"{Text} ({pathFor(line.File)}:{line.Line}{(caller == line ? "" : $", called from line {caller.Line}")}).",
+        ({ } line, { } caller) => $"{Text} ({pathFor(line.File)}:{line.Line}, called from {pathFor(caller.File)}:{caller.Line}).",
+    };
 }

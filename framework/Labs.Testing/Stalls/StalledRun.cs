@@ -2,19 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The facts of a stalled run from which clues are made: its nodes at the end, and whom the scenario waited for.</summary>
+/// <summary>The facts of a stalled run: the time in which progress was due, its nodes at the end, and what their activities did.</summary>
 internal sealed class StalledRun
 {
+    private readonly ILookup<(string Node, int Activity), TraceEvent> _activities;
+    private readonly HashSet<string> _talking;
+
     public StalledRun(RunIndex index)
     {
         Index = index;
-        var failure = index.Last(EventKind.Failure) ?? Events[^1];
-        End = failure.At;
+        Failure = index.Last(EventKind.Failure) ?? Events[^1];
         Expected = index.Last(EventKind.Expects);
         Begin = (Expected ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
         HasGaps = Events.Any(happened => happened.Variant == EventVariant.Gap);
-        (Pending, Awaited) = FindAwaited(index.CauseOf(failure));
-        Asked = Calls.Where(call => call.Send.At >= Begin && Awaited.Contains(call.Caller)).Select(call => call.Target).ToHashSet();
+        _talking = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
+        _activities = Events.Where(happened => happened.Incarnation > 0 && happened.Event is not (EventKind.Answer or EventKind.Timeout))
+            .ToLookup(happened => (happened.Node, happened.Activity));
     }
 
     public RunIndex Index { get; }
@@ -23,46 +26,38 @@ internal sealed class StalledRun
 
     public IReadOnlyList<TracedCall> Calls => Index.Calls;
 
-    public IReadOnlyList<string> Nodes => Index.Nodes;
-
     /// <summary>Whether the trace was full, and has dropped events.</summary>
     public bool HasGaps { get; }
 
     /// <summary>The event at which the scenario began to wait; null if it is unknown.</summary>
     public TraceEvent? Expected { get; }
 
+    public TraceEvent Failure { get; }
+
     /// <summary>The time from which progress was due.</summary>
     public TimeSpan Begin { get; }
 
-    public TimeSpan End { get; }
+    public TimeSpan End => Failure.At;
 
-    /// <summary>The time after which a wait or a silence stands out.</summary>
-    public TimeSpan Long => (End - Begin) / 2;
+    /// <summary>The time from which a single wait has used a large part of the limit.</summary>
+    public TimeSpan Long => (End - Begin) / 8;
 
-    /// <summary>The scenario's calls that haven't returned, as far as the failure is about them.</summary>
-    public IReadOnlyList<TraceEvent> Pending { get; }
+    /// <summary>Whether an event is in the second half of the time in which progress was due.</summary>
+    public bool IsRecent(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
-    /// <summary>The nodes from which the scenario expected a result.</summary>
-    public IReadOnlySet<string> Awaited { get; }
+    /// <summary>Whether a call was still under way when progress became due, or was sent later.</summary>
+    public bool IsDue(TracedCall call) => IsCurrent(call.Send) && (call.End?.At ?? End) >= Begin;
 
-    /// <summary>The nodes that the awaited ones have called since progress was due.</summary>
-    public IReadOnlySet<string> Asked { get; }
+    /// <summary>Returns the time that a wait has lasted so far.</summary>
+    public TimeSpan LengthOf(TraceEvent wait) => wait.Wait?.Lasted ?? End - wait.At;
 
-    /// <summary>Formats a moment for a clue, to the millisecond.</summary>
-    public static string When(TraceEvent happened) => FormattableString.Invariant($"{happened.At.TotalSeconds:0.000} s");
+    /// <summary>Returns all events that the code of an event's activity has made in that incarnation, in order.</summary>
+    public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
+        _activities[(happened.Node, happened.Activity)].Where(other => other.Incarnation == happened.Incarnation);
 
-    /// <summary>Formats a duration for a clue, to the millisecond.</summary>
-    public static string Span(TimeSpan time) => TraceText.Seconds(TimeSpan.FromMilliseconds((long)Math.Round(time.TotalMilliseconds)));
-
-    /// <summary>Formats a number of rounds for a clue.</summary>
-    public string Times(int rounds) => FormattableString.Invariant($"{(HasGaps ? "at least " : "")}{rounds:N0} times");
-
-    /// <summary>Returns the line of a change of state. It has none itself, but the save or the reply that follows it is usually in the same
-    /// method.</summary>
-    public SourceLine? LineOf(TraceEvent change) => change.Source ?? Index.EffectsOf(change)
-        .TakeWhile(effect => effect.At == change.At).Where(effect => effect.Node == change.Node)
-        .Select(effect => effect.Event == EventKind.Save ? effect.Caller ?? effect.Source : effect.Source)
-        .FirstOrDefault(line => line is not null);
+    /// <summary>Returns the calls that some events have sent.</summary>
+    public TracedCall[] CallsOf(IEnumerable<TraceEvent> events) =>
+        [.. events.Where(happened => happened.Event == EventKind.Send).Select(Index.CallOf).OfType<TracedCall>()];
 
     /// <summary>Whether a node is up and not paused at the end.</summary>
     public bool IsRunning(string node) => AtEnd(node) is not ({ IsDown: true } or { IsPaused: true });
@@ -73,16 +68,22 @@ internal sealed class StalledRun
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
     public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
 
-    private NodeCondition? AtEnd(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
+    /// <summary>Returns the nodes of a node's group, including that node.</summary>
+    public IEnumerable<string> GroupOf(string node) =>
+        Index.Nodes.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).Order(Wording.ByNumber);
 
-    // The scenario waits for one operation, for the right answer to a question that it keeps asking, or else for all of its calls.
-    private (TraceEvent[] Pending, HashSet<string> Awaited) FindAwaited(TraceEvent? cause)
-    {
-        TraceEvent[] pending = [.. Events.Where(happened => happened.Event == EventKind.Pending && IsRunning(happened.Node))];
-        if (pending.FirstOrDefault(call => call.Cause == Expected?.Cause && Index.CauseOf(call)?.Event == EventKind.Invoke) is { } awaited)
-            return ([awaited], [awaited.Node]);
-        if (cause is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } && End - cause.At < Long)
-            return ([], [cause.Node]);
-        return (pending, [.. pending.Select(call => call.Node)]);
-    }
+    /// <summary>Whether the nodes of a node's group call each other. Only then does a role mean that one of them leads the rest.</summary>
+    public bool HasPeers(string node) => _talking.Contains(TracedEvents.GroupOf(node));
+
+    /// <summary>Returns the newest leader of a node's group that can be reached; null if there is none.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="from">The node that must reach the leader; by default the first one.</param>
+    public string? LeaderOf(string node, string? from = null) => GroupOf(node)
+        .Where(other => HasPeers(other) && AtEnd(other)?.Role == StateRole.Leads && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
+
+    /// <summary>Returns the number of the event with which a leader has got its role.</summary>
+    public int LeadsSince(string leader) =>
+        Index.ConditionsOf(leader).Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).Last().Since.Id;
+
+    public NodeCondition? AtEnd(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
 }

@@ -16,7 +16,7 @@ internal sealed class SourceMarkWeaver
     private readonly MethodReference _acts;
     private readonly MethodReference _calls;
     private readonly MethodReference _makes;
-    private readonly MethodReference _awaits;
+    private readonly AwaitMarks _awaits;
     private readonly HashSet<string> _replies;
 
     private SourceMarkWeaver(ModuleDefinition module, IEnumerable<Site> sites)
@@ -25,7 +25,7 @@ internal sealed class SourceMarkWeaver
         _acts = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Acts)));
         _calls = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Calls)));
         _makes = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Makes)));
-        _awaits = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Awaits)));
+        _awaits = new AwaitMarks(module);
         _replies =
         [
             .. sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().Where(IsHandle)
@@ -45,12 +45,21 @@ internal sealed class SourceMarkWeaver
         Site[] sites = [.. module.GetTypes().SelectMany(type => type.Methods).SelectMany(SitesOf)];
         var weaver = new SourceMarkWeaver(module, sites);
         var marked = sites.Where(site => weaver.Acts(site) || weaver.MakesReply(site)).Select(site => site.Owner).ToHashSet();
-        var candidates = sites.Where(site => marked.Contains(site.Owner) || marked.Contains(CalleeOf(site)) || Awaits(site));
+        // A mark changes its instruction, so all waits are found first.
+        var waits = sites.Select((site, i) => (site, Marks: weaver._awaits.Around(site, i > 0 ? sites[i - 1] : null)))
+            .Where(wait => wait.Marks is not ([], [])).ToDictionary();
+        var candidates = sites.Where(site => marked.Contains(site.Owner) || marked.Contains(CalleeOf(site)) || waits.ContainsKey(site));
         foreach (var ofMethod in candidates.GroupBy(site => site.Body))
         {
             ofMethod.Key.SimplifyMacros();
             foreach (var site in ofMethod)
-                weaver.Mark(site, marked);
+            {
+                if (waits.TryGetValue(site, out var marks))
+                    Surround(site, marks.Before, marks.After);
+                else
+                    weaver.Mark(site, marked);
+            }
+
             ofMethod.Key.OptimizeMacros();
         }
     }
@@ -62,10 +71,15 @@ internal sealed class SourceMarkWeaver
             InsertAfter(processor, instruction, [Instruction.Create(OpCodes.Dup), .. Call(_makes, site, site.Owner)]);
         else if (Acts(site))
             InsertBefore(processor, instruction, Call(_acts, site, site.Owner));
-        else if (Awaits(site))
-            InsertBefore(processor, instruction, [Instruction.Create(OpCodes.Dup), .. Call(_awaits, site, method: null)]);
         else if (marked.Contains(callee))
             InsertBefore(processor, instruction, Call(_calls, site, callee));
+    }
+
+    private static void Surround(Site site, Instruction[] before, Instruction[] after)
+    {
+        InsertAfter(site.Body.GetILProcessor(), site.Instruction, after);
+        if (before.Length > 0)
+            InsertBefore(site.Body.GetILProcessor(), site.Instruction, before);
     }
 
     // A static constructor runs once in a process, so only the first trial would know its lines.
@@ -108,12 +122,6 @@ internal sealed class SourceMarkWeaver
         _ => false,
     };
 
-    // A constrained call has an address on the stack instead of the task.
-    private static bool Awaits(Site site) =>
-        site.Instruction is { Previous.OpCode.OpCodeType: not OpCodeType.Prefix, Operand: MethodReference method }
-        && method.Name == nameof(Task.GetAwaiter)
-        && method.DeclaringType.GetElementType() is { Namespace: "System.Threading.Tasks", Name: "Task" or "Task`1" };
-
     private bool IsReply(TypeReference type) => _replies.Contains(type.GetElementType().FullName);
 
     private static bool IsHandle(MethodReference method) =>
@@ -150,6 +158,51 @@ internal sealed class SourceMarkWeaver
         (instruction.OpCode, instruction.Operand, first.OpCode, first.Operand) =
             (first.OpCode, first.Operand, instruction.OpCode, instruction.Operand);
         InsertAfter(processor, instruction, [.. added[1..], first]);
+    }
+
+    /// <summary>Finds the instructions at which code waits or continues, and those that make the things for which it waits.</summary>
+    private sealed class AwaitMarks(ModuleDefinition module)
+    {
+        private const string Tasks = "System.Threading.Tasks";
+
+        /// <summary>Returns the marks before and after an instruction; none if it has nothing to do with a wait.</summary>
+        public (Instruction[] Before, Instruction[] After) Around(Site site, Site? previous)
+        {
+            if (site.Instruction.Operand is not MethodReference method)
+                return ([], []);
+            // A constrained call has an address on the stack instead of the task.
+            bool isPlain = site.Instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
+            var type = method.DeclaringType.GetElementType();
+            return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
+            {
+                (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when isPlain => ([Dup(), .. Line(nameof(SourceMarks.Awaits), site)], []),
+                (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when IsOfChannel(previous) =>
+                    (Line(nameof(SourceMarks.AwaitsChannel), site), []),
+                ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
+                    (Line(nameof(SourceMarks.Resumes), site), []),
+                (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) => ([], Combines(method.Name == nameof(Task.WhenAll))),
+                (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. Line(nameof(SourceMarks.Promises), site)]),
+                (_, _, nameof(AsyncLock.EnterAsync)) when isPlain && type.FullName == typeof(AsyncLock).FullName =>
+                    ([Dup()], Line(nameof(SourceMarks.Enters), site)),
+                _ => ([], []),
+            };
+        }
+
+        private static Instruction Dup() => Instruction.Create(OpCodes.Dup);
+
+        private static bool IsOfChannel(Site? site) =>
+            site?.Instruction.Operand is MethodReference { DeclaringType.Namespace: "System.Threading.Channels" };
+
+        private Instruction[] Combines(bool isAll) =>
+        [
+            Dup(),
+            Instruction.Create(OpCodes.Ldc_I4, isAll ? 1 : 0),
+            Instruction.Create(OpCodes.Call, Import(nameof(SourceMarks.Combines))),
+        ];
+
+        private Instruction[] Line(string mark, Site site) => Call(Import(mark), site, method: null);
+
+        private MethodReference Import(string mark) => module.ImportReference(typeof(SourceMarks).GetMethod(mark));
     }
 
     /// <summary>An instruction that may be marked.</summary>

@@ -19,6 +19,6 @@ public enum EventRoles
     /// <summary>A fault of one node begins or ends. A log shows it even if it hides the node.</summary>
     Fault = 8,
 
-    /// <summary>The servers have achieved something. A clue names the last such event, and the replies that led to one.</summary>
+    /// <summary>The servers have achieved something.</summary>
     Progress = 16,
 }

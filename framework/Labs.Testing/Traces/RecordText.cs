@@ -7,8 +7,6 @@ namespace Labs.Testing;
 /// <remarks>A trace can't contain the student's objects, so this notation is their only form outside the run.</remarks>
 public static partial class RecordText
 {
-    private const int BriefMax = 90;
-
     /// <summary>Returns a record with less punctuation, such as <c>Vote(Term=3)</c>. The braces of dictionaries and of JSON stay.</summary>
     public static string Compact(string text)
     {
@@ -53,10 +51,6 @@ public static partial class RecordText
 
     /// <summary>Whether a record lacks its end, or a part of a long list.</summary>
     public static bool IsShortened(string text) => Omission().IsMatch(text);
-
-    /// <summary>Returns a compact record that is short enough for a sentence.</summary>
-    internal static string Brief(string text) =>
-        Compact(text) is var whole && whole.Length > BriefMax ? $"{whole[..BriefMax]}..." : whole;
 
     /// <summary>Returns the fields of a record that are Booleans or enums, such as <c>Granted=false</c>; empty if there are none.</summary>
     internal static string Flags(string text) => string.Join(", ", Fields(Compact(text))

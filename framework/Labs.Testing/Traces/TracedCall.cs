@@ -48,12 +48,6 @@ public sealed class TracedCall
     /// <summary>The hashes of the request and of the answer, which is null if there was none.</summary>
     internal (ulong Request, ulong? Reply) Content => (Send.Content, Answer is null ? null : Reply?.Content);
 
-    /// <summary>The request, short enough for a sentence.</summary>
-    internal string RequestText => RecordText.Brief(Send.Value ?? "");
-
-    /// <summary>The reply, short enough for a sentence; empty if there is none.</summary>
-    internal string ReplyText => RecordText.Brief(Reply?.Value ?? "");
-
     internal void Add(TraceEvent happened) => _events.Add(happened);
 
     private TraceEvent? First(EventKind kind) => _events.Find(happened => happened.Event == kind);

@@ -56,7 +56,7 @@ function eventLink(page, event, isAside = false) {
 function cluesPart(page) {
   const clues = page.run.clues.map(({ text, event }) =>
     element('li', { 'aria-current': String(event === page.selected) }, element('button', { click: () => page.select(event, true) }, text)));
-  return [element('h2', {}, 'Why it is stuck: the strongest clue first'), element('ol', { class: 'clues' }, ...clues)];
+  return [element('h2', {}, 'Why it is stuck'), element('ol', { class: 'clues' }, ...clues)];
 }
 
 /** @param {ShownPage} page */

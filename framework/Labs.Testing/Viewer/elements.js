@@ -28,7 +28,7 @@
  * @property {number} thrown The event that threw the failure's exception; -1 if there is none.
  * @property {boolean} hasFailed
  * @property {boolean} isBrokenByEvent
- * @property {{ text: string, event: number, source: number }[]} clues The strongest one first; none unless the run stalled.
+ * @property {{ text: string, event: number, source: number }[]} clues The chain from what was late; none unless the run stalled.
  * @property {{ title: string, steps: number[] }[]} accused
  * @property {number[]} silent
  * @property {[string, number, number][]} traffic

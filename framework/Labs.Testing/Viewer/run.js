@@ -24,7 +24,7 @@ class Run {
     }
     this.stretches = new Map(this.conditions);
     this.lookByKind = new Map(this.looks.map(look => [look.kind, look]));
-    this.opening = this.clues[0]?.event ?? this.violation;
+    this.opening = this.clues.at(-1)?.event ?? this.violation;
     this.readStates();
   }
 

@@ -123,9 +123,10 @@ public sealed class EventualCluster : Cluster<Server>
 
     internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
-    internal Task AgreeOnSetAsync(TimeRule rule) => AgreeAsync(rule, "all servers to hold the same set", ProblemOfSet);
+    internal Task AgreeOnSetAsync(TimeRule rule) => AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"));
 
-    internal Task AgreeOnTotalAsync(TimeRule rule) => AgreeAsync(rule, "all servers to show the same total", ProblemOfTotal, ExpectedTotal);
+    internal Task AgreeOnTotalAsync(TimeRule rule) =>
+        AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), ExpectedTotal);
 
     /// <summary>Waits until all servers have the same elements, total and values. It asks only for what the trial has used, because later
     /// parts may not be written yet.</summary>
@@ -143,10 +144,14 @@ public sealed class EventualCluster : Cluster<Server>
 
     protected override Exception TimedOut(TimeSpan within, string what, string see) => TimedOut(With(Rules.SameSet, within), what);
 
-    private Task AgreeAsync(TimeRule rule, string what, Func<string?> problem, Func<string>? expected = null)
+    private Task AgreeAsync(TimeRule rule, string what, Func<(string? Problem, string State)> look, Func<string>? expected = null)
     {
         _expected = expected;
-        return UntilAsync(rule, what, Name(Servers), () => (_problem = problem()) is null);
+        return UntilAsync(rule, what, Name(Servers), () =>
+        {
+            (_problem, string state) = look();
+            return AllHave(Servers, _ => _problem is null, state);
+        });
     }
 
     private string? ProblemOfSet()
@@ -168,7 +173,9 @@ public sealed class EventualCluster : Cluster<Server>
 
     private string ExpectedTotal() => $", but the changes add up to {Possible()}";
 
-    private string? ProblemOfKeys() => History.Keys.Select(key => History.ProblemOf(key, Servers)).OfType<string>().FirstOrDefault();
+    private (string? Problem, string State) ProblemOfKeys() => History.Keys
+        .Select(key => (Problem: History.ProblemOf(key, Servers), State: ShownState.NameOf(key)))
+        .FirstOrDefault(key => key.Problem is not null);
 
     private bool ShouldInclude(Server server, string what, bool isNeeded = false) =>
         World.ShouldInclude(server.Node.Address, () => $"{server} {what}", isNeeded);

@@ -84,7 +84,8 @@ internal sealed class MergeSearch : ReplicaSearch
             Rules.SameSet,
             "the connected servers to have each other's elements",
             $"{absent} is cut off",
-            () => rest.All(server => rest.All(other => server.Elements?.Contains($"of {other} without {absent}") == true)));
+            () => _cluster.AllHave(
+                rest, server => rest.All(other => server.Elements?.Contains($"of {other} without {absent}") == true), "set"));
         _cluster.EndFaults();
     }
 

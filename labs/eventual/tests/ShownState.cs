@@ -17,9 +17,12 @@ internal static class ShownState
         {
             var found = Try(() => server.Find(key));
             var text = found is not { Stamp: > 0 } ? "" : found.Value is { } value ? $"\"{Shorten(value)}\", stamp {found.Stamp}" : $"deleted, stamp {found.Stamp}";
-            yield return new($"\"{Shorten(key)}\"", text);
+            yield return new(NameOf(key), text);
         }
     }
+
+    /// <summary>Returns the name of a key's state.</summary>
+    public static string NameOf(string key) => $"\"{Shorten(key)}\"";
 
     private static string Shorten(string text) => text.Length <= CharsMax ? text : $"{text[..CharsMax]}...";
 

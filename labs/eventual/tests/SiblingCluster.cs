@@ -85,11 +85,9 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
                 history.Happened(values);
             }
 
-            foreach (var (server, values) in found)
-            {
-                if (history.ProblemOf(values) is { } problem)
-                    return $"\"{key}\": {server} {problem}";
-            }
+            var problems = found.ToDictionary(one => one.Server, one => history.ProblemOf(one.Values));
+            if (!AllHave(Servers, server => problems[server] is null, $"\"{key}\""))
+                return Servers.Where(server => problems[server] is not null).Select(one => $"\"{key}\": {one} {problems[one]}").First();
         }
 
         return null;

@@ -40,7 +40,8 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
             rule,
             $"the connected servers to have each other's elements {how}",
             cluster.Name(servers),
-            () => servers.All(server => server.Elements is { } all && servers.All(other => all.Contains($"of {other} {how}"))));
+            () => cluster.AllHave(
+                servers, server => server.Elements is { } all && servers.All(other => all.Contains($"of {other} {how}")), "set"));
         if (!hasPuts)
             return;
         foreach (var server in servers)
@@ -49,7 +50,7 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
             rule == Rules.SameSet ? Rules.SameValues : rule,
             $"the connected servers to have each other's puts {how}",
             cluster.Name(servers),
-            () => servers.All(server => servers.All(other => server.Find($"of {other} {how}")?.Stamp > 0)));
+            () => cluster.AllHave(servers, server => servers.All(other => server.Find($"of {other} {how}")?.Stamp > 0)));
     }
 
     private async Task StayQuietAsync()

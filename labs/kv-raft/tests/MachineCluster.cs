@@ -105,7 +105,7 @@ public sealed class MachineCluster : ServiceCluster
 
         bool HaveExecutedAllOrAsk()
         {
-            if (among.All(server => Count(server) == Executed))
+            if (AllHave(among, server => Count(server) == Executed, "commit", "applied"))
                 return true;
             if (World.Now - last >= Limits.Attempt)
             {

@@ -47,8 +47,11 @@ public class PaxosCluster : PaxosGroup
         DecidesAsync(Rules.Decision.Plus((within - Rules.Decision.Limit) ?? TimeSpan.Zero), servers, sequence, what);
 
     /// <summary>Waits until these servers know the decision of an instance, within the limit of a rule.</summary>
-    public Task DecidesAsync(TimeRule rule, IReadOnlyList<PaxosServer> servers, int sequence, string what) =>
-        UntilAsync(rule, what, $"instance {sequence}, {Name(servers)}", () => servers.All(server => server.HasDecided(sequence)));
+    public Task DecidesAsync(TimeRule rule, IReadOnlyList<PaxosServer> servers, int sequence, string what) => UntilAsync(
+        rule,
+        what,
+        $"instance {sequence}, {Name(servers)}",
+        () => AllHave(servers, server => server.HasDecided(sequence), ShownState.NameOf(sequence)));
 
     /// <summary>Checks for some time that an undecided instance stays undecided, because no server can reach a majority.</summary>
     public async Task StaysUndecidedAsync(TimeSpan time, int sequence = 0)
@@ -73,11 +76,12 @@ public class PaxosCluster : PaxosGroup
     }
 
     public override string Describe() =>
-        $"known: {string.Join(", ", Servers.Select(server => $"{server} {(server.IsUp ? Describe(server) : "is down")}"))}";
+        string.Join(", ", Servers.Select(server => $"{server} {(server.IsUp ? Describe(server) : "is down")}"));
 
     private string Describe(PaxosServer server)
     {
         var decided = DecisionLog.Begun.Where(server.HasDecided).ToList();
-        return decided.Count == 0 ? "nothing" : $"instances {string.Join(' ', decided.TakeLast(8))}";
+        return decided.Count == 0 ? "knows no decision"
+            : $"knows the decision of {(decided.Count == 1 ? "instance" : "instances")} {string.Join(' ', decided.TakeLast(8))}";
     }
 }

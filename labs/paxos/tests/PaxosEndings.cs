@@ -99,6 +99,7 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
     {
         open.RemoveAll(one => !Lacks(one.Server, one.Instance));
         var of = cluster.Name([.. cluster.Servers.Where(server => open.Exists(one => one.Server == server))]);
-        return cluster.UntilAsync(rule, what, of, () => !open.Exists(one => Lacks(one.Server, one.Instance)));
+        return cluster.UntilAsync(rule, what, of, () => open.GroupBy(one => one.Instance, one => one.Server)
+            .All(instance => cluster.AllHave(instance, server => !Lacks(server, instance.Key), ShownState.NameOf(instance.Key))));
     }
 }

@@ -67,7 +67,7 @@ public sealed class SequenceCluster : PaxosCluster
 
     /// <summary>Waits until Min has this value on every server.</summary>
     public Task MinIsAsync(int min) => UntilAsync(
-        Rules.MinRises, "the right Min on every server", $"{min}", () => Servers.All(server => server.Min == min));
+        Rules.MinRises, "the right Min on every server", $"{min}", () => AllHave(Servers, server => server.Min == min));
 
     /// <summary>Checks that no server has saved too much.</summary>
     public void CheckMemory()
@@ -93,7 +93,7 @@ public sealed class SequenceCluster : PaxosCluster
             Rules.DecisionAfterFaults,
             "decisions that every server knows, after the end of all faults",
             $"{DecisionLog.Begun.Count} instances",
-            () => DecisionLog.Begun.All(sequence => Servers.All(server => Knows(server, sequence))));
+            () => DecisionLog.Begun.All(sequence => AllHave(Servers, server => Knows(server, sequence), ShownState.NameOf(sequence))));
     }
 
     private static bool Knows(PaxosServer server, int sequence) => server.Status(sequence) is { Fate: not Fate.Pending };

@@ -12,23 +12,26 @@ internal static class ShownState
         {
             var (promised, text) = server.Look(paxos => Look(paxos, sequence));
             highest = Math.Max(highest, promised);
-            yield return new($"instance {sequence}", text ?? "");
+            yield return new(NameOf(sequence), text ?? "");
         }
 
         if (highest > 0)
             yield return new("ballot", $"{highest}", StateRole.Epoch);
     }
 
+    /// <summary>Returns the name of an instance's state.</summary>
+    public static string NameOf(int sequence) => $"instance {sequence}";
+
     private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
     {
         var status = paxos.Status(sequence);
-        var fate = status.Fate == Fate.Decided ? $"decided {status.Value}" : "";
+        var fate = status.Fate == Fate.Decided ? $"decided \"{status.Value}\"" : "";
         try
         {
             if (paxos is IPaxosProbe probe && probe.PromisedBallot(sequence) is > 0 and var promised)
             {
                 var accepted = probe.AcceptedBallot(sequence);
-                var vote = accepted == 0 ? "" : $", accepted {probe.AcceptedValue(sequence)} in {accepted}";
+                var vote = accepted == 0 ? "" : $", accepted \"{probe.AcceptedValue(sequence)}\" in {accepted}";
                 return (promised, $"promised {promised}{vote}{(fate.Length == 0 ? "" : ", ")}{fate}");
             }
         }

@@ -70,7 +70,7 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     public async Task<RaftServer> LeaderAsync(TimeRule rule, IReadOnlyList<RaftServer>? among = null)
     {
         among ??= Servers;
-        await UntilAsync(rule, "one leader", among, () => AgreedLeader(among) is not null);
+        await UntilAsync(rule, "one leader", among, () => AllHave(among, _ => AgreedLeader(among) is not null, "role", "term", "log"));
         return AgreedLeader(among)!;
     }
 
@@ -79,7 +79,11 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     {
         if (!Servers.Any(server => server.Term > term))
             throw new InconclusiveException($"{leader} is to learn of a newer term than {term}, and no server is in one");
-        return UntilAsync(Rules.StepDown, "the end of an old leadership", $"{leader}, term {term}", () => !leader.LeadsIn(term));
+        return UntilAsync(
+            Rules.StepDown,
+            "the end of an old leadership",
+            $"{leader}, term {term}",
+            () => AllHave([leader], server => !server.LeadsIn(term), "role", "term"));
     }
 
     /// <summary>Checks for some time that a leader keeps its term, because without faults no server needs an election.</summary>

@@ -29,12 +29,12 @@ public sealed class StallPageTests
     }
 
     [Test]
-    public async Task The_page_opens_at_the_last_change_of_the_server_that_differs_with_its_code()
+    public async Task The_page_opens_at_the_last_link_of_the_chain_with_its_code()
     {
         await Open(Run(), _folder);
 
-        await Expect(Selected).ToContainTextAsync("server/2 receive ← server/0 count 4");
-        await Expect(_page.Locator(".clues li").First).ToContainTextAsync("the count of server/2 has been 4, but most servers have 3");
+        await Expect(Selected).ToContainTextAsync("server/2 reply");
+        await Expect(_page.Locator(".clues li").First).ToContainTextAsync("server 0 has sent Rumor");
         await Expect(_page.Locator(".excerpt mark")).ToHaveTextAsync("2return new Heard(count); // <img src=x>");
         string? link = await _page.GetByRole(AriaRole.Link, new() { Name = "Server.cs:2" }).First.GetAttributeAsync("href");
         Assert.That(link, Does.StartWith("vscode://file/").And.Contain("labs-viewer%20%23").And.EndWith("/Server.cs:2"));
@@ -104,7 +104,7 @@ public sealed class StallPageTests
 
         Assert.That(events!.Y, Is.LessThanOrEqualTo(650 / 5));
         await Expect(_page.Locator("header .rule")).ToHaveTextAsync("The rule soon: A Rumor spreads within 2 s.");
-        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.In(result.Run)!.Clues[0].Event.Id}");
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.In(result.Run)!.Clues[^1].Event.Id}");
     }
 
     [Test]

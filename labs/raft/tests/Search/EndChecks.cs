@@ -104,7 +104,7 @@ internal static class EndChecks
             Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.Offers / 50) + 1) * TimeFor50Entries.Ticks)),
             "all servers to catch up without a new command",
             $"up to index {last} of {leader}",
-            () => members.All(server => server.LastApplied >= last) || !leader.LeadsIn(term));
+            () => cluster.HaveApplied(members, last) || !leader.LeadsIn(term));
     }
 
     private static async Task<RaftServer> CalmAsync(RaftCluster cluster)

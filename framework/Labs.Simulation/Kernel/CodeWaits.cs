@@ -1,0 +1,164 @@
+using System.Runtime.CompilerServices;
+using Labs.Framework;
+
+namespace Labs.Simulation;
+
+/// <summary>Remembers at which lines the nodes' code waits, and for what, in a run that keeps its events.</summary>
+internal sealed class CodeWaits(Kernel kernel)
+{
+    private static readonly Awaited Unknown = new(EventVariant.None, "a task");
+    private static readonly Awaited Channel = new(EventVariant.ForChannel, "a channel");
+
+    private readonly ConditionalWeakTable<Task, Awaited> _names = [];
+    private readonly ConditionalWeakTable<AsyncLock, Queue<(Task Turn, TraceEvent Asked)>> _locks = [];
+    private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
+
+    // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
+    private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
+    private Wait? _last;
+
+    private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
+
+    private Incarnation? Running => kernel is { Current: { IsAlive: true, IsTester: false } node, IsExplaining: false } ? node : null;
+
+    /// <summary>Describes a task that a node's code may await.</summary>
+    /// <param name="task">The task.</param>
+    /// <param name="variant">The kind of task.</param>
+    /// <param name="what">A description, such as <c>a delay of 3 s</c>.</param>
+    /// <param name="sent">For a call, the event that sent the request.</param>
+    public void Name(Task task, EventVariant variant, string what, int sent = 0)
+    {
+        if (!task.IsCompleted)
+            _names.TryAdd(task, new Awaited(variant, what) { Sent = sent });
+    }
+
+    /// <summary>Records the line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
+    public void Promise(Task task, SourceLine line)
+    {
+        if (!task.IsCompleted)
+            _names.AddOrUpdate(task, Unknown with { Line = line });
+    }
+
+    /// <summary>Records that a node's code has returned a task to the framework. If no line awaits it, the line that took it stands for
+    /// the wait.</summary>
+    public void Return(Task? task)
+    {
+        if (task is { IsCompleted: false } && _names.TryGetValue(task, out var named) && named.Line is { } line)
+            Await(task, line);
+    }
+
+    /// <summary>Records that a line asks for a lock, which it holds as soon as the task is completed.</summary>
+    public void Enter(AsyncLock gate, Task turn, SourceLine line)
+    {
+        if (Running is not { } node)
+            return;
+        var queue = _locks.GetOrCreateValue(gate);
+        queue.Enqueue((turn, Reserve(node, EventKind.Note, "asks for a lock, which other code then waits for", line)));
+        while (queue.ElementAtOrDefault(1).Turn is { IsCompleted: true })
+            queue.Dequeue();
+        if (!turn.IsCompleted)
+            _names.TryAdd(turn, new Awaited(EventVariant.ForLock, "a lock") { Queue = queue });
+    }
+
+    /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
+    public void Await(Task? task, SourceLine line)
+    {
+        if (Running is not { } node)
+            return;
+        if (task is not null && IsAsyncMethod(task))
+        {
+            if (_last is { Begin.Caller: null } inner && inner.Turn == kernel.Trace.Turn)
+                inner.Begin = inner.Begin with { Caller = line };
+            return;
+        }
+
+        var awaited = task is null ? Channel : _names.TryGetValue(task, out var named) ? named : Unknown;
+        var begin = Reserve(node, EventKind.Waits, "", line);
+        _last = new Wait(task, awaited, kernel.Trace.Turn) { Begin = begin, Holder = awaited.Holder };
+        var place = (node, begin.Activity, line);
+        (_open[place] = _open.GetValueOrDefault(place) ?? []).Add(_last);
+    }
+
+    /// <summary>Records that the running node continues after an await.</summary>
+    public void Resume(SourceLine line)
+    {
+        if (Running is not { } node || !_open.TryGetValue((node, Trace.Activity, line), out var waits)
+            || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
+            return;
+        var wait = waits[index];
+        waits.RemoveAt(index);
+        if (waits.Count == 0)
+            _open.Remove((node, Trace.Activity, line));
+        wait.Lasted = Now - wait.Begin.At;
+        var longer = _ended[(node.Node.Address, line)] = _ended.GetValueOrDefault((node.Node.Address, line)) ?? [];
+        while (longer.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
+            longer.Pop();
+        longer.Push(wait);
+    }
+
+    /// <summary>Returns the events of the waits that may explain a stall, and those that took the locks for which they wait.</summary>
+    /// <remarks>Of each line, these are the oldest and the newest open wait, and the longest one that has ended.</remarks>
+    /// <param name="since">The time from which progress was due.</param>
+    /// <param name="activities">The activities whose open waits are always needed, like those of a lock's holder.</param>
+    public IEnumerable<TraceEvent> Events(TimeSpan since, IEnumerable<int> activities)
+    {
+        const int AlikeMax = 8, Shortest = 50;
+        var all = _open.Where(place => place.Key.Node.IsAlive).SelectMany(place => place.Value)
+            .Where(wait => wait.Task?.IsCompleted != true).OrderBy(wait => wait.Begin.Id).ToList();
+        var needed = all.Select(wait => wait.For.Holder?.Activity ?? 0).Concat(activities).ToHashSet();
+        var open = all
+            .GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, Own: needed.Contains(wait.Begin.Activity) ? wait.Begin.Activity : 0))
+            .SelectMany(alike => alike.Take(AlikeMax).Union(alike.TakeLast(1)));
+        var ended = _ended.Values.Select(longer => longer.LastOrDefault(wait => wait.Begin.At + wait.Lasted > since)).OfType<Wait>()
+            .Where(wait => wait.Lasted * Shortest > Now - since);
+        return open.Concat(ended).SelectMany(EventsOf).DistinctBy(happened => happened.Id).OrderBy(happened => happened.Id);
+    }
+
+    private static IEnumerable<TraceEvent> EventsOf(Wait wait)
+    {
+        var holder = wait.Lasted is null ? wait.For.Holder : wait.Holder;
+        if (holder is not null)
+            yield return holder;
+        yield return wait.Begin with
+        {
+            Text = wait.Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {wait.For.What}" : $"for {wait.For.What}",
+            Variant = wait.For.Variant,
+            Wait = new WaitDetail { What = wait.For.What, Lasted = wait.Lasted, Event = holder?.Id ?? wait.For.Sent },
+        };
+    }
+
+    // The method itself waits for something, which says more.
+    private static bool IsAsyncMethod(Task task) =>
+        task.GetType().GenericTypeArguments is [_, var machine] && machine.Assembly != typeof(CodeWaits).Assembly
+        && machine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(machine);
+
+    private TraceEvent Reserve(Incarnation node, EventKind kind, string text, SourceLine line) =>
+        kernel.Trace.Reserve(TraceEvent.Of(Now, node.Node.Address, kind, text) with { Incarnation = node.Node.Incarnation, Source = line });
+
+    private sealed record Awaited(EventVariant Variant, string What)
+    {
+        public int Sent { get; init; }
+
+        public SourceLine? Line { get; init; }
+
+        public Queue<(Task Turn, TraceEvent Asked)>? Queue { get; init; }
+
+        public TraceEvent? Holder => Queue?.LastOrDefault(entry => entry.Turn.IsCompleted).Asked;
+    }
+
+    private sealed class Wait(Task? task, Awaited awaited, int turn)
+    {
+        public Task? Task => task;
+
+        public Awaited For => awaited;
+
+        public int Turn => turn;
+
+        public required TraceEvent Begin { get; set; }
+
+        /// <summary>The event that had taken the awaited lock when the wait began.</summary>
+        public TraceEvent? Holder { get; init; }
+
+        public TimeSpan? Lasted { get; set; }
+    }
+}

@@ -1,0 +1,28 @@
+namespace Labs.Simulation;
+
+/// <summary>The facts of a wait of the scenario or of a node's code.</summary>
+public sealed record WaitDetail
+{
+    /// <summary>The thing that a node's code waits for, in words, such as <c>a delay of 3 s</c>.</summary>
+    public string What { get; init; } = "";
+
+    /// <summary>The length of a wait that has ended; <see langword="null"/> if it still goes on.</summary>
+    public TimeSpan? Lasted { get; init; }
+
+    /// <summary>The number of the event that sent the awaited request, or that took the awaited lock; otherwise 0.</summary>
+    public int Event { get; init; }
+
+    /// <summary>The nodes that still lack what the scenario waits for; <see langword="null"/> if the suite names none.</summary>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
+    /// <summary>The names of the <see cref="StateValue"/>s that the scenario waits for; <see langword="null"/> if the suite names
+    /// none.</summary>
+    public IReadOnlyList<string>? State { get; init; }
+
+    /// <summary>Whether all values of two waits are equal.</summary>
+    public bool Equals(WaitDetail? other) => other is not null && (What, Lasted, Event) == (other.What, other.Lasted, other.Event)
+        && (Nodes ?? []).SequenceEqual(other.Nodes ?? []) && (State ?? []).SequenceEqual(other.State ?? []);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(What, Lasted, Event);
+}
