@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -157,6 +158,10 @@ internal sealed class PlanRun(World world)
         all.ForEach(CheckNames);
     }
 
+    // No message can carry half of a surrogate pair, so no solution could handle it. It becomes U+FFFD.
+    private static string AsUnicode(string text) =>
+        text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
+
     private void DoAt(SearchPoint point)
     {
         if (Draw is null)
@@ -204,6 +209,8 @@ internal sealed class PlanRun(World world)
     {
         Record(number, text, call.Form.Role);
         _occurred.Add(call.Form);
+        if (call.HasTexts)
+            call = call.WithTexts(static (text, _) => AsUnicode(text));
         if (Point is null && !Unrepeated.Contains(call.Form))
         {
             if (ChangeNext is { } change && call.HasTexts)

@@ -29,7 +29,7 @@ public static partial class StepWord
         Draw = dice => dice.Duration(),
     };
 
-    /// <summary>Any text, in quotation marks.</summary>
+    /// <summary>Any text, in quotation marks. A step gets U+FFFD in place of half a surrogate pair.</summary>
     public static StepWord<string> Text { get; } = new(
         "\"TEXT\"",
         text => $"\"{Special().Replace(text, special => special.Value is "\"" or "\\" ? $"\\{special.Value}" : $"\\u{(int)special.Value[0]:x4}")}\"",
