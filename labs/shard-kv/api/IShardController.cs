@@ -15,6 +15,10 @@ namespace Labs.ShardKvLab;
 /// A change returns when it is complete: the new configuration is stored, and the new owners serve their shards. If a group that must give
 /// or take a shard is down, the change waits until the group is up again.
 /// </para>
+/// <para>
+/// In part C, several controllers work at once. A change that finds another one under way completes that one first, and doesn't wait for
+/// its controller. A change also returns if another controller has completed it, even if one of its groups has been shut down since.
+/// </para>
 /// </remarks>
 public interface IShardController
 {
@@ -37,6 +41,7 @@ public interface IShardController
     Task MoveAsync(int shard, int group);
 
     /// <summary>Completes the change that another controller has begun, if there is one. Part B.</summary>
-    /// <remarks>An operator calls this first if another controller seems to have crashed. In part C, it may only be slow.</remarks>
+    /// <remarks>In part B, an operator calls this first if another controller has crashed. In part C, the other controller may only be
+    /// slow, and an operator may also begin a change without this call.</remarks>
     Task RecoverAsync();
 }
