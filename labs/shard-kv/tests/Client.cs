@@ -7,6 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
+    private readonly ShardCluster _cluster = cluster;
+
     /// <summary>Whether a search has duplicated one of its requests during its current operation.</summary>
     internal bool WasDuplicated { get; set; }
 
@@ -19,6 +21,27 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     /// <summary>Puts a value with the right version, without faults and without other clients that put this key.</summary>
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
+
+    /// <summary>Puts a value with a wrong version, without faults, after the clerk has got an answer from the key's group.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="version">The wrong version.</param>
+    /// <param name="requests">The number of requests that a clerk needs if it asks no follower.</param>
+    internal async Task MismatchesAsync(string key, string value, long version, int requests = 1)
+    {
+        long before = Node.Calls;
+        var result = await PutAsync(key, value, version);
+        long sent = Node.Calls - before;
+        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
+        if (result == PutResult.VersionMismatch || (result == PutResult.Maybe && _cluster.IsReal))
+            return;
+
+        string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
+        Rules.RightAnswer.Check(result == PutResult.Maybe, told);
+        throw sent > requests
+            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests, but the group's leader has not changed")
+            : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
+    }
 
     /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>

@@ -144,6 +144,51 @@ public sealed class ControllerScenarios
         }
     }
 
+    /// <summary>The old owner removes the shards that have moved from its disks, even if their controller has crashed.</summary>
+    /// <remarks>Usual bugs: the controller deletes only after it has stored the new configuration, so a recovery finds nothing to do; a
+    /// recovery skips a shard that the new owner already has.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_recovery_removes_moved_content(ShardCluster cluster)
+    {
+        cluster.LogLimit = 4000;
+        var first = await cluster.StartAsync(1, 1);
+        var (old, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
+        await PutLongValuesAsync(version: 1);
+        // While the new owner is down, the controller can only freeze the shards.
+        joining.CrashAll();
+        var change = UnlessItCrashesAsync(first.JoinAsync(joining));
+        await cluster.PassAsync(1.Seconds());
+        // Then it crashes with none of its deletes sent, or at any later order.
+        bool isCutOff = random.Next(3) > 0;
+        foreach (var server in old.Servers.Where(_ => isCutOff))
+            cluster.Network.Cut(first.Node, server.Node);
+        joining.RestartAll();
+        await joining.LeaderAsync();
+        if (!isCutOff)
+            first.CrashAt(EffectKind.Send, random.Next(1, 18), Boundary.Before);
+        await cluster.PassAsync(2.Seconds());
+        first.Crash();
+        await change;
+
+        var second = cluster.AddController();
+        await cluster.ChangedAsync($"{second}", second.RecoverAsync());
+        if ((await second.QueryAsync()).Groups.Count == 1)
+            await cluster.JoinAsync(second, joining);
+        // Each server takes a snapshot without the keys that have moved.
+        await PutLongValuesAsync(version: 2);
+        await PutLongValuesAsync(version: 3);
+        await cluster.PassAsync(1.Seconds());
+        cluster.CheckDisks();
+        await cluster.ConcludeAsync();
+
+        async Task PutLongValuesAsync(int version)
+        {
+            cluster.PatienceRule = Rules.FirstOperation;
+            foreach (var key in ShardCluster.Keys)
+                await cluster.Clients[0].PutsAsync(key, new string('x', 1000), version);
+        }
+    }
+
     /// <summary>Four controllers that let different groups join and leave at the same time all succeed.</summary>
     /// <remarks>6.5840: TestConcurrentReliable5C, TestAcquireLockConcurrentUnreliable5C. Usual bugs: the second plan overwrites the first;
     /// a controller returns although another controller's plan was chosen.</remarks>
@@ -203,7 +248,8 @@ public sealed class ControllerScenarios
             }
 
             joining.RestartAll();
-            await cluster.ChangedAsync($"{successor}", completion);
+            await cluster.WithinAsync(
+                isDown ? Rules.TakesOver : Rules.Change, "the end of another controller's change", $"{successor}, after {old}", completion);
             for (var i = 0; i < 6; i++)
             {
                 var to = cluster.Groups[random.Next(cluster.Groups.Count)];
@@ -219,6 +265,36 @@ public sealed class ControllerScenarios
         }
 
         await cluster.ConcludeAsync(load.StopAsync());
+    }
+
+    /// <summary>A controller that was paused during a change returns when it resumes, even if a group of that change has left and was shut
+    /// down meanwhile.</summary>
+    /// <remarks>Usual bug: the controller repeats its order until the group answers, and never reads the store again.</remarks>
+    [Scenario(Part = "C")]
+    public async Task An_old_controller_needs_no_group_that_has_left(ShardCluster cluster)
+    {
+        var successor = await cluster.StartAsync(2, 1);
+        var (leaving, staying) = (cluster.Groups[0], cluster.Groups[1]);
+        for (var round = 0; round < 2; round++)
+        {
+            // The old controller stops at its freeze in the first round, and at its install in the second.
+            var (old, down) = (cluster.AddController(), round == 0 ? leaving : staying);
+            down.CrashAll();
+            var change = old.LeaveAsync(leaving);
+            await cluster.PassAsync(1.Seconds());
+            old.Node.Pause();
+            down.RestartAll();
+            await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
+            await cluster.LeaveAsync(successor, leaving);
+            leaving.CrashAll();
+            old.Node.Resume();
+            await cluster.WithinAsync(
+                Rules.AfterFaults.WithHints("no-change"), "the end of a change that is complete", $"{old}; {leaving} has left", change);
+            leaving.RestartAll();
+            await cluster.JoinAsync(successor, leaving);
+        }
+
+        await cluster.ConcludeAsync();
     }
 
     /// <summary>Crashes a controller that has sent all of its orders, but couldn't store that the change is complete.</summary>

@@ -52,7 +52,7 @@ internal static class LockedKeys
     }
 
     /// <summary>Returns a new key of each group.</summary>
-    private static async Task<string[]> KeysAsync(ShardCluster cluster, string name)
+    public static async Task<string[]> KeysAsync(ShardCluster cluster, string name)
     {
         var owners = (await cluster.AddController().QueryAsync()).Owners;
         return [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").DistinctBy(key => owners[Shards.Of(key)])];

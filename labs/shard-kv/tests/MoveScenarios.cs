@@ -27,8 +27,8 @@ public sealed class MoveScenarios
             await cluster.Clients[0].PutsAsync(key, "first", 0);
         // The clerk knows the leader now, so it sends each of these puts once, and can't return Maybe.
         await cluster.Clients[0].PutsAsync("missing", "too early", 1, PutResult.NoKey);
-        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "again", 0, PutResult.VersionMismatch);
-        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "ahead", 2, PutResult.VersionMismatch);
+        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "again", 0);
+        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "ahead", 2);
         await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "", 1, PutResult.Ok);
         await cluster.Clients[0].GetsAsync(ShardCluster.Keys[0], "", 2);
         await cluster.GetAllAsync();
@@ -342,14 +342,7 @@ public sealed class MoveScenarios
         await PutAllAsync(2);
         await PutAllAsync(3);
         await cluster.PassAsync(1.Seconds());
-        foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
-        {
-            Rules.DiskAfterMove.Check(
-                cluster.World,
-                server.Node.PersistedSize + server.Node.SnapshotSize,
-                "bytes on the disk of a server that serves 12 values of 1,000 bytes",
-                $"look at the last save of {server}");
-        }
+        cluster.CheckDisks();
 
         // Shard 0 can't arrive, because its new owner is down. So the clerk should pause before it asks again.
         joining.CrashAll();

@@ -11,7 +11,10 @@ internal static class Rules
         "not-linearizable");
 
     public static readonly Rule Maybe = Rule.Safety(
-        "maybe", "all", "A put that is refused was not executed. A put returns `Maybe` only if a resend has found another version.");
+        "maybe",
+        "all",
+        "A put that is refused was not executed. A put returns `Maybe` only if a request got no answer from its group, and a resend has "
+            + "found another version. If a group says that it doesn't serve the shard, that is an answer.");
 
     public static readonly Rule OneOwner = Rule.Safety(
         "one-owner",
@@ -82,6 +85,15 @@ internal static class Rules
         IsAdvice = true,
     };
 
+    public static readonly Rule RememberLeader = Rule.Safety(
+        "remember-leader",
+        "A",
+        "A clerk remembers which server of each group answered last, and asks it first. So while nothing is wrong, a put with a wrong "
+            + "version returns `VersionMismatch`, and not `Maybe`.") with
+    {
+        OnlyStaged = "In a search, a clerk can seldom be sure that the server which answered last still leads.",
+    };
+
     // 57
     public static readonly AmountRule CallsOfMove = Rule.AtMost(
         "move-requests", "A", "While 6 shards move, all nodes send at most {} requests, including heartbeats.", 400, "budget");
@@ -112,6 +124,18 @@ internal static class Rules
         "one-group-does-it-all") with
     {
         OnlyStaged = "It needs eight groups and 24 clients, and a search has three of each.",
+    };
+
+    // 0.7 s
+    public static readonly TimeRule TakesOver = Rule.Within(
+        "takes-over",
+        "C",
+        "A change that finds another one under way completes that one first, even if its controller stays paused or cut off. It needs "
+            + "no call of `RecoverAsync`. Once all groups are up, this takes at most {}.",
+        10.Seconds(),
+        "no-change") with
+    {
+        OnlyStaged = "A search resumes every controller before it demands progress.",
     };
 
     public static readonly Rule AllOrNothing = Rule.Safety(

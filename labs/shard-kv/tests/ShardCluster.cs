@@ -133,6 +133,19 @@ public sealed class ShardCluster : Cluster
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
+    /// <summary>Checks the disks of groups that serve twelve values of 1,000 bytes each, and have taken snapshots since a move.</summary>
+    internal void CheckDisks()
+    {
+        foreach (var server in _groups.SelectMany(group => group.Servers))
+        {
+            Rules.DiskAfterMove.Check(
+                World,
+                server.Node.PersistedSize + server.Node.SnapshotSize,
+                "bytes on the disk of a server that serves 12 values of 1,000 bytes",
+                $"look at the last save of {server}");
+        }
+    }
+
     /// <summary>Ends all faults, crashes each group's leader, gets all keys, and checks that all operations are linearizable.</summary>
     public async Task ConcludeAsync(params IReadOnlyList<Task> underWay)
     {

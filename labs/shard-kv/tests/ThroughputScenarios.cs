@@ -1,5 +1,3 @@
-using Labs.KvRaftLab;
-
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Part A: more groups do more work.</summary>
@@ -40,7 +38,7 @@ public sealed class ThroughputScenarios
         foreach (string key in ShardCluster.Keys.Concat(ShardCluster.Keys))
             await client.LookAsync(key);
         foreach (string key in ShardCluster.Keys)
-            await client.PutsAsync(key, "too late", 0, PutResult.VersionMismatch);
+            await client.MismatchesAsync(key, "too late", 0);
 
         // Now the old owner refuses the put, too. If the clerk has forgotten the leaders, it asks the first server of the new owner.
         if (cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) is not { } target)
@@ -48,7 +46,8 @@ public sealed class ThroughputScenarios
         var owners = (await controller.QueryAsync()).Owners;
         string moved = ShardCluster.Keys.First(key => owners[Shards.Of(key)] != target.Id);
         await cluster.MoveAsync(controller, Shards.Of(moved), target);
-        await client.PutsAsync(moved, "too late again", 0, PutResult.VersionMismatch);
+        // The clerk asks the old owner, the store, and the new owner.
+        await client.MismatchesAsync(moved, "too late again", 0, requests: 3);
     }
 
     private static async Task<int> CountAsync(ShardCluster cluster, IReadOnlyList<int> owners)

@@ -9,6 +9,9 @@ namespace Labs.ShardKvLab;
 /// matter how far the first one got.</remarks>
 public sealed class ShardController : IShardController
 {
+    // These attempts take a few seconds, which is longer than an election.
+    private const int AttemptsBeforeLook = 60;
+
     private static readonly TimeSpan Pause = 20.Milliseconds();
 
     private readonly INode _node;
@@ -78,13 +81,16 @@ public sealed class ShardController : IShardController
             && await OrderAsync(from, new DeleteCommand(shard, number)) is { Outcome: Outcome.Done };
     }
 
-    /// <summary>Repeats an order until the group has executed it.</summary>
+    /// <summary>Repeats an order until the group has executed it, or another controller has completed the change.</summary>
     private async Task<Answer> OrderAsync(ServerGroup group, ShardCommand order)
     {
-        while (true)
+        for (var attempts = 1; ; attempts++)
         {
             if (await _groups.Of(group).AskAsync(order) is { } answer)
                 return answer;
+            // Once the change is complete, the group may have left and been shut down. Then it never answers.
+            if (attempts % AttemptsBeforeLook == 0 && (await QueryAsync()).Number >= order.Number)
+                return new Answer(Outcome.Outdated);
             await _node.Delay(Pause);
         }
     }

@@ -10,6 +10,9 @@ internal sealed class ChangeHistory(ShardCluster cluster)
     private const int Never = int.MaxValue;
 
     private readonly List<Attempt> _attempts = [];
+
+    // The changes whose controllers first complete the change of a crashed one.
+    private readonly List<Change> _announced = [];
     private (Configuration Configuration, int Asked) _known = (Configuration.Empty, 0);
     private int _moment;
 
@@ -31,11 +34,24 @@ internal sealed class ChangeHistory(ShardCluster cluster)
     /// <summary>Whether a group is not in the configuration, whatever has become of the changes under way.</summary>
     public bool IsOutside(Group group) => !Has(group) && !Since(_known.Asked).Any(attempt => attempt.Change == new Change.Join(group));
 
+    /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
+    public bool HasLeft(Group group) => IsOutside(group) && !_announced.Contains(new Change.Join(group)) && (UnderWay == 0
+        || _attempts.FindLast(attempt => attempt.Ended != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
+
     /// <summary>Makes a change if the contract allows it now. If a controller has crashed, a recovery comes first.</summary>
     public async Task MakeAsync(Controller controller, Change change)
     {
-        if (NeedsRecovery)
-            await RecoverAsync(controller);
+        _announced.Add(change);
+        try
+        {
+            if (NeedsRecovery)
+                await RecoverAsync(controller);
+        }
+        finally
+        {
+            _announced.Remove(change);
+        }
+
         if (!Allows(change))
             return;
         var (before, attempt) = (_known, new Attempt(change, [.. cluster.Groups.Select(TurnsOf)]));

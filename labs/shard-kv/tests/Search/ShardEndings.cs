@@ -12,6 +12,8 @@ internal sealed class ShardEndings(
     // A move can take only a few milliseconds, and a get should find its shard frozen.
     private static readonly TimeSpan BetweenGets = TimeSpan.FromMicroseconds(300);
 
+    private HashSet<string> _plannedKeys = [];
+
     /// <summary>Checks that a client gets an answer although some faults stay. All changes must be complete.</summary>
     public Task GetAsync(TimeRule rule, string what, Client client) =>
         GetAsync(rule, what, client, history.Keys.FirstOrDefault() ?? ShardCluster.Keys[0]);
@@ -19,6 +21,7 @@ internal sealed class ShardEndings(
     /// <summary>Checks the limits of a service without faults: a shard moves away and back, and a group loses its leader.</summary>
     public async Task CheckHealthyAsync()
     {
+        _plannedKeys = [.. history.Keys];
         string[] keys = NewKeys("last");
         var (client, key) = (cluster.Clients[0], keys[0]);
         foreach (var group in cluster.Groups.Take(2).Where(group => !changes.IsMember(group)))
@@ -46,8 +49,9 @@ internal sealed class ShardEndings(
         history.Check();
     }
 
-    // Returns a key of each shard. No plan uses them, so they have no old locks.
-    private static string[] NewKeys(string name) => [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").DistinctBy(Shards.Of)];
+    // Returns a key of each shard. The plan has not used them, so they have no old locks.
+    private string[] NewKeys(string name) =>
+        [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").Where(key => !_plannedKeys.Contains(key)).DistinctBy(Shards.Of)];
 
     // Half of the shards move. Then the old owner has twelve long values, and twice as many have left it.
     private async Task CheckCostOfMoveAsync(Client client, Group old, Group joining)

@@ -52,7 +52,9 @@ internal abstract class ShardSteps : PlanSearch
         RecoverStep = Steps.Define("{} completes the change under way", controller, Recover);
         QueryStep = Steps.Define("an operator reads the configuration", Query);
         RestartStep = Steps.Define("restart {}", group, RestartServers);
-        ShutDownStep = Steps.Define("shut down {}", group, ShutDown);
+        ShutDownStep = Steps.Define("shut down {} if it has left", group, ShutDown);
+        // Only saved plans have this step.
+        Steps.Define("shut down {}", group, ShutDownWithoutChanges);
         AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
         AwaitStep = Steps.Passive.Define(
             "wait up to {} for {}",
@@ -252,10 +254,15 @@ internal abstract class ShardSteps : PlanSearch
             Faults.Crash(server.Node, TimeSpan.Zero);
     }
 
-    // A slow controller may still need a group that has left.
+    private void ShutDownWithoutChanges(Group group)
+    {
+        if (Changes.UnderWay == 0 && Controllers.All(IsReady))
+            ShutDown(group);
+    }
+
     private void ShutDown(Group group)
     {
-        if (!Changes.IsOutside(group) || Changes.UnderWay > 0 || !Controllers.All(IsReady))
+        if (!Changes.HasLeft(group))
             return;
         _disturbances++;
         _shutDown.Add(group);
