@@ -29,21 +29,6 @@ public sealed class VariantTests
         Assert.That(string.Join('\n', unexpected), Is.Empty);
     }
 
-    // In some trials, the server that lags is a replaced leader whose members are all down. It must give way to the newcomers.
-    [Test]
-    public void A_replaced_Raft_leader_votes_for_a_member_that_it_does_not_know()
-    {
-        var lab = BuiltLab.All.Single(lab => lab.Name == "raft");
-        var scenario = lab.Suite.Find("A_newcomer_gets_the_votes_of_servers_that_lag")!;
-        var plan = new MutantPlan([scenario], Seeds.OfLab(lab.Name), Trials: 20, StopsAtDeath: false, Best: null);
-        var variant = MutantBank.Open(Catalog, lab.Lab).Variants().Single(variant => variant.Name == "leader-resumes-after-a-restart");
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
-
-        var result = Run(plan, compiler.All([variant], "solution", CancellationToken.None).Single());
-
-        Assert.That(result.Unexpected.Select(test => test.Name), Is.Empty);
-    }
-
     private static MutantResult Run(MutantPlan plan, CompiledMutant solution)
     {
         var executor = new TrialExecutor(solution.Submission.Job);

@@ -119,6 +119,36 @@ public sealed class LeaseScenarios
         await cluster.ResumeReadsAsync();
     }
 
+    /// <summary>A leader that steps down because it has lost its majority doesn't vote for another candidate of its term (6.2).</summary>
+    /// <remarks>That candidate was paused while the leader was elected. Usual bug: a server forgets its vote whenever it becomes a
+    /// follower, and not only when it enters a newer term.</remarks>
+    [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
+    public async Task A_leader_that_steps_down_keeps_its_vote(RaftCluster cluster)
+    {
+        cluster.RequireServers(3);
+        cluster.UseLeases();
+        // There are no commands until the end, so each log is new enough for a vote.
+        for (var round = 0; round < 4; round++)
+        {
+            var leader = await cluster.LeaderAsync(Rules.LeaseElection);
+            var sleeper = cluster.Except(leader)[round % 2];
+            cluster.Isolate(sleeper);
+            await cluster.PassAsync(2.Milliseconds());
+            sleeper.Node.Pause();
+            leader.Crash();
+            leader.Restart();
+            leader = await cluster.LeaderAsync(Rules.LeaseElection, cluster.Except(sleeper));
+            cluster.Isolate(leader);
+            await cluster.PassUntilAsync(Rules.Election.Limit, () => !leader.Leads);
+            cluster.ConnectOnly(leader, sleeper);
+            sleeper.Node.Resume();
+            await cluster.PassAsync(600.Milliseconds());
+            cluster.EndFaults();
+        }
+
+        await cluster.ResumeReadsAsync();
+    }
+
     /// <summary>Ends all faults, and returns a leader that serves reads, with the slowest clock.</summary>
     internal static async Task<RaftServer> SettleAsync(RaftCluster cluster, int round)
     {

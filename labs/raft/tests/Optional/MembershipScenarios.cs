@@ -207,6 +207,28 @@ public sealed class MembershipScenarios
         await cluster.MembersConvergeAsync();
     }
 
+    /// <summary>A leader that was cut off while two newcomers were added helps to elect a leader, although it knows neither of them
+    /// (4.1, 4.2.3).</summary>
+    /// <remarks>The other members are down by then, so no reply tells it of a newer term. Usual bug: a leader ignores all candidates, or
+    /// those that are not its members, and never steps down by itself.</remarks>
+    [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300)]
+    public async Task A_leader_that_was_cut_off_gives_way_to_newcomers(RaftCluster cluster)
+    {
+        cluster.BeginWith(members: 3, spares: 2);
+        var old = await cluster.MembersAgreeAsync();
+        var (followers, connected) = (cluster.Members.Except([old]).ToList(), cluster.Except(old));
+        cluster.Isolate(old);
+        await cluster.AddAsync(cluster.Servers[3], connected);
+        await cluster.AddAsync(cluster.Servers[4], connected);
+
+        // The old leader and the newcomers are three of five members.
+        foreach (var follower in followers)
+            follower.Crash();
+        cluster.Reconnect(old);
+        await cluster.MembersAgreeAsync();
+        await cluster.MembersConvergeAsync();
+    }
+
     /// <summary>Servers that never learn of their removal keep asking for votes, but depose no leader (4.2.3).</summary>
     /// <remarks>Usual bugs: a member adopts the term of such a request although it has a leader; the leader still sends heartbeats to these
     /// servers, and adopts the terms in their replies.</remarks>

@@ -89,6 +89,36 @@ public sealed class TransferScenarios
         await cluster.ConvergeAsync();
     }
 
+    /// <summary>A transfer goes on while its order is under way, whatever else the leader is asked meanwhile.</summary>
+    /// <remarks>Usual bugs: a request for an impossible transfer ends the current one; the transfer ends when its order is sent.</remarks>
+    [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
+    public async Task A_refused_request_does_not_end_a_transfer(RaftCluster cluster)
+    {
+        cluster.RequireServers(3);
+        for (var round = 0; round < 2; round++)
+        {
+            await cluster.ConvergeAsync();
+            var leader = await cluster.LeaderAsync(Rules.Election);
+            var target = cluster.Except(leader)[round];
+            cluster.Network.SetLatency(leader.Node, target.Node, 40.Milliseconds(), 40.Milliseconds());
+            if (!await leader.TransferAsync(target.Id))
+                continue;
+
+            foreach (int impossible in new[] { leader.Id, cluster.Servers.Count, -1 })
+            {
+                await cluster.PassAsync(5.Milliseconds());
+                await leader.TransferAsync(impossible);
+                Rules.TransferAnswers.Check(
+                    await leader.ProposeAsync(cluster.NextCommand()) is null,
+                    $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {impossible}");
+            }
+
+            await cluster.PassAsync(Rules.Transfer.Limit);
+        }
+
+        await cluster.ConvergeAsync();
+    }
+
     /// <summary>An order to begin an election that arrives in a later term has no effect.</summary>
     /// <remarks>Usual bug: the target doesn't compare the order's term with its own.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]

@@ -99,14 +99,14 @@ internal sealed class RaftSteps
         if (!HasCommands)
             return;
         int committed = _cluster.LastCommitted;
-        _cluster.World.Tester.Start(() => server.ProposeAsync(command));
+        _cluster.World.Tester.Start(() => server.ProposeAsync(Commands.OfText(command)));
         Replicate(server, followers, () => _cluster.LastCommitted > committed);
     }
 
     private void DoProposeInApply(string command, RaftServer server)
     {
         if (HasCommands)
-            _cluster.ProposeInNextApply(server, command);
+            _cluster.ProposeInNextApply(server, Commands.OfText(command));
     }
 
     /// <summary>Lets a leader's requests reach these followers, until a condition holds. Call it inside a step.</summary>
