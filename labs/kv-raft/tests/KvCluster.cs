@@ -22,6 +22,10 @@ public sealed class KvCluster : ServiceCluster
 
     internal VersionedHistory History { get; }
 
+    /// <summary>The list in which clerks that start from now on note the address of each request; <see langword="null"/> if they
+    /// don't.</summary>
+    internal List<string>? Asked { get; set; }
+
     private protected override object Create(INode node, Server server, Func<IRaftHost, IRaft> startRaft) =>
         Subject.Create<IKeyValueServer>(node, startRaft, LogLimit);
 
@@ -29,7 +33,8 @@ public sealed class KvCluster : ServiceCluster
     public async Task<IReadOnlyList<KvClient>> StartAsync(int clients)
     {
         string[] addresses = [.. Servers.Select(server => server.Node.Address)];
-        var nodes = World.AddClients("client", clients, (node, _) => Subject.Create<IClerk>(node, addresses));
+        var nodes = World.AddClients("client", clients, (node, _) =>
+            Subject.Create<IClerk>(Asked is null ? node : new WatchedNode(node, Asked), addresses));
         _clients.AddRange(nodes.Select(node => new KvClient(node, this)));
         await LeaderAsync();
         var value = $"greeting {World.RandomFor("greeting").Next()}";

@@ -259,6 +259,40 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync(load);
     }
 
+    /// <summary>A new clerk finds the leader although its messages to two followers are slow. It may wait for each of them, but doesn't
+    /// go back to one.</summary>
+    /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same one again.</remarks>
+    [Scenario(Part = "B", Servers = 5)]
+    public async Task A_new_clerk_asks_the_servers_in_turn(KvCluster cluster)
+    {
+        var client = (await cluster.StartAsync(1))[0];
+        cluster.PatienceRule = Rules.AfterFaults;
+        for (var round = 0; round < 12; round++)
+        {
+            var leader = await cluster.LeaderAsync();
+            var slow = cluster.Shuffled(cluster.RandomFor(round)).Except([leader]).Take(2).ToList();
+            cluster.EndFaults();
+            foreach (var server in slow)
+                cluster.Network.SetLatency(server.Node, client.Node, 2.Seconds(), 2.Seconds());
+            var asked = cluster.Asked = [];
+            client.Crash();
+            client.Restart();
+
+            var start = cluster.World.Now;
+            await client.GetAsync("greeting");
+            var time = cluster.World.Now - start;
+            // A clerk may ask a server several times before it goes on.
+            var visited = asked.TakeWhile(address => address != leader.Node.Address)
+                .Where((address, i) => i == 0 || address != asked[i - 1]);
+            var again = slow.Find(server => visited.Count(address => address == server.Node.Address) > 1);
+            Rules.Operation.Check(
+                time <= Rules.Operation.Limit || again is null,
+                $"a get of a new clerk took {(long)time.TotalMilliseconds} ms: it went back to the slow {again} before it had asked the leader, {leader}");
+        }
+
+        await cluster.ConcludeAsync();
+    }
+
     /// <summary>Clients see one copy of the data while bare majorities take turns, mostly without the last leader, and clients can still
     /// reach all servers (5.4, 8).</summary>
     /// <remarks>Usual bugs: a caller gets the answer to another caller's command; a deposed leader answers.</remarks>
