@@ -216,7 +216,7 @@ internal static class Rules
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
-        "A server without clients learns the decisions that it has missed. Once it knows a later one, it needs at most {} for each.",
+        "A server without clients learns the decisions that it has missed. Once it has heard of the instance, or knows a later decision, it needs at most {} for each.",
         20.Seconds(),
         "saved-state");
 

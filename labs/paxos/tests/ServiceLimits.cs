@@ -60,15 +60,16 @@ internal static class ServiceLimits
         {
             var last = log.Begun.Reverse().FirstOrDefault(server.HasDecided);
             foreach (var missed in log.Begun.Where(sequence => sequence < last && log.Decided(sequence) is not null).ToList())
-            {
-                await cluster.UntilAsync(
-                    Rules.IdleServersLearn,
-                    "a decision that a server without clients has missed",
-                    $"instance {missed}, {server}",
-                    () => log.IsDone(server, missed) || server.HasDecided(missed));
-            }
+                await LearnsAsync(cluster, server, missed);
         }
     }
+
+    /// <summary>Waits until a server without clients knows a decision that it has missed.</summary>
+    public static Task LearnsAsync(KvCluster cluster, PaxosServer server, int missed) => cluster.UntilAsync(
+        Rules.IdleServersLearn,
+        "a decision that a server without clients has missed",
+        $"instance {missed}, {server}",
+        () => cluster.DecisionLog.IsDone(server, missed) || server.HasDecided(missed));
 
     /// <summary>Checks the calls of servers that have had no client for some time.</summary>
     public static async Task CheckIdleCallsAsync(KvCluster cluster)
@@ -91,9 +92,13 @@ internal static class ServiceLimits
         await SettleAsync(cluster, client, cluster.Servers);
         // A snapshot that is a little old may still have one long value.
         var data = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
+        // A plan can use any key.
+        var missing = "missing".PadRight(8000, '.');
+        while (cluster.History.Keys.Contains(missing))
+            missing += '.';
         // Gets change nothing, but they fill instances, too.
         for (var i = 0; i < 3; i++)
-            await client.GetsAsync("missing".PadRight(8000, '.'), "");
+            await client.GetsAsync(missing, "");
         await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {

@@ -141,6 +141,36 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
+    /// <summary>A server without clients learns the decision of the newest instance, although it has got only the first request of
+    /// that instance, and no further operation follows.</summary>
+    /// <remarks>Usual bug: an idle server proposes only in the instances below Max.</remarks>
+    [Scenario(Part = "C")]
+    public async Task An_idle_server_learns_the_last_decision(KvCluster cluster)
+    {
+        var client = (await cluster.StartAsync(1))[0];
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
+        for (var round = 0; round < 3; round++)
+        {
+            var servers = cluster.Shuffled(cluster.RandomFor(round));
+            var (asked, idle) = (servers[0], servers[1]);
+            await cluster.PassAsync(Durations.CalmDown);
+            // The idle server is cut off between two phases.
+            cluster.SlowDown(5.Milliseconds(), 5.Milliseconds());
+            client.ReachOnly(asked);
+            var (before, append) = (idle.Max, client.AppendAsync("k", $"{round};"));
+            await cluster.PassUntilAsync(Rules.Operation.Limit, () => idle.Max > before);
+            cluster.Isolate(idle);
+            await append;
+            await cluster.PassAsync(Durations.InFlight);
+
+            cluster.EndFaults();
+            if (idle.Max is { } heard && cluster.DecisionLog.Decided(heard) is not null)
+                await ServiceLimits.LearnsAsync(cluster, idle, heard);
+        }
+
+        await cluster.ConcludeAsync();
+    }
+
     /// <summary>A snapshot does not grow with the number of operations.</summary>
     /// <remarks>Usual bugs: a server keeps every request forever in order to detect repeated ones; a get of a missing key creates
     /// it.</remarks>
