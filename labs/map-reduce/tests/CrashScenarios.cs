@@ -50,6 +50,24 @@ public sealed class CrashScenarios
         cluster.CheckDoneOnce();
     }
 
+    /// <summary>A worker keeps a map that takes almost ten seconds, whenever it gets that map.</summary>
+    /// <remarks>Usual bug: the coordinator counts whole seconds, so a task can be late after little more than nine.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_worker_has_its_full_ten_seconds(JobCluster cluster)
+    {
+        var random = cluster.RandomFor(0);
+        cluster.Start(JobPlan.Draw(random, Functions.WordCount, files: 1, reduces: 1) with { MapTime = _ => 9600.Milliseconds() });
+        // The workers begin at any moment within a second of the coordinator's clock.
+        foreach (var worker in cluster.Workers)
+            worker.Crash();
+        await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
+        foreach (var worker in cluster.Workers)
+            worker.Restart();
+
+        await cluster.FinishAsync(Rules.JobWithFaults);
+        cluster.CheckMaps(1, "it takes less than ten seconds");
+    }
+
     /// <summary>A task that needs longer than ten seconds is done as soon as any worker has done it, although another worker has got it
     /// meanwhile.</summary>
     /// <remarks>Usual bug: a report counts only if it comes from the worker that got the task last. But each time, another worker has got

@@ -127,12 +127,15 @@ public sealed class JobCluster : Cluster
     public Task FinishAsync(TimeSpan within) => FinishAsync(JobWithin(within));
 
     /// <summary>Waits for the end of the job, within the limit of a rule, and then for the end of all workers.</summary>
-    public async Task FinishAsync(TimeRule rule)
+    public Task FinishAsync(TimeRule rule) => FinishAsync(rule, TimeSpan.Zero);
+
+    /// <summary>Waits for the end of the job, and then for the end of all workers, which get more time for a slow folder.</summary>
+    internal async Task FinishAsync(TimeRule rule, TimeSpan forFiles)
     {
         await UntilAsync(rule, "the end of the job", "IsDone", () => IsDone);
         Watch.CheckDone();
         await UntilAsync(
-            Rules.WorkersEnd,
+            Rules.WorkersEnd.Plus(forFiles),
             "the end of all workers",
             "after the end of the job",
             () => Workers.All(worker => worker.HasEnded || !worker.IsUp));

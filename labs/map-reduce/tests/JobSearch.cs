@@ -122,9 +122,11 @@ internal sealed class JobSearch : PlanSearch
             await _cluster.PassAsync(1.Seconds());
         if (Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever))
             Repair();
-        await _cluster.UntilAsync(Rules.JobWithFaults, "the end of the job", "IsDone", () => _cluster.IsDone);
+        // A saved plan can make the folder slow. Each pair of a map and a reduce has a file, which is written, renamed and read.
+        var forFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
+        await _cluster.UntilAsync(Rules.JobWithFaults.Plus(forFiles), "the end of the job", "IsDone", () => _cluster.IsDone);
         Repair();
-        await _cluster.FinishAsync(Rules.Job);
+        await _cluster.FinishAsync(Rules.Job, forFiles);
         if (Faults.Allowed == Harm.None)
             CheckRequests();
         // The tasks of other jobs can take longer than their timeout.
