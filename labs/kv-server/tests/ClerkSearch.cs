@@ -101,20 +101,21 @@ internal sealed class ClerkSearch : ClientSearch
     protected override async Task CheckBudgetsAsync()
     {
         var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));
+        string[] keys = [.. clients.Select(client => $"h{client.Id}").Append("second clerk").Select(Unused)];
         var (calls, bytes) = (network.Calls, network.Bytes);
         foreach (var client in clients)
         {
-            await client.PutsAsync($"h{client.Id}", value, 0, PutResult.Ok);
-            await client.PutsAsync($"h{client.Id}", value, 0, PutResult.VersionMismatch);
+            await client.PutsAsync(keys[client.Id], value, 0, PutResult.Ok);
+            await client.PutsAsync(keys[client.Id], value, 0, PutResult.VersionMismatch);
         }
 
         Rules.PutBytes.Times(2 * clients.Count).Check(World, network.Bytes - bytes, "bytes for six puts of 1,000 bytes, three refused");
         foreach (var client in clients)
-            await client.GetsAsync($"h{client.Id}", value, 1);
+            await client.GetsAsync(keys[client.Id], value, 1);
         await Cluster.PassAsync(15.Seconds());
         Rules.OneRequest.Times(3 * clients.Count).Check(World, network.Calls - calls, "requests for nine operations without faults");
-        await clients[0].PutByNewClerkAsync("second clerk", "value", 0);
-        await clients[0].GetsAsync("second clerk", "value", 1);
+        await clients[0].PutByNewClerkAsync(keys[^1], "value", 0);
+        await clients[0].GetsAsync(keys[^1], "value", 1);
         if (IsReliable)
         {
             await CheckCallsAtOnceAsync(clients[0]);
@@ -123,9 +124,12 @@ internal sealed class ClerkSearch : ClientSearch
 
         long idle = await Cluster.CountIdleTurnsAsync();
         for (int version = 1; version <= PutsBeforeIdle; version++)
-            await clients[0].PutsAsync("h0", $"{version}", version, PutResult.Ok);
+            await clients[0].PutsAsync(keys[0], $"{version}", version, PutResult.Ok);
         await Cluster.StaysIdleAsync(idle);
     }
+
+    // A plan can use any key.
+    private string Unused(string key) => Cluster.History.Keys.Contains(key) ? Unused($"{key}'") : key;
 
     private async Task CheckCallsAtOnceAsync(KvClient client)
     {

@@ -132,6 +132,9 @@ internal sealed class LockSearch : ClientSearch
         var rule = hasBadLink ? Rules.BadLinks : Rules.FreeLock;
         string what = hasBadLink ? "a call of a lock on a bad link" : "a call of a lock while another client is away";
         string name = $"lock of {client}";
+        // A plan can use any name.
+        while (_used.Contains(name))
+            name += "'";
         await Cluster.WithinAsync(rule, what, $"{client} acquires \"{name}\"", client.AcquireAsync(name));
         await Cluster.WithinAsync(rule, what, $"{client} releases \"{name}\"", client.ReleaseAsync(name));
     }
@@ -217,7 +220,8 @@ internal sealed class LockSearch : ClientSearch
 
     private void Acquire(int number, KvClient client, string name)
     {
-        if (!IsReady(client) || Find(number, client, name) is not null)
+        // A lock can't use a key in which the tests have stored a value.
+        if (!IsReady(client) || Find(number, client, name) is not null || Cluster.History.KnownKeys.Contains(name))
             return;
         var holder = new Holder(number, client, name)
         {

@@ -63,11 +63,15 @@ internal static class ServiceLimits
         backup.Start();
         await cluster.PassAsync(Rules.NextView.Limit);
         cluster.PatienceRule = Rules.Operation;
-        await client.AppendAsync("alone", "[1]");
+        // A plan can use any key.
+        var key = "alone";
+        while (service.History.Keys.Contains(key))
+            key += "'";
+        await client.AppendAsync(key, "[1]");
 
         service.Cut(service.ViewService, primary, client.Node);
         await cluster.PassAsync(Durations.CalmDown);
-        await client.GetsAsync("alone", "[1]");
+        await client.GetsAsync(key, "[1]");
     }
 
     /// <summary>Checks the limits under one fault after the other, in synchronous mode. The last fault stops the service forever.</summary>
