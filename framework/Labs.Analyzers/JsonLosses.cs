@@ -66,7 +66,11 @@ internal sealed class JsonLosses
         foreach (var member in written)
         {
             if (_isRead && member is IPropertySymbol property && !IsSet(property, type, members))
-                _losses.Add($"{NameOf(member)} has no public setter, so JSON doesn't read it back; write '{{ get; init; }}'.");
+            {
+                string fix = SuggestedFix.ForSetter(property.SetMethod is not null);
+                _losses.Add($"{NameOf(member)} has no public setter, so JSON doesn't read it back; {fix}.");
+            }
+
             Value((member as IPropertySymbol)?.Type ?? ((IFieldSymbol)member).Type, NameOf(member), "is", depth + 1);
         }
     }
@@ -101,7 +105,7 @@ internal sealed class JsonLosses
             return;
         string name = $"{JsonTypes.Name(field.ContainingType)}.{own}";
         _losses.Add(shown is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
-            ? $"{name} is a field, but JSON keeps only properties; add '{{ get; set; }}' to it."
+            ? $"{name} is a field, but JSON keeps only properties; {SuggestedFix.ForField(field.IsReadOnly)}."
             : $"{name} is not public, so JSON leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].");
     }
 

@@ -10,7 +10,7 @@ public static class Rules
     public static readonly DiagnosticDescriptor DroppedTask = Rule(
         "LABS001",
         "A task is not awaited",
-        "This task is not awaited, so its exceptions are lost: await it, or pass the work to node.Start(...)");
+        "This task is not awaited, so its exceptions are lost: await it in an async method, or run it on the side with node.Start(() => ...)");
 
     /// <summary>State that all servers of a process share.</summary>
     public static readonly DiagnosticDescriptor MutableStatic = Rule(
@@ -50,16 +50,19 @@ public static class Rules
     /// <summary>A value passed to System.Text.Json that doesn't come back as it was.</summary>
     public static readonly DiagnosticDescriptor LostInJson = Warning("LABS008", "JSON loses data");
 
+    /// <summary>A LINQ query whose result nothing reads.</summary>
+    public static readonly DiagnosticDescriptor UnusedQuery = Warning("LABS009", "A query is never run", "Usage");
+
     /// <summary>The rules cover all code.</summary>
     /// <remarks>A comment, a file name, an attribute or a <c>#line hidden</c> that marks code as generated doesn't exempt it: grading runs
     /// no generators, so a submission contains no generated code.</remarks>
     public const GeneratedCodeAnalysisFlags AllCode = GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics;
 
     /// <summary>Whether a rule only warns. Such code may never run, so it isn't refused, and the warning can be suppressed.</summary>
-    public static bool IsWarning(string id) => id == UnsendableType.Id || id == LostInJson.Id;
+    public static bool IsWarning(string id) => id == UnsendableType.Id || id == LostInJson.Id || id == UnusedQuery.Id;
 
-    private static DiagnosticDescriptor Warning(string id, string title) =>
-        new(id, title, "{0}", "Serialization", DiagnosticSeverity.Warning, isEnabledByDefault: true);
+    private static DiagnosticDescriptor Warning(string id, string title, string category = "Serialization") =>
+        new(id, title, "{0}", category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
 
     private static DiagnosticDescriptor Rule(string id, string title, string message) => new(
         id,

@@ -51,6 +51,7 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
         {
             IsReadable = IsPublic(property.GetMethod),
             IsWritable = IsPublic(property.SetMethod),
+            HasSetter = property.SetMethod is not null,
         };
 
     // The compiler lists the field of a property, but not that of an event.
@@ -67,13 +68,14 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
     private static FieldView View(IFieldSymbol field)
     {
         var shown = field.AssociatedSymbol ?? field;
-        return new FieldView(shown, shown.Name, field.DeclaredAccessibility switch
+        string access = field.DeclaredAccessibility switch
         {
             Accessibility.Public => "public",
             Accessibility.Private => "private",
             Accessibility.Internal => "internal",
             _ => "protected",
-        });
+        };
+        return new FieldView(shown, shown.Name, access) { IsReadOnly = field.IsReadOnly };
     }
 
     // To the runtime, an override with a narrower type is a new property.

@@ -66,10 +66,14 @@ internal sealed class ReflectedType(Type type) : TypeView
         {
             IsReadable = property.GetMethod?.IsPublic == true,
             IsWritable = property.SetMethod?.IsPublic == true,
+            HasSetter = property.SetMethod is not null,
         };
 
     private static FieldView View(FieldInfo field) =>
-        new(field, field.Name, field.IsPublic ? "public" : field.IsPrivate ? "private" : field.IsAssembly ? "internal" : "protected");
+        new(field, field.Name, field.IsPublic ? "public" : field.IsPrivate ? "private" : field.IsAssembly ? "internal" : "protected")
+        {
+            IsReadOnly = field.IsInitOnly,
+        };
 
     private static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 

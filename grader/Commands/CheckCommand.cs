@@ -16,7 +16,8 @@ internal sealed class CheckCommand(CommandContext context)
     {
         var suite = OpenLab(parsed);
         var (submission, violations) = LoadedSubmission.Check(suite, ChoiceOf(parsed), Context.Cancel);
-        foreach (string line in WarningLines.Of(submission, WarningLines.AllMax)) Context.Print(line);
+        foreach (string line in WarningLines.WithCode(submission)) Context.Print(line);
+        if (submission.Warnings.Count > 0) Context.Print("");
         foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.FromHere(line));
         foreach (string note in submission.Notes) Context.Print($"Note: {submission.FromHere(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using Basic.Reference.Assemblies;
 using Labs.Testing;
@@ -13,8 +12,6 @@ namespace Labs.Grader.Submissions;
 /// <remarks>A student's project files, targets, generators and analyzers are never run.</remarks>
 internal static class SubmissionCompiler
 {
-    private const int ErrorsMax = 20;
-
     // The SDK adds these to a project with implicit usings.
     private const string ImplicitUsings = """
         global using global::System;
@@ -49,7 +46,16 @@ internal static class SubmissionCompiler
         IReadOnlyList<SourceFile> files,
         IEnumerable<string> references,
         IEnumerable<byte[]>? libraries = null,
-        string what = "the submission")
+        string what = "the submission") =>
+        TryCompile(name, files, references, libraries, out var errors) ?? throw new InputException(errors!.Describe(what));
+
+    /// <summary>Compiles the sources of one lab; returns null and their errors if they don't compile.</summary>
+    public static CompiledSubmission? TryCompile(
+        string name,
+        IReadOnlyList<SourceFile> files,
+        IEnumerable<string> references,
+        IEnumerable<byte[]>? libraries,
+        out CompileErrors? errors)
     {
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
@@ -76,11 +82,11 @@ internal static class SubmissionCompiler
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
-        if (!emitted.Success) throw new InputException($"{Describe(what, emitted.Diagnostics)}\n{encoding.Explanation}".TrimEnd('\n'));
+        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { Explanation = encoding.Explanation };
+        if (errors is not null) return null;
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {
-            Warnings = [.. emitted.Diagnostics.Where(IsWarning)
-                .Select(found => new SourceProblem(SourceLocation.Of(found), found.Id, found.GetMessage()))],
+            Warnings = [.. emitted.Diagnostics.Where(IsWarning).Select(CompileErrors.ProblemOf)],
         };
     }
 
@@ -91,24 +97,6 @@ internal static class SubmissionCompiler
 
     private static bool IsWarning(Diagnostic found) =>
         found is { Severity: DiagnosticSeverity.Warning, IsSuppressed: false, Location.IsInSource: true };
-
-    private static string Describe(string what, ImmutableArray<Diagnostic> diagnostics)
-    {
-        Diagnostic[] errors =
-        [
-            .. diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error)
-                .OrderBy(found => found.Location.SourceTree?.FilePath, StringComparer.Ordinal)
-                .ThenBy(found => found.Location.SourceSpan.Start),
-        ];
-        var lines = errors.Take(ErrorsMax).Select(error => Describe(error, isScenario: what == MyTests.Folder))
-            .Prepend($"{what} does not compile:");
-        if (errors.Length > ErrorsMax) lines = lines.Append($"... and {errors.Length - ErrorsMax} more errors");
-        return string.Join('\n', lines);
-    }
-
-    private static string Describe(Diagnostic error, bool isScenario) =>
-        $"{(error.Location.SourceTree is null ? "" : $"{SourceLocation.Of(error)}: ")}error {error.Id}: {error.GetMessage()}"
-        + (CompileHints.For(error, isScenario) is { } hint ? $"\n  {hint}" : "");
 }
 
 /// <summary>A compiled submission in memory.</summary>

@@ -105,11 +105,11 @@ internal sealed class RecordRules
     {
         if (property is null)
             return field.Access == "public"
-                ? "is a field, but only properties are sent; add '{ get; init; }' to it."
+                ? $"is a field, but only properties are sent; {SuggestedFix.ForField(field.IsReadOnly)}."
                 : $"is {SourceName.WithArticle(field.Access)} field, so it would not be sent; make it a public property, or remove it.";
         if (!property.IsReadable)
             return "is not public, so it would not be sent; make it public, or remove it.";
-        return "has no public setter, so the receiver can't set it; write '{ get; init; }'"
-            + (level.Sort == TypeSort.Struct ? "." : ", or make it a parameter of the record.");
+        return $"has no public setter, so the receiver can't set it; {SuggestedFix.ForSetter(property.HasSetter)}"
+            + (level.Sort == TypeSort.Struct || property.HasSetter ? "." : ", or make it a parameter of the record.");
     }
 }

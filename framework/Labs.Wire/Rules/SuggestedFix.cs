@@ -21,6 +21,13 @@ internal static class SuggestedFix
         : type.IsFromBaseLibrary || type.Sort is TypeSort.Array or TypeSort.Enum ? "Make it a member of a 'sealed record'"
         : "Declare it as 'sealed record'";
 
+    /// <summary>Says how to turn a field into a property that the same code can still assign.</summary>
+    public static string ForField(bool isReadOnly) =>
+        isReadOnly ? "remove 'readonly', and add '{ get; init; }' to it" : "add '{ get; set; }' to it";
+
+    /// <summary>Says how to give a property a public setter that the same code can still use.</summary>
+    public static string ForSetter(bool hasSetter) => hasSetter ? "make its setter public" : "write '{ get; init; }'";
+
     /// <summary>Says how to send one of the records that derive from a record.</summary>
     public static string ForKinds(TypeView record, IReadOnlyList<TypeView> kinds)
     {
@@ -66,7 +73,7 @@ internal static class SuggestedFix
     private static string Own(TypeView type) => type.Sort switch
     {
         TypeSort.Interface => $", an interface, so the receiver can't know its type; declare a record instead, or, {SeveralKinds}",
-        TypeSort.Struct => ", a struct that isn't a record; declare it as 'readonly record struct'",
+        TypeSort.Struct => ", a struct that isn't a record; declare it as 'record struct'",
         _ => ", a class that isn't a record; declare it as 'sealed record'",
     };
 }

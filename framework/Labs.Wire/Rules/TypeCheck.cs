@@ -38,9 +38,13 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     {
         string what = type.IsRecord ? "a record struct" : "not a record";
         if (type.IsRecord && type.Sort == TypeSort.Class)
+        {
             Record(type, () => $"{type} is an abstract record");
-        else
-            Report($"{type} is {what}; messages and saved states must be records. {SuggestedFix.ForMessage(type)}.");
+            return;
+        }
+
+        Report($"{type} is {what}; messages and saved states must be records. {SuggestedFix.ForMessage(type)}.");
+        FutureRecord(type);
     }
 
     /// <summary>Checks any type that a member can have.</summary>
@@ -65,10 +69,19 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             case WireForm.None:
                 Report($"{member()} {verb} {SourceName.WithArticle(type)}{SuggestedFix.For(type)}.");
                 Elements(type, member);
+                FutureRecord(type);
                 break;
             default:
                 break;
         }
+    }
+
+    // The record that replaces a class of data has the same members. Other classes, such as a server, will never be records.
+    private void FutureRecord(TypeView type)
+    {
+        bool isOwn = type is { Sort: TypeSort.Class or TypeSort.Struct, IsFromBaseLibrary: false, IsAbstract: false, IsAnonymous: false };
+        if (isOwn && type.Fields.All(field => field.Access == "public" || type.Properties.Any(property => property.Name == field.Name)))
+            Members(type);
     }
 
     // The collection that replaces a refused one has the same elements.

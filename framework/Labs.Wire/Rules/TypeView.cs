@@ -47,6 +47,8 @@ internal abstract class TypeView
 
     public bool IsFromBaseLibrary => Namespace == "System" || Namespace.StartsWith("System.", StringComparison.Ordinal);
 
+    public bool IsAnonymous => MetadataName.StartsWith("<>f__AnonymousType", StringComparison.Ordinal);
+
     public bool IsTuple => Id.StartsWith("System.ValueTuple`", StringComparison.Ordinal);
 
     /// <summary>The type itself, and then its base types.</summary>
@@ -97,6 +99,9 @@ internal sealed class FieldView(object source, string name, string access) : Mem
 {
     public string Access => access;
 
+    /// <summary>Whether it is declared with <c>readonly</c>.</summary>
+    public bool IsReadOnly { get; set; }
+
     /// <summary>Returns the name of the property or parameter for which the compiler made a field, or else the field's own.</summary>
     /// <remarks>The field of a property is <c>&lt;Name&gt;k__BackingField</c>, and that of a parameter <c>&lt;name&gt;P</c>.</remarks>
     public static string SourceNameOf(string name) =>
@@ -119,6 +124,9 @@ internal sealed class PropertyView(object source, string name, TypeView type, Ty
 
     /// <summary>Whether it has a public <c>set</c> or <c>init</c>.</summary>
     public bool IsWritable { get; set; }
+
+    /// <summary>Whether it has any <c>set</c> or <c>init</c>.</summary>
+    public bool HasSetter { get; set; }
 }
 
 /// <summary>A public constructor.</summary>

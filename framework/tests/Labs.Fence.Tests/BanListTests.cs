@@ -34,6 +34,21 @@ internal sealed class BanListTests
     }
 
     [Test]
+    public void Servers_and_scenarios_each_get_only_their_own_advice()
+    {
+        string list = Path.ChangeExtension(StudentCompiler.BannedSymbolsPath, "Scenarios.txt");
+        var code = StudentCompiler.Library.AddSyntaxTrees(StudentCompiler.Parse("class C { Task M() => Task.Delay(1); }", "C.cs"));
+
+        var error = StudentCompiler.Errors(code, StudentCompiler.BannedSymbolsPath, list)["C.cs"].Single();
+
+        Assert.That(error.GetMessage(null), Does.Contain("use cluster.PassAsync(time)"));
+        Assert.That(BanList.Lines.Select(line => line.Fix), Has.None.Contains("cluster."));
+        Assert.That(
+            File.ReadLines(list).Where(line => line is [_, ':', ..]).Select(line => line.Split(';')[0]),
+            Is.SubsetOf(BanList.Lines.Select(line => line.Id)));
+    }
+
+    [Test]
     public void No_symbol_is_listed_twice()
     {
         Assert.That(BanList.Lines.Select(line => line.Id), Is.Unique);

@@ -37,17 +37,27 @@ internal static class StudentCompiler
     public static ILookup<string, Diagnostic> Errors(params IEnumerable<(string Name, string Text)> files) =>
         Errors(Library.AddSyntaxTrees(files.Select(file => Parse(file.Text, file.Name))));
 
-    public static ILookup<string, Diagnostic> Errors(CSharpCompilation compilation)
+    /// <summary>Returns the errors of each file, with the ban list or the given lists.</summary>
+    public static ILookup<string, Diagnostic> Errors(CSharpCompilation compilation, params string[] lists) =>
+        Find(compilation, lists, found => found.Id is "RS0030" or "RS0031");
+
+    /// <summary>Returns the errors of each file, and the warnings of the course's analyzers.</summary>
+    public static ILookup<string, Diagnostic> Findings(IEnumerable<(string Name, string Text)> files) => Find(
+        Library.AddSyntaxTrees(files.Select(file => Parse(file.Text, file.Name))),
+        [],
+        found => !found.Id.StartsWith("CS", StringComparison.Ordinal));
+
+    public static SyntaxTree Parse(string text, string path) => CSharpSyntaxTree.ParseText(text, Parsing, path);
+
+    private static ILookup<string, Diagnostic> Find(CSharpCompilation compilation, string[] lists, Func<Diagnostic, bool> isWanted)
     {
-        var options = new AnalyzerOptions([new FileText(BannedSymbolsPath)]);
+        var options = new AnalyzerOptions([.. lists.DefaultIfEmpty(BannedSymbolsPath).Select(list => new FileText(list))]);
         var settings = new CompilationWithAnalyzersOptions(
             options, OnAnalyzerFault, concurrentAnalysis: true, logAnalyzerExecutionTime: false);
         return compilation.WithAnalyzers(Analyzers, settings).GetAllDiagnosticsAsync().GetAwaiter().GetResult()
-            .Where(found => found.Severity == DiagnosticSeverity.Error || found.Id is "RS0030" or "RS0031")
+            .Where(found => found.Severity == DiagnosticSeverity.Error || isWanted(found))
             .ToLookup(found => found.Location.SourceTree?.FilePath ?? "");
     }
-
-    public static SyntaxTree Parse(string text, string path) => CSharpSyntaxTree.ParseText(text, Parsing, path);
 
     private static ImmutableArray<DiagnosticAnalyzer> LoadAnalyzers()
     {

@@ -42,7 +42,10 @@ internal static class Kit
     private static readonly string[] StudentsReference = ["commands.md", "limits.md", "questions.md", "updates.md"];
 
     private static readonly string[] BuildFilesOutsideLabs =
-        ["Directory.Build.props", "Directory.Packages.props", "framework/Labs.Analyzers/Fence.props", $"{Api}/BannedSymbols.txt"];
+    [
+        "Directory.Build.props", "Directory.Packages.props", "framework/Labs.Analyzers/Fence.props", $"{Api}/BannedSymbols.txt",
+        $"{Api}/BannedSymbols.Scenarios.txt",
+    ];
 
     /// <summary>The clone, or the copy in the package.</summary>
     public static FileTree Files => new(Installation.Folder);

@@ -7,7 +7,8 @@ internal sealed class ProgramFiles
 {
     private const string DependencyFile = "labs.deps.json";
 
-    private static readonly string[] Settings = [DependencyFile, "labs.runtimeconfig.json", "AllowedTypes.txt", "BannedSymbols.txt"];
+    private static readonly string[] Settings =
+        [DependencyFile, "labs.runtimeconfig.json", "AllowedTypes.txt", "BannedSymbols.txt", "BannedSymbols.Scenarios.txt"];
 
     private static readonly string[] BanAnalyzers =
         ["Microsoft.CodeAnalysis.BannedApiAnalyzers.dll", "Microsoft.CodeAnalysis.CSharp.BannedApiAnalyzers.dll"];

@@ -14,7 +14,7 @@ namespace Labs.Grader.Grading;
 /// <param name="lab">The lab's name.</param>
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
 {
-    private const int ErrorsMax = 10;
+    private const int ErrorLinesMax = 18;
     private const int WarningsMax = 3;
     private const string NextStep = "Save a file to run it again. Press Ctrl-C to stop.";
 
@@ -64,8 +64,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public void ShowRefusal(string reason)
     {
         string[] lines = PlainText.Lines(reason).TrimEnd('\n').Split('\n');
-        string[] more = lines.Length > ErrorsMax ? [$"... and {lines.Length - ErrorsMax} more lines"] : [];
-        Show([.. lines.Take(ErrorsMax), .. more], NextStep);
+        string[] more = lines.Length > ErrorLinesMax ? [$"... and {lines.Length - ErrorLinesMax} more lines"] : [];
+        Show([.. lines.Take(ErrorLinesMax), .. more], NextStep);
     }
 
     /// <summary>Shows a failure.</summary>

@@ -37,7 +37,7 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
             job.Libraries,
             MyTests.Folder);
         // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
-        var found = SourceRules.Check(compiled.Compilation, BanList.Read(), CancellationToken.None);
+        var found = SourceRules.Check(compiled.Compilation, BanList.Read(isForScenarios: true), CancellationToken.None);
         var banned = Causes.Of([.. found.Where(one => one.Rule == BanList.Rule).OrderBy(one => one.Location)]);
         return new CheckedSubmission(sources.Files.Count, "", Subject.Weave([compiled.Image], framework, job.Libraries), banned)
         {

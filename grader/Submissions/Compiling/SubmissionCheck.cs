@@ -102,26 +102,21 @@ internal static class SubmissionCheck
     {
         if (lab.Note is { } note) notes.Add(note);
         List<SourceFile> files = [.. lab.Files];
-        string? refusal = null;
+        CompileErrors? first = null;
         while (true)
         {
-            try
+            if (SubmissionCompiler.TryCompile(lab.Assembly, files, [Api], job.Libraries, out var errors) is { } compiled)
             {
-                var compiled = Compile(job, lab, files);
                 string added = string.Join(", ", files.Skip(lab.Files.Count).Select(file => file.Path));
                 if (added.Length > 0) notes.Add($"The submission lacks some files, which were taken from the original lab: {added}.");
                 if (new SourceEncoding(files) is { IsGuess: true, Explanation: { } guess }) notes.Add(guess);
                 return compiled;
             }
-            catch (InputException error)
-            {
-                refusal ??= error.Message;
-                var needed = lab.Spares.Except(files)
-                    .Where(file => error.Message.Contains($"'{Path.GetFileNameWithoutExtension(file.Path)}'", StringComparison.Ordinal))
-                    .ToList();
-                if (needed.Count == 0) throw new InputException(refusal + LinksOf(lab));
-                files.AddRange(needed);
-            }
+
+            first ??= errors;
+            var needed = lab.Spares.Except(files).Where(file => errors!.Mention(Path.GetFileNameWithoutExtension(file.Path))).ToList();
+            if (needed.Count == 0) throw new InputException(first!.Describe("the submission") + LinksOf(lab));
+            files.AddRange(needed);
         }
     }
 
@@ -129,18 +124,10 @@ internal static class SubmissionCheck
     private static string LinksOf(LabSources lab) =>
         lab.Links.Count == 0 ? "" : $"\nnot read, because symbolic links are not followed: {string.Join(", ", lab.Links)}";
 
-    // An error in the reference solution is not the student's fault.
-    private static CompiledSubmission CompileReference(CompileJob job, LabSources lab)
-    {
-        try
-        {
-            return SubmissionCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Libraries, "it");
-        }
-        catch (InputException error)
-        {
-            throw new GraderException($"the reference solution of {lab.Lab} can't be used: {error.Message}");
-        }
-    }
+    // An error in the reference solution is not the student's fault, and its code is secret.
+    private static CompiledSubmission CompileReference(CompileJob job, LabSources lab) =>
+        SubmissionCompiler.TryCompile(lab.Assembly, lab.Files, [Api], job.Libraries, out var errors)
+        ?? throw new GraderException($"the reference solution of {lab.Lab} can't be used: {errors!.Describe("it", showsCode: false)}");
 
     private static CompiledSubmission Compile(CompileJob job, LabSources lab, IReadOnlyList<SourceFile> files) =>
         SubmissionCompiler.Compile(lab.Assembly, files, [Api], job.Libraries);

@@ -14,6 +14,7 @@ internal sealed class BanList : AdditionalText
     public const string Rule = "RS0030";
 
     private const string FileName = "BannedSymbols.txt";
+    private const string FileNameForScenarios = "BannedSymbols.Scenarios.txt";
 
     private static readonly CompositeFormat Format = CompositeFormat.Parse(new CSharpSymbolIsBannedAnalyzer().SupportedDiagnostics
         .First(descriptor => descriptor.Id == Rule).MessageFormat.ToString(CultureInfo.InvariantCulture));
@@ -39,18 +40,35 @@ internal sealed class BanList : AdditionalText
     public IReadOnlyCollection<string> Ids => _fixes.Keys;
 
     /// <summary>Reads the list from the grader's folder.</summary>
+    /// <param name="isForScenarios">Whether its advice is for scenarios, and not for servers.</param>
     /// <exception cref="GraderException">The file is missing.</exception>
-    public static BanList Read()
+    public static BanList Read(bool isForScenarios = false)
     {
-        string path = System.IO.Path.Combine(AppContext.BaseDirectory, FileName);
+        string[] names = isForScenarios ? [FileNameForScenarios, FileName] : [FileName];
+        string[] paths = [.. names.Select(name => System.IO.Path.Combine(AppContext.BaseDirectory, name))];
         try
         {
-            return new BanList(path, File.ReadAllText(path));
+            return new BanList(paths[^1], string.Join('\n', paths.SelectMany(File.ReadLines).DistinctBy(line => line.Split(';')[0])));
         }
         catch (IOException error)
         {
             throw new GraderException($"the list of banned symbols can't be read: {error.Message}");
         }
+    }
+
+    /// <summary>Creates the problem for a use of a banned symbol.</summary>
+    /// <param name="location">The place of the use.</param>
+    /// <param name="error">The analyzer's words, with the symbol in quotes.</param>
+    /// <param name="advice">The text in the list: what to use instead, and perhaps more sentences that say why.</param>
+    public static SourceProblem Explain(SourceLocation location, string error, string advice)
+    {
+        string symbol = error[error.IndexOf('\'', StringComparison.Ordinal)..(error.LastIndexOf('\'') + 1)];
+        string[] sentences = advice.Split(". ", 2);
+        return new SourceProblem(location, Rule, $"{symbol} can't be used in a lab")
+        {
+            Help = sentences[0].TrimEnd('.'),
+            Note = sentences is [_, var reason] ? reason : "",
+        };
     }
 
     /// <inheritdoc/>

@@ -23,6 +23,7 @@ internal static class SourceRules
         new LineDirectiveAnalyzer(),
         new MutableStaticAnalyzer(),
         new SuppressionAnalyzer(),
+        new UnusedQueryAnalyzer(),
         new WireTypeAnalyzer(),
     ];
 
@@ -42,7 +43,10 @@ internal static class SourceRules
         return compilation.WithAnalyzers(Analyzers, options).GetAnalyzerDiagnosticsAsync(cancel).GetAwaiter().GetResult()
             .Where(found => found.Id == BanList.Rule || found.Id.StartsWith("LABS", StringComparison.Ordinal))
             .Where(found => !(found.IsSuppressed && Rules.IsWarning(found.Id)))
-            .Select(found => new SourceProblem(SourceLocation.Of(found), found.Id, found.GetMessage()))
+            .Select(found => SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with
+            {
+                Excerpt = SourceExcerpt.Of(found.Location),
+            })
             .Concat(faults.Take(1));
     }
 

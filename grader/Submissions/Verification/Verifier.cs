@@ -1,5 +1,4 @@
 using Labs.Analyzers;
-using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
@@ -28,8 +27,11 @@ internal static class Verifier
         var inAssembly = Task.Run(() => AssemblyRules.Check(submission, bans, allowed), cancel);
         var inSources = SourceRules.Check(submission.Compilation, bans, cancel).ToLookup(found => Rules.IsWarning(found.Rule));
         return new Findings(
-            Merge([.. inSources[false]], inAssembly.GetAwaiter().GetResult()),
+            [.. Merge([.. inSources[false]], inAssembly.GetAwaiter().GetResult()).Select(WithExcerpt)],
             [.. inSources[true].OrderBy(warning => warning.Location).ThenBy(warning => warning.Message, StringComparer.Ordinal)]);
+
+        SourceProblem WithExcerpt(SourceProblem found) =>
+            found with { Excerpt = found.Excerpt ?? SourceExcerpt.Of(submission.Compilation, found.Location) };
     }
 
     // Violations in the sources have better positions. One statement may cause several references with the same replacement.
@@ -45,7 +47,7 @@ internal static class Verifier
                 .DistinctBy(violation => (violation.Location, violation.Fix))
                 .Concat(more)
                 .OrderBy(violation => violation.Location)
-                .DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Message)),
+                .DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Message, violation.Fix)),
         ];
     }
 }
@@ -59,12 +61,11 @@ internal sealed record Findings(IReadOnlyList<SourceProblem> Violations, IReadOn
 internal static class BrokenRules
 {
     private const int ViolationsMax = 50;
-    private const int LineMax = 1000;
 
-    /// <summary>Formats one line for each violation, up to a limit.</summary>
+    /// <summary>Returns the lines that show the violations, up to a limit.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<SourceProblem> violations)
     {
-        var shown = violations.Take(ViolationsMax).Select(violation => PlainText.Line($"{violation}", LineMax));
+        var shown = ProblemText.Lines(violations.Take(ViolationsMax), ProblemText.Error);
         int more = violations.Count - ViolationsMax;
         return more > 0 ? shown.Append($"... and {more} more") : shown;
     }

@@ -45,9 +45,9 @@ public sealed class MyTestsTests
         Assert.That(commands.Select(outcome => outcome.Output), Is.All.Contains("it remembers"));
     }
 
-    [TestCase("await Task.Delay(2000);", "or in a scenario cluster.PassAsync(time)")]
-    [TestCase("await node.Delay(2.Seconds());", "\n  A scenario has no node. To wait, write: await cluster.PassAsync(time);")]
-    [TestCase("Assert.That(await c.Servers[0].ReadAsync() == \"\");", "\n  A scenario checks with Expect.Safety(")]
+    [TestCase("await Task.Delay(2000);", "\n  help: use cluster.PassAsync(time)")]
+    [TestCase("await node.Delay(2.Seconds());", "\n  help: a scenario has no node; to wait, use await cluster.PassAsync(time)")]
+    [TestCase("Assert.That(await c.Servers[0].ReadAsync() == \"\");", "\n  help: a scenario checks with Expect.Safety(")]
     public void The_error_for_a_habit_from_other_tests_says_what_to_write(string statement, string advice)
     {
         _course.WriteMine($"[Scenario(Part = \"A\")] public async Task It_waits(KeeperCluster c) {{ {statement} }}");
@@ -64,7 +64,7 @@ public sealed class MyTestsTests
             public class Pinged { public Pinged(INode node) => node.Handle(OnPing); Ping OnPing(Ping ping) => ping; }
             """);
 
-        Assert.That(_course.Grade().Error, Does.Contain("CS0411").And.Contain("\n  Name the request's type in a lambda: "));
+        Assert.That(_course.Grade().Error, Does.Contain("CS0411").And.Contain("\n  help: name the request's type in a lambda: "));
     }
 
     [TestCase("write \"a\"\nread", 0, "1 of your 1 test passed; no failure in 1 trial")]

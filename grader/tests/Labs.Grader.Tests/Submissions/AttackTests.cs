@@ -43,8 +43,8 @@ public sealed class AttackTests
         var places = found.Select(violation => $"{violation.Location.Path}:{violation.Location.Line}").Distinct();
         Assert.That(places, Is.EqualTo(attack.Places()), Lines(found));
         var rule = found.Where(violation => violation.Rule == attack.Rule);
-        Assert.That(rule.Any(violation => violation.Message.Contains(attack.Words, StringComparison.Ordinal)), Lines(found));
-        Assert.That(found.Where(violation => violation.Fix == violation.Message), Is.Empty, "each violation suggests a fix");
+        Assert.That(rule.Any(violation => $"{violation}".Contains(attack.Words, StringComparison.Ordinal)), Lines(found));
+        Assert.That(found.Where(violation => violation.Help.Length == 0), Is.Empty, "each violation suggests a fix");
     }
 
     [TestCaseSource(nameof(NotCompiled))]

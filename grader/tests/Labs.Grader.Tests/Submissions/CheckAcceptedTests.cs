@@ -88,12 +88,12 @@ public sealed class CheckAcceptedTests
         string file = Path.Combine(Root, "framework", "tests", "Labs.Testing.Tests", "Subjects", "Ordinary.cs.txt");
         var compiled = Checked.Compile([("Ordinary.cs", File.ReadAllText(file))], typeof(Toy.IToy).Assembly.Location);
 
-        var found = Verifier.Verify(compiled, CancellationToken.None).Select(violation => violation.Message.Split(": ")[0]);
+        var found = Verifier.Verify(compiled, CancellationToken.None).Select(violation => violation.Message);
 
         Assert.That(found.Distinct(), Is.EquivalentTo(
         [
             "All servers and all runs would share 'Squares'",
-            "The symbol 'TaskAwaiter<TResult>.GetResult()' is banned in this project",
+            "'TaskAwaiter<TResult>.GetResult()' can't be used in a lab",
         ]));
     }
 

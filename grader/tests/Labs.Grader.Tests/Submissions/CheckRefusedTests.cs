@@ -138,7 +138,7 @@ public sealed class CheckRefusedTests
         Assert.That(found.Select(violation => $"{violation}"), Is.EqualTo(
         [
             "Own.cs:1:12: Internal members of another assembly are off limits (LABS005): use its public ones",
-            "Own.cs:2:12: The symbol 'InternalsVisibleToAttribute' is banned in this project (RS0030): "
+            "Own.cs:2:12: 'InternalsVisibleToAttribute' can't be used in a lab (RS0030): "
                 + "use public members. Grading compiles all your files into one assembly.",
             "Own.cs:6:7: A type in a namespace of .NET can replace a type of .NET (LABS005): use your own namespace",
         ]));
@@ -172,11 +172,12 @@ public sealed class CheckRefusedTests
         string text = $"class NAME\n{{\n{string.Join('\n', bad)}\n}}";
 
         string[] lines = [.. BrokenRules.Lines(Checked.Violations(
-            ("b.cs", text.Replace("NAME", "B", StringComparison.Ordinal)), ("a.cs", text.Replace("NAME", "A", StringComparison.Ordinal))))];
+            ("b.cs", text.Replace("NAME", "B", StringComparison.Ordinal)), ("a.cs", text.Replace("NAME", "A", StringComparison.Ordinal))))
+            .Where(line => line is [not ' ', ..])];
 
         Assert.That(lines, Has.Length.EqualTo(51));
-        Assert.That(lines[0], Does.StartWith("a.cs:3:12: All servers and all runs would share 's_a0'"));
-        Assert.That(lines[30], Does.StartWith("b.cs:3:12: All servers and all runs would share 's_a0'"));
+        Assert.That(lines[0], Does.StartWith("a.cs:3:12: error LABS002: All servers and all runs would share 's_a0'"));
+        Assert.That(lines[30], Does.StartWith("b.cs:3:12: error LABS002: All servers and all runs would share 's_a0'"));
         Assert.That(lines[50], Is.EqualTo("... and 10 more"));
     }
 

@@ -24,9 +24,9 @@ public sealed class FindingsTests
 
         var concurrent = found.Violations.Single(violation => violation.Message.Contains("Concurrent", StringComparison.Ordinal));
         Assert.That(concurrent.Location.Line, Is.EqualTo(3));
-        Assert.That(concurrent.Message, Does.EndWith("in each process. Also in lines 4, 5, and line 1 of B.cs."));
+        Assert.That(concurrent.Also, Is.EqualTo("lines 4, 5, and line 1 of B.cs"));
         Assert.That(found.Violations.Select(violation => violation.Location.Line), Is.EqualTo([3, 6, 7, 8]));
-        Assert.That(found.Violations[1].Message, Does.Contain("A seed such as node.Id repeats"));
+        Assert.That(found.Violations[1].Note, Does.Contain("A seed such as node.Id repeats"));
     }
 
     [Test]
@@ -36,7 +36,7 @@ public sealed class FindingsTests
 
         var found = Check(("A.cs", $"class C {{ void M() {{ {uses} }} }}"));
 
-        Assert.That(found.Violations.Single().Message, Does.EndWith(" Also in lines 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, and 3 more."));
+        Assert.That(found.Violations.Single().Also, Is.EqualTo("lines 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, and 3 more"));
     }
 
     [Test]

@@ -19,7 +19,7 @@ internal sealed record RefusedSnippet(string Rule, string Says, Seen Seen, strin
 
     /// <summary>Whether a violation is the expected one.</summary>
     public bool Is(SourceProblem violation) =>
-        violation.Rule == Rule && violation.Message.Contains(Says, StringComparison.Ordinal) && Lines.Contains(violation.Location.Line);
+        violation.Rule == Rule && $"{violation}".Contains(Says, StringComparison.Ordinal) && Lines.Contains(violation.Location.Line);
 
     /// <summary>Returns the file's text, with the namespace before the first line.</summary>
     public string InNamespace(int number) => "using System.Collections.Concurrent; using System.Diagnostics; using System.Linq.Expressions; "

@@ -46,7 +46,7 @@ public sealed class SourcePathTests
         Assert.That((check.Status, grade.Status), Is.EqualTo((0, 0)));
         Assert.That(
             new[] { check.Output, grade.Output },
-            Is.All.Match($@"(?m)^{KeeperCourse.Server}:\d+:\d+: warning CS8602: .*\n{KeeperCourse.Server}:\d+:\d+: warning CS0168: "));
+            Is.All.Match($@"(?m)^{KeeperCourse.Server}:\d+:\d+: warning CS8602: (.*\n)+{KeeperCourse.Server}:\d+:\d+: warning CS0168: "));
     }
 
     [Test]

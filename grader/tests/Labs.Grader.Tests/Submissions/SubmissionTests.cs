@@ -26,24 +26,21 @@ public sealed class SubmissionTests
         using var submission = EchoSubmission.Of("using Labs.Echo;\n\npublic sealed class Theirs : IEcho\n{\n    int x = \"no\";\n}\n");
         submission.Write("echo/src/Deep/More.cs", "#line 1 \"Elsewhere.cs\"\nclass More { unsafe int* p; }\n");
 
-        Assert.That(submission.Grade(), Is.EqualTo(new LabsProcess.Outcome(2, "", """
-            labs: the submission does not compile:
-            theirs/echo/src/Deep/More.cs:2:26: error CS0227: Unsafe code may only appear if compiling with /unsafe
-            theirs/echo/src/Theirs.cs:3:30: error CS0535: 'Theirs' does not implement interface member 'IEcho.Say(string)'
-            theirs/echo/src/Theirs.cs:5:13: error CS0029: Cannot implicitly convert type 'string' to 'int'
+        var outcome = submission.Grade();
 
-            """)));
+        Assert.That((outcome.Status, outcome.Output), Is.EqualTo((2, "")));
+        Approved.Check(outcome.Error, "Submissions/DoesNotCompile");
     }
 
     [Test]
-    public void Only_the_first_20_compile_errors_are_shown()
+    public void Only_the_first_10_compile_errors_are_shown()
     {
         using var submission = EchoSubmission.Of(string.Concat(Enumerable.Range(0, 25).Select(i => $"class C{i} : Nothing{i};\n")));
 
         string[] lines = submission.Grade().Error.Split('\n');
 
-        Assert.That(lines.Count(line => line.Contains("error CS0246", StringComparison.Ordinal)), Is.EqualTo(20));
-        Assert.That(lines[21], Is.EqualTo("... and 5 more errors"));
+        Assert.That(lines.Count(line => line.Contains("error CS0246", StringComparison.Ordinal)), Is.EqualTo(10));
+        Assert.That(lines[^2], Is.EqualTo("... and 15 more errors"));
     }
 
     [Test]

@@ -1,0 +1,140 @@
+using System.Text.RegularExpressions;
+using Labs.Analyzers;
+using Microsoft.CodeAnalysis;
+using NUnit.Framework;
+
+namespace Labs.Fence.Tests;
+
+/// <summary>Follows the advice of each error and warning, and checks that the result compiles without any.</summary>
+[TestFixture]
+internal sealed partial class SuggestedFixTests
+{
+    private const string Saves = "void Keep(S s) => node.Persister.Save(s);";
+    private const string Reads = "S? Read(string s) => System.Text.Json.JsonSerializer.Deserialize<S>(s);";
+    private const string Includes = "[System.Text.Json.Serialization.JsonInclude]";
+    private const string Derived = "System.Text.Json.Serialization.JsonDerivedType";
+
+    // In the code, «old|new» is the change that the advice asks for.
+    private static readonly Example[] Examples =
+    [
+        Statement("LABS001", "await it in an async method", "«_ =|await» Peer.CallAsync(new Ping(1, \"\"));"),
+        Member("LABS001", "node.Start(() => ...)", "void M() { «_ = |node.Start(() => »Peer.CallAsync(new Ping(1, \"\"))«|)»; }"),
+        Member("LABS002", "make it an instance field", "«static |»int _count; int Next() => ++_count;"),
+        Member("LABS002", "a const", "«static|const» int Limit = 3;"),
+        Member("LABS002", "static readonly with an immutable type", "static «|readonly »TimeSpan Wait = 1.Seconds();"),
+        Statement("LABS003", "change the code as its message says", "\n«#pragma warning disable RS0030|»\nawait «Task|node».Delay(1.Seconds());"),
+        Member("LABS004", "node.Start(...)", "async «void|Task» Loop() => await WorkAsync(); void M() => «Loop()|node.Start(Loop)»;"),
+        Member("LABS005", "use IDisposable", "class Own«| : IDisposable» { «~Own|public void Dispose»() { } }"),
+        Statement("LABS005", "use the type itself", "«dynamic|string» text = \"\"; names.Add(text.Trim());"),
+        Statement("LABS005", "ParseExact(text, \"O\", null)", "string text = \"\"; DateTime.«Parse(text)|ParseExact(text, \"O\", null)»;"),
+        Member("LABS006", "use JsonElement instead of object", $"record S(«object|System.Text.Json.JsonElement» Value); {Reads}"),
+
+        Member("LABS007", "add '{ get; set; }'", $"record S {{ public int N«;| {{ get; set; }}» }} void M(S s) => s.N++; {Saves}"),
+        Member("LABS007", "remove 'readonly', and add '{ get; init; }'", $"record S {{ public «readonly int N;|int N {{ get; init; }}» }} {Saves}"),
+        Member("LABS007", "make its setter public", $"record S {{ public int N {{ get; «private |»set; }} void M() => N++; }} {Saves}"),
+        Member("LABS007", "write '{ get; init; }'", $"record S {{ public List<int> L {{ get; «|init; »}} = []; }} {Saves}"),
+        Member("LABS007", "make it a public property", $"record S {{ «int N;|public int N {{ get; set; }}» void M() => N++; }} {Saves}"),
+        Member("LABS007", "make it public", $"record S {{ «internal|public» int N {{ get; set; }} }} {Saves}"),
+        Member("LABS007", "Declare it as 'sealed record'", $"«class|sealed record» S {{ public int N {{ get; set; }} }} {Saves}"),
+        // The fields of a class are reported together with the class, and not only in the next build.
+        Member("LABS007", "add '{ get; set; }'", $"«class|sealed record» S {{ public int N«;| {{ get; set; }}» }} void M(S s) => s.N++; {Saves}"),
+        Member("LABS007", "declare it as 'sealed record'", $"«class|sealed record» E {{ public int N {{ get; set; }} }} record S(E[] Log); {Saves}"),
+        Member("LABS007", "declare it as 'record struct'", $"«|record »struct E {{ public int N {{ get; set; }} }} record S(E Last); {Saves}"),
+        Member("LABS007", "Make it a member of a 'sealed record'", "sealed record S(int N); void M() => node.Persister.Save(«names|new S(1)»);"),
+        Member("LABS007", "make one public", $"record S {{ «private|public» S() {{ }} }} {Saves}"),
+        Member("LABS007", "make the others static methods", $"record S(int N) {{ public «S(bool b) : this(1) {{ }}|static S Of(bool b) => new(1);» }} {Saves}"),
+        Member("LABS007", "send a List<int>", $"record S(«HashSet|List»<int> Seen); {Saves}"),
+        Member("LABS007", "send a Dictionary<string, int>", $"record S(«SortedList|Dictionary»<string, int> Seen); {Saves}"),
+        Member("LABS007", "send a TimeSpan or a long", $"record S(«DateTime|TimeSpan» At); {Saves}"),
+        Member("LABS007", "send an array of arrays", $"record S(int«[,]|[][]» Cells); {Saves}"),
+        Member("LABS007", "send a record with named members", $"record E(int Term, int Index); record S(«(int, int)|E» Last); {Saves}"),
+        Member("LABS007", "send its message as a string", $"record S(«Exception|string» Error); {Saves}"),
+        Member("LABS007", "only strings, integers and enums can be keys", $"record S(Dictionary<«Pong|int», int> Seen); {Saves}"),
+        Member(
+            "LABS007",
+            "such as 'AnyOp(Get? Get)'",
+            $"abstract record Op; record Get : Op; «|sealed record AnyOp(Get? Get);» record S(«Op|AnyOp» Next); {Saves}"),
+        Member("LABS007", "declare it as 'sealed record'", "«record struct|sealed record» Ask(int N) : IRequest<Pong>;"),
+
+        Member("LABS008", "add '{ get; set; }'", $"class S {{ public int N«;| {{ get; set; }}» void M() => N++; }} {Reads}"),
+        Member("LABS008", "remove 'readonly'", $"class S {{ public «readonly int N;|int N {{ get; init; }}» }} {Reads}"),
+        Member("LABS008", "make its setter public", $"class S {{ public int N {{ get; «private |»set; }} void M() => N++; }} {Reads}"),
+        Member("LABS008", "write '{ get; init; }'", $"class S {{ public List<int> L {{ get; «|init; »}} = []; }} {Reads}"),
+        Member("LABS008", "mark it [JsonInclude]", $"class S {{ «|{Includes} »internal int N; }} {Reads}"),
+        Member("LABS008", "use a List instead", $"record S(«Stack|List»<int> All); {Reads}"),
+        Member("LABS008", "use a record with named members", $"record S(«(int, int)|Pong» Last); {Reads}"),
+        Member("LABS008", "JsonDerivedType(typeof(Get), \"Get\")", $"«|[{Derived}(typeof(Get), \"Get\")] »record S; record Get : S; {Reads}"),
+
+        Statement("LABS009", "await Task.WhenAll(...)", "«|await Task.WhenAll(»node.Others.Select(p => p.CallAsync(new Ping(1, \"\")))«|)»;"),
+        Statement("LABS009", "await Task.WhenAll(...)", "var calls = from p in node.Others select WorkAsync(); «|await Task.WhenAll(calls);»"),
+        Member("LABS009", "await Task.WhenAll(...)", "IEnumerable<Task> All() { yield return task; } async Task M() => «All()|await Task.WhenAll(All())»;"),
+        Member(
+            "LABS009",
+            "foreach with node.Start(() => ...)",
+            "void M() { «_ = node.Others.Select(p =>|foreach (var p in node.Others) node.Start(() =>» p.CallAsync(new Ping(1, \"\"))); }"),
+        Statement("LABS009", "use its result", "«|names.AddRange(»names.Where(name => name != \"\").Order()«|)»;"),
+
+        Statement("RS0030", "use node.Delay(time)", "await «Task|node».Delay(1.Seconds());"),
+        Statement("RS0030", "use await node.Delay(time)", "«Thread.Sleep|await node.Delay»(1.Seconds());"),
+        Statement("RS0030", "use node.Start(activity).", "«await Task.Run|node.Start»(WorkAsync);"),
+        Statement("RS0030", "use node.Start(activity):", "«ThreadPool.QueueUserWorkItem(_ => { })|node.Start(WorkAsync)»;"),
+        Statement("RS0030", "use node.Every(period, action)", "«new Timer(_ => { }, null, 0, 5)|node.Every(1.Seconds(), () => { })»;"),
+        Statement("RS0030", "use task.WaitAsync(time, node.Clock)", "await task.WaitAsync(1.Seconds()«|, node.Clock»);"),
+        Statement(
+            "RS0030",
+            "use node.Start with node.Delay, then call Cancel()",
+            "«source.CancelAfter(1.Seconds())|node.Start(async () => { await node.Delay(1.Seconds()); source.Cancel(); })»;"),
+        Statement("RS0030", "use node.Clock.GetUtcNow()", "var now = «DateTime.Now|node.Clock.GetUtcNow()»;"),
+        Statement("RS0030", "use node.Clock.GetTimestamp()", "long begin = «System.Diagnostics.Stopwatch|node.Clock».GetTimestamp();"),
+        Statement("RS0030", "use node.Clock.", "var clock = «TimeProvider.System|node.Clock»;"),
+        Statement("RS0030", "use node.Random.", "int wait = «Random.Shared|node.Random».Next(5);"),
+        Statement("RS0030", "use node.Random,", "int wait = «new Random(node.Id)|node.Random».Next(5);"),
+        Statement("RS0030", "use node.Random.NextInt64()", "var id = «Guid.NewGuid()|node.Random.NextInt64()»;"),
+        Statement("RS0030", "write log lines with node.Log", "«System.Diagnostics.Debug.WriteLine|node.Log»(\"here\");"),
+        Statement("RS0030", "use await.", "int n = «number.Result|await number»;"),
+        Statement("RS0030", "use AsyncLock", "var gate = new «SemaphoreSlim(1)|AsyncLock()»;"),
+        Statement("RS0030", "use Cancel()", "«await source.CancelAsync|source.Cancel»();"),
+        Statement("RS0030", "use await await task", "await «Task.WhenAny(task).Unwrap()|await Task.WhenAny(task)»;"),
+        Statement(
+            "RS0030",
+            "use while (await reader.WaitToReadAsync())",
+            "«await foreach (int n in channel.Reader.ReadAllAsync())|while (await channel.Reader.WaitToReadAsync())» { }"),
+    ];
+
+    private static readonly Lazy<ILookup<string, Diagnostic>> Before = new(() => Compile("${old}"));
+    private static readonly Lazy<ILookup<string, Diagnostic>> After = new(() => Compile("${new}"));
+
+    private static IEnumerable<TestCaseData> Cases =>
+        Examples.Select((example, index) => new TestCaseData(index).SetArgDisplayNames($"{index}: {example.Rule} {example.Advice}"));
+
+    [TestCaseSource(nameof(Cases))]
+    public void Code_that_follows_the_advice_compiles_without_a_warning(int index)
+    {
+        var (rule, advice, _) = Examples[index];
+        var before = Before.Value[$"{index}.cs"].ToList();
+
+        Assert.That(before.Where(found => found.Id.StartsWith("CS", StringComparison.Ordinal)), Is.Empty, "The example itself has an error.");
+        Assert.That(before.Where(found => found.Id == rule).Select(found => found.GetMessage(null)), Has.Some.Contains(advice));
+        Assert.That(After.Value[$"{index}.cs"], Is.Empty);
+    }
+
+    [Test]
+    public void Each_rule_has_an_example()
+    {
+        var rules = typeof(Rules).GetFields().Select(field => field.GetValue(null)).OfType<DiagnosticDescriptor>();
+
+        Assert.That(rules.Select(rule => rule.Id), Is.SubsetOf(Examples.Select(example => example.Rule)));
+    }
+
+    private static ILookup<string, Diagnostic> Compile(string side) => StudentCompiler.Findings(Examples.Select((example, index) =>
+        ($"{index}.cs", new Snippet(example.Rule, Change().Replace(example.Code, side)).InFile(index))));
+
+    private static Example Statement(string rule, string advice, string code) => new(rule, advice, code);
+
+    private static Example Member(string rule, string advice, string code) => new(rule, advice, $"//members\n{code}");
+
+    [GeneratedRegex(@"«(?<old>[^|]*)\|(?<new>[^»]*)»", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Change();
+
+    private sealed record Example(string Rule, string Advice, string Code);
+}

@@ -1,0 +1,77 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>Adds to a compile error what to do about it.</summary>
+/// <param name="compilation">The sources.</param>
+/// <param name="isScenario">Whether they are a student's own tests.</param>
+internal sealed class CompileHints(Compilation compilation, bool isScenario)
+{
+    /// <summary>Whether an error is about statements outside any class, as in a <c>Program.cs</c>.</summary>
+    public static bool IsOutsideClasses(Diagnostic error) => error.Id is "CS8802" or "CS8803" or "CS8805";
+
+    /// <summary>Returns the code that an error is about; null if it is about no file.</summary>
+    public static SyntaxNode? NodeOf(Diagnostic error) =>
+        error.Location.SourceTree?.GetRoot().FindNode(error.Location.SourceSpan, getInnermostNodeForTie: true);
+
+    /// <summary>Returns an error with its help.</summary>
+    public SourceProblem Explain(Diagnostic error)
+    {
+        var problem = CompileErrors.ProblemOf(error) with { Help = $"the C# reference explains this error: {error.Descriptor.HelpLinkUri}" };
+        if (NodeOf(error) is not { } node) return problem;
+        if (IsOutsideClasses(error)) return OutsideClasses(problem, node);
+        var model = compilation.GetSemanticModel(node.SyntaxTree);
+        if (DoubleDefinition.Is(error)) return DoubleDefinition.Explain(problem, error, node, model);
+        if (UnknownName.Is(error)) problem = UnknownName.Explain(problem, node, model);
+        return (ForCourse(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text) ?? ForLanguage(error.Id)) is { } help
+            ? problem with { Help = help }
+            : problem;
+    }
+
+    private static SourceProblem OutsideClasses(SourceProblem problem, SyntaxNode node) =>
+        node.SyntaxTree.GetRoot().ChildNodes().FirstOrDefault(one => one is not UsingDirectiveSyntax) is GlobalStatementSyntax
+            ? problem with
+            {
+                Message = "a lab has no main program, so statements can't stand outside a class",
+                Note = "The tests create your classes and call them.",
+                Help = "delete these statements, or their file; to run your code, use 'lab watch' or 'dotnet test'",
+            }
+            : problem with
+            {
+                Message = "this code is outside any class",
+                Help = "move it into a class, or look for a '}' above it that ends the class too early",
+            };
+
+    private string? ForCourse(string id, string? name) => (id, name) switch
+    {
+        ("CS0103", "Assert") when isScenario => "a scenario checks with Expect.Safety(condition, \"what is wrong\"), not with Assert",
+        ("CS0103", "node" or "_node") when isScenario => "a scenario has no node; to wait, use await cluster.PassAsync(time)",
+        ("CS0411", "Handle") => "name the request's type in a lambda: node.Handle((PutRequest request) => OnPut(request))",
+        _ => null,
+    };
+
+    // The errors that beginners meet most often.
+    private static string? ForLanguage(string id) => id switch
+    {
+        "CS8300" => "keep the lines that you want, and delete those that begin with <<<<<<<, ======= or >>>>>>>",
+        "CS1002" or "CS1003" or "CS1026" => "add it here; if it doesn't belong here, look for a mistake just before this place",
+        "CS1513" or "CS1514" or "CS1022" or "CS1519" or "CS0116" or "CS0106" => "check that each '{' above this place has exactly one '}'",
+        "CS1001" or "CS1525" or "CS1031" => "look for a mistake here, or just before this place",
+        "CS0535" or "CS0738" or "CS0737" or "CS0736" => "write this member as a public one, with the same types as in the interface",
+        "CS4032" or "CS4033" or "CS4034" => "add 'async' to the method or lambda; a method must then return a Task",
+        "CS0161" => "end each path through the method with 'return' or 'throw'",
+        "CS0165" => "give the variable a value where it is declared",
+        "CS0029" or "CS0266" or "CS1503" or "CS0019" => "change one of the two types, or convert the value; to get the result of a Task, await it",
+        "CS7036" or "CS1501" or "CS1729" => "give one argument for each parameter of the declaration",
+        "CS8852" => "make a changed copy with 'with { ... }', or declare the property with '{ get; set; }'",
+        "CS0191" or "CS0200" => "assign it only in the constructor, or make it writable",
+        "CS0122" => "make it public or internal, or use another member",
+        "CS0050" or "CS0051" or "CS0052" or "CS0053" or "CS0060" => "make both types public, or both internal",
+        "CS0120" => "call it on an object, or remove 'static' from the method that uses it",
+        "CS0128" or "CS0136" => "give one of the variables another name",
+        "CS0227" or "CS0214" => "use plain C# or spans; a lab can't have unsafe code",
+        "CS1996" => "use an AsyncLock, or no lock at all: nothing else runs between two awaits",
+        _ => null,
+    };
+}

@@ -1,0 +1,115 @@
+using Labs.Testing;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>Explains a name that the compiler doesn't know: a typo, a missing <c>using</c>, or something of a NuGet package.</summary>
+internal static class UnknownName
+{
+    private const int NameMax = 100;
+    private const string NoPackages = "NuGet packages can't be used, because a grade ignores the project file.";
+
+    // The names that students bring along from other projects, and what a lab has instead.
+    private static readonly (string[] Names, string Help)[] Replacements =
+    [
+        (["Logging", "ILogger", "ILoggerFactory", "LoggerFactory", "Serilog", "NLog", "log4net"], "write log lines with node.Log(text)"),
+        (["Newtonsoft", "JsonConvert", "MessagePack", "MemoryPack", "ProtoBuf", "Protobuf"],
+            "send and save records as they are; if you need text or bytes, use System.Text.Json"),
+        (["Nito", "AsyncEx"], "use AsyncLock of Labs.Framework, or a TaskCompletionSource"),
+        (["Grpc"], "use node.Handle and peer.CallAsync"),
+        (["Polly"], "retry in a loop, with await node.Delay(time)"),
+        (["Xunit", "NUnit", "TestTools", "Moq", "FluentAssertions"], "write your tests as scenarios in the lab's folder my-tests"),
+    ];
+
+    /// <summary>Whether an error says that a name is unknown.</summary>
+    public static bool Is(Diagnostic error) => error.Id is "CS0103" or "CS0117" or "CS0234" or "CS0246" or "CS0400" or "CS1061";
+
+    /// <summary>Whether an error says that a <c>using</c> directive names an unknown namespace.</summary>
+    public static bool IsInUsing(Diagnostic error) =>
+        Is(error) && CompileHints.NodeOf(error)?.FirstAncestorOrSelf<UsingDirectiveSyntax>() is not null;
+
+    /// <summary>Says in plain words what is unknown, and what may have been meant.</summary>
+    public static SourceProblem Explain(SourceProblem problem, SyntaxNode node, SemanticModel model)
+    {
+        if (LastNameIn(node) is not { Identifier.ValueText: { Length: <= NameMax } name } written) return problem;
+        var owner = OwnerOf(written, model);
+        bool isInUsing = node.FirstAncestorOrSelf<UsingDirectiveSyntax>() is not null;
+        problem = problem with
+        {
+            Message = owner switch
+            {
+                ITypeSymbol type => $"'{type.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat)}' has no member '{name}'",
+                INamespaceSymbol { IsGlobalNamespace: false } => $"the name '{owner.ToDisplayString()}.{name}' is unknown",
+                _ => $"the name '{name}' is unknown",
+            },
+        };
+        if (!isInUsing && owner is not INamespaceSymbol && NamespaceOf(name, owner is not null, model.Compilation) is { } space)
+            return problem with { Help = $"add 'using {space};' at the top of the file" };
+        string[] words = WholeName(written).ToString().Split(['.', ':', '<', ' ']);
+        if (owner is not ITypeSymbol && Array.Find(Replacements, one => one.Names.Intersect(words).Any()).Help is { } instead)
+            return problem with { Note = NoPackages, Help = instead };
+        var known = model.LookupSymbols(written.SpanStart, owner, includeReducedExtensionMethods: owner is ITypeSymbol)
+            .Where(symbol => !isInUsing || symbol is INamespaceOrTypeSymbol).Select(symbol => symbol.Name)
+            .Where(other => other != name && Math.Abs(other.Length - name.Length) <= "Async".Length).Order(StringComparer.Ordinal);
+        if (Spelling.Nearest(name, known) is { } nearest) return problem with { Help = $"did you mean '{nearest}'?" };
+        return WithGeneralHelp(problem, owner, isInUsing, words[0]);
+    }
+
+    private static SourceProblem WithGeneralHelp(SourceProblem problem, ISymbol? owner, bool isInUsing, string firstWord)
+    {
+        if (owner is ITypeSymbol) return problem with { Help = "check the spelling, or declare it in that type" };
+        if (firstWord == "Labs")
+            return problem with { Help = "use only Labs.Framework, the lab's contract in api, and the namespaces of your own files" };
+        if (isInUsing || owner is not null)
+            return problem with { Note = NoPackages, Help = "remove it, and use only .NET itself and Labs.Framework" };
+        return problem with { Help = "check the spelling, or declare it; types of NuGet packages can't be used" };
+    }
+
+    private static SimpleNameSyntax? LastNameIn(SyntaxNode node) => node switch
+    {
+        MemberAccessExpressionSyntax access => access.Name,
+        MemberBindingExpressionSyntax binding => binding.Name,
+        QualifiedNameSyntax qualified => qualified.Right,
+        _ => node as SimpleNameSyntax,
+    };
+
+    private static SyntaxNode WholeName(SyntaxNode name) =>
+        name.AncestorsAndSelf().TakeWhile(node => node is NameSyntax or MemberAccessExpressionSyntax).Last();
+
+    // Returns the namespace or the type in which a name was looked for; null for a name that stands alone.
+    private static INamespaceOrTypeSymbol? OwnerOf(SimpleNameSyntax name, SemanticModel model)
+    {
+        var left = name.Parent switch
+        {
+            MemberAccessExpressionSyntax access when access.Name == name => access.Expression,
+            QualifiedNameSyntax qualified when qualified.Right == name => qualified.Left,
+            MemberBindingExpressionSyntax => name.FirstAncestorOrSelf<ConditionalAccessExpressionSyntax>()?.Expression,
+            AssignmentExpressionSyntax { Parent: InitializerExpressionSyntax initializer } assignment when assignment.Left == name =>
+                initializer.Parent as ExpressionSyntax,
+            _ => null,
+        };
+        return left is null ? null : model.GetSymbolInfo(left).Symbol as INamespaceOrTypeSymbol ?? model.GetTypeInfo(left).Type;
+    }
+
+    // Finds the namespace of a type or an extension method that may be used: the student's own, the course's, or one of .NET.
+    private static string? NamespaceOf(string name, bool isExtension, Compilation compilation)
+    {
+        var bans = BanList.Read();
+        return Within(compilation.GlobalNamespace)
+            .Where(space => isExtension ? space.GetTypeMembers().Any(HasExtension) : space.GetTypeMembers(name).Any(IsUsable))
+            .Select(space => space.ToDisplayString())
+            .OrderBy(space => (space.StartsWith("System", StringComparison.Ordinal), space.Length)).ThenBy(space => space, StringComparer.Ordinal)
+            .FirstOrDefault();
+
+        IEnumerable<INamespaceSymbol> Within(INamespaceSymbol space) => space.GetNamespaceMembers()
+            .Where(inner => !bans.Ids.Contains($"N:{inner.ToDisplayString()}")).SelectMany(inner => Within(inner).Prepend(inner));
+
+        bool IsUsable(INamedTypeSymbol type) => compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
+
+        // The extension methods of .NET have common names, and are mostly for other types.
+        bool HasExtension(INamedTypeSymbol type) => type.IsStatic && IsUsable(type)
+            && (type.ContainingNamespace.Name == "Immutable" || !type.ToDisplayString().StartsWith("System.", StringComparison.Ordinal))
+            && type.GetMembers(name).Any(member => member is IMethodSymbol { IsExtensionMethod: true });
+    }
+}

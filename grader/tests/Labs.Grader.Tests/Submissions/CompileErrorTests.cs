@@ -1,0 +1,81 @@
+using System.Text;
+using Labs.Grader.Submissions;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks what a student reads if the code doesn't compile: the cause first, with its line and its fix.</summary>
+public sealed class CompileErrorTests
+{
+    private const string Server = """
+        using Labs.Framework;
+
+        namespace Mine;
+
+        public sealed record Ping(int Term) : IRequest<Ping>;
+
+        public sealed class Server(INode node)
+        {
+            private int _term;
+
+            public Task Send() => node.Others[0].CallAsync(new Ping(++_term));
+        }
+        """;
+
+    private const string Part = "partial class Log\n{\n    int _last;\n    int Next() => ++_last;\n}";
+
+    private static readonly (string Name, (string Path, string Text)[] Files)[] Mistakes =
+    [
+        ("a copy of a file", [("Server - Copy.cs", Server), ("Server.cs", Server)]),
+        ("a copy of a partial class", [("Log.cs", Part), ("old/Log.cs", Part)]),
+        ("a method that is written twice", [("A.cs", "class A\n{\n    int M() => 1;\n    int M() => 2;\n    int N() => M();\n}")]),
+        ("a package for logs", [
+            ("A.cs", "class A { ILogger? _log; int N = \"one\"; }"),
+            ("Z.cs", "global using Microsoft.Extensions.Logging;")]),
+        ("another package", [("A.cs", "using MoreLinq;\n\nclass A { object M(int[] all) => all.Batch(2); }")]),
+        ("a package without a using", [("A.cs", "class A { string M() => Newtonsoft.Json.JsonConvert.SerializeObject(1); }")]),
+        ("a main program", [("A.cs", "class A { int N = \"one\"; }"), ("Program.cs", "Console.WriteLine(new A());")]),
+        ("a brace that is missing", [("A.cs", "class A\n{\n    void M()\n    {\n        N();\n\n    public void N() { }\n}")]),
+        ("a semicolon that is missing", [("A.cs", "class A\n{\n\tint M()\n\t{\n\t\treturn Other\n\t}\n}")]),
+        ("a merge conflict", [("A.cs", "class A\n{\n<<<<<<< HEAD\n    int M() {\n=======\n    int N() {\n>>>>>>> main\n    }\n}")]),
+        ("usings that are missing", [("A.cs", """
+            class A(INode node)
+            {
+                ImmutableArray<int> _log;
+                TimeSpan Wait => 5.Seconds();
+                INode Node => node;
+            }
+            """)]),
+        ("typos", [("A.cs", """
+            using Labs.Framework;
+
+            class A(INode node)
+            {
+                int _votedFor;
+                int M() => _votedfor;
+                Task N(IRequest<A> request) => node.Others[0].Call(request);
+            }
+            """)]),
+        ("a long line", [("A.cs", $"class A {{ /* {new string('a', 200)} */ int N = \"\u001b[2J\"; /* {new string('z', 200)} */ }}")]),
+    ];
+
+    [Test]
+    public void Each_mistake_is_explained_as_approved()
+    {
+        var text = new StringBuilder();
+        foreach (var (name, files) in Mistakes)
+        {
+            var error = Assert.Throws<InputException>(() => Checked.Compile(files.Select(file => ($"lab/src/{file.Path}", file.Text))));
+            text.Append($"===== {name}\n{error.Message}\n\n");
+        }
+
+        Approved.Check(text.ToString(), "Submissions/CompileErrors");
+    }
+
+    [Test]
+    public void The_errors_of_a_secret_solution_show_no_code()
+    {
+        SubmissionCompiler.TryCompile("Labs.Secret", [new SourceFile("A.cs", "class A { int Secret = \"\"; }"u8.ToArray())], [], [], out var errors);
+
+        Assert.That(errors!.Describe("it", showsCode: false), Does.Contain("A.cs:1:24: error CS0029").And.Not.Contain("Secret"));
+    }
+}

@@ -1,0 +1,20 @@
+namespace Labs.Grader.Tests;
+
+/// <summary>Compares a text with its approved version, which <c>LABS_APPROVE=1</c> replaces, except with <c>CI=true</c>.</summary>
+internal static class Approved
+{
+    /// <summary>Compares a text with the file <c>NAME.approved.txt</c>.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="name">The file's name without its ending, with its folder among these tests.</param>
+    public static void Check(string text, string name)
+    {
+        string path = Path.Combine(LabsProcess.Root, "Labs.Grader.Tests", name + ".approved.txt");
+        if (Environment.GetEnvironmentVariable("LABS_APPROVE") == "1" && Environment.GetEnvironmentVariable("CI") != "true")
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, text);
+        }
+
+        Assert.That(text, Is.EqualTo(File.ReadAllText(path)), "LABS_APPROVE=1 approves the new text.");
+    }
+}
