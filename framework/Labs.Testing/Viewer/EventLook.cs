@@ -8,7 +8,9 @@ namespace Labs.Testing;
 /// <param name="Code">The title above its line of code.</param>
 /// <param name="Arrow">The arrow before the other node; empty if that is not shown.</param>
 /// <param name="HasLabel">Whether its row begins with the name of the kind.</param>
-internal sealed record EventLook(string Mark = "dot", string Code = "Done by", string Arrow = "", bool HasLabel = true)
+/// <param name="IsSetting">Whether it only sets up the network, so that several such events in a row are folded.</param>
+internal sealed record EventLook(
+    string Mark = "dot", string Code = "Done by", string Arrow = "", bool HasLabel = true, bool IsSetting = false)
 {
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
     public static EventLook Of(EventKind kind) => kind switch
@@ -23,9 +25,10 @@ internal sealed record EventLook(string Mark = "dot", string Code = "Done by", s
         EventKind.Start => new("ring"),
         EventKind.State => new("disc"),
         EventKind.Waits => new(Code: "Waits in"),
+        EventKind.Latency => new(IsSetting: true),
         EventKind.Note or EventKind.Story or EventKind.Deviates or EventKind.Explanation or EventKind.Failure => new(HasLabel: false),
         EventKind.Lost or EventKind.Call or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Pause or EventKind.Resume
-            or EventKind.Cut or EventKind.Join or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift
+            or EventKind.Cut or EventKind.Join or EventKind.Partition or EventKind.Heal or EventKind.Drift
             or EventKind.Clock or EventKind.Invoke or EventKind.Return or EventKind.Order or EventKind.Called or EventKind.Returned
             or EventKind.Expects or EventKind.Pending or EventKind.Other => new(),
     };

@@ -108,6 +108,7 @@ internal sealed class RunData(RunPage page)
             ["code"] = look.Code,
             ["arrow"] = look.Arrow,
             ["hasLabel"] = look.HasLabel,
+            ["isSetting"] = look.IsSetting,
         };
     }
 

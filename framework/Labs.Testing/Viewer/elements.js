@@ -85,7 +85,7 @@ function element(name, attributes = {}, ...children) {
 }
 
 /**
- * Describes an event: its kind, the other node, the changes of state, and the text.
+ * Describes an event: its kind, the other node, the text, and the changes of state.
  * @param {ShownRun} run
  * @param {number} i
  */
@@ -94,10 +94,11 @@ function describe(run, i) {
   /** @type {(Node | string)[]} */
   const parts = [element('span', { class: 'kind' }, hasLabel ? `${run.kindOf(i)} ` : '')];
   if (arrow && run.peerOf(i)) parts.push(element('span', { class: 'peer' }, `${arrow} ${run.peerOf(i)}`), ' ');
-  // Changes come before the text, because they are short, and a long text is cut.
-  for (const value of run.changes.get(i) ?? []) parts.push(element('span', { class: 'change' }, changeText(value)), ' ');
   if (run.fateOf(i)) parts.push(element('span', { class: 'fate' }, `✕ ${run.fateOf(i)} `));
-  return [...parts, element('span', { class: 'text' }, run.textOf(i))];
+  parts.push(element('span', { class: 'text' }, run.textOf(i)));
+  // Changes come last, so that they never cut a message. The columns and the details show them, too.
+  for (const value of run.changes.get(i) ?? []) parts.push(' ', element('span', { class: 'change' }, changeText(value)));
+  return parts;
 }
 
 /** @param {StateValue} value */

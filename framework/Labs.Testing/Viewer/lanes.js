@@ -142,7 +142,7 @@ class Lanes {
     this.canvas = canvas;
     this.run = run;
     // The text of the events needs most of the window.
-    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6, 22 * run.nodes.length));
+    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6.8, 22 * run.nodes.length));
     this.lane = Math.max(7, Math.min(58, width / Math.max(1, run.nodes.length)));
     this.width = run.nodes.length * this.lane;
     this.column = new Map(run.nodes.map((node, i) => [node, (i + 0.5) * this.lane]));

@@ -34,7 +34,7 @@ class List {
     return !hidden.node.has(run.node[i]) && !hidden.kind.has(run.kind[i]) && !(run.peer[i] && hidden.type.has(run.type[i]));
   }
 
-  // Folds consecutive events that only repeat others into one row, which is a negative number in this.rows.
+  // Folds consecutive events that only repeat others, or only set up the network, into one row, which is a negative number in this.rows.
   build() {
     const { run } = this;
     this.rows = [];
@@ -43,12 +43,13 @@ class List {
     let fold = null;
     for (let i = 0; i < run.count; i++) {
       if (!this.isVisible(i)) continue;
-      const isFolded = run.repeated[i] && !this.path[i] && !this.opened.has(i) && !this.only;
-      if (isFolded && fold) {
+      const { isSetting } = run.lookOf(i);
+      const isFolded = (run.repeated[i] || isSetting) && !this.path[i] && !this.opened.has(i) && !this.only;
+      if (isFolded && fold && fold.isSetting === isSetting) {
         fold.events.push(i);
         fold.last = i;
       } else if (isFolded) {
-        fold = { events: [i], first: i, last: i };
+        fold = { events: [i], first: i, last: i, isSetting };
         this.folds.push(fold);
         this.rows.push(-this.folds.length);
       } else {
@@ -57,6 +58,7 @@ class List {
       }
       this.rowOf[i] = this.rows.length - 1;
     }
+    for (const { isSetting, first, last } of this.folds) if (isSetting && first === last) this.rows[this.rowOf[first]] = first;
   }
 
   open(i) {
@@ -106,6 +108,7 @@ class List {
     }
     const kind = run.kindOf(event);
     shown.classList.add(kind === 'story' ? 'story-row' : kind.replace(/\W/g, ''));
+    if (run.changes.has(event)) shown.classList.add('changes');
     if (this.path[event]) shown.classList.add('path');
     if (event === run.violation && run.hasFailed) shown.classList.add('failure');
     const node = run.nodeOf(event);
@@ -117,7 +120,9 @@ class List {
   // Moves the fields that matter to the front of each row that is cut off.
   showChanges(rows) {
     const { run } = this;
-    const cut = rows.filter(row => row.lastChild.scrollWidth > row.lastChild.clientWidth);
+    const full = rows.filter(row => row.lastChild.scrollWidth > row.lastChild.clientWidth);
+    const cut = full.filter(row => row.querySelector('.text')?.getBoundingClientRect().right > row.lastChild.getBoundingClientRect().right);
+    for (const row of full) row.title = row.lastChild.textContent;
     for (const row of cut) {
       const event = this.rows[row.dataset.row];
       if (event < 0 || !(run.peer[event] || run.lookOf(event).mark === 'square')) continue;
@@ -128,6 +133,8 @@ class List {
 
   foldText(fold) {
     const { run } = this;
+    if (fold.isSetting)
+      return `+ ${fold.events.length} changes of ${run.kindOf(fold.first)}, such as ${run.nodeOf(fold.first)}: ${run.textOf(fold.first)}`;
     // A fold can have thousands of events, but only a few of them differ.
     const events = [...new Map(fold.events.map(i => [`${run.type[i]} ${run.node[i]} ${run.peer[i]}`, i])).values()];
     const links = new Set(events.map(i => `${run.typeOf(i)} ${[run.nodeOf(i), run.peerOf(i)].sort().join(' – ')}`));

@@ -39,6 +39,20 @@ public sealed partial class RunPageTests
     }
 
     [Test]
+    public async Task On_a_small_screen_latencies_are_folded_and_no_change_of_state_cuts_a_message()
+    {
+        await _page.SetViewportSizeAsync(1366, 768);
+        await Open(new SampleRun(1) { IsCrowded = true, Text = "news" });
+        await _page.Locator(".list").EvaluateAsync("list => list.scrollTop = 0");
+
+        await Expect(_page.Locator(".row.fold").First).ToContainTextAsync("+ 4 changes of latency");
+        int[] room = await _page.Locator(".row.receive.changes .text").EvaluateAllAsync<int[]>(
+            "texts => texts.map(text => Math.floor(text.parentNode.getBoundingClientRect().right - text.getBoundingClientRect().right))");
+        await _page.SetViewportSizeAsync(1440, 900);
+        Assert.That(room, Is.Not.Empty.And.All.Positive);
+    }
+
+    [Test]
     public async Task The_page_opens_at_a_wrong_answer_that_was_found_later()
     {
         await Open(new SampleRun(20) { HasWrongAnswer = true });

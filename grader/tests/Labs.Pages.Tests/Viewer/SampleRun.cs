@@ -31,6 +31,9 @@ internal sealed class SampleRun(int rumors)
     /// <summary>Whether server 2 crashes early.</summary>
     public bool HasCrash { get; init; }
 
+    /// <summary>Whether the run begins with new latencies on all links, and each rumor changes a long value of the state.</summary>
+    public bool IsCrowded { get; init; }
+
     /// <summary>The failure's reason.</summary>
     public string Reason => $"server 1 has heard {rumors} rumors: {Text}";
 
@@ -38,11 +41,12 @@ internal sealed class SampleRun(int rumors)
     public TrialResult Run()
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = true, Explains = true, Schedule = Schedule.Everything });
-        world.AddGroup("server", 3, Start);
+        world.AddGroup("server", IsCrowded ? 5 : 3, Start);
         world.ShowState(node =>
         [
             new("role", node.Id == 0 ? "leader" : "follower", node.Id == 0 ? StateRole.Leads : StateRole.Follows),
             new("term", $"{1 + (_heard[node] / 100)}", StateRole.Epoch),
+            .. IsCrowded ? [new("rumors", $"{_heard[node]} rumors were heard since the start")] : Array.Empty<StateValue>(),
         ]);
         if (HasException)
             world.AddExplanation(node => Expect.Safety(_heard[node] < rumors / 2, "a server has heard half of the rumors"));
@@ -73,6 +77,9 @@ internal sealed class SampleRun(int rumors)
                     node.Crash();
                 world.AddGroup("server2", 3, Start);
             }
+
+            foreach (var target in IsCrowded ? world.Nodes.Skip(1) : [])
+                world.Network.SetLatency(world.Nodes[0], target, 1.Milliseconds(), 2.Milliseconds());
 
             if (HasCrash)
             {
