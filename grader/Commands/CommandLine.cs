@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
@@ -66,9 +67,13 @@ internal static class CommandLine
         var root = new RootCommand("Grades labs in distributed systems.");
         var audiences = Audience.All(context);
         foreach (var command in Audience.CommandsOf(audiences)) root.Add(command);
-        root.Options.OfType<HelpOption>().Single().Action = new Overview(audiences);
+        root.Options.OfType<HelpOption>().Single().Action = new Overview(audiences, () => IsInHandout(context));
         return root;
     }
+
+    // The instructors' repository has Instructor.props, also if it uses the packages.
+    private static bool IsInHandout(CommandContext context) => LabCatalog.Find(context).Root is var root
+        && CourseLayout.VersionIn(root) is not null && !File.Exists(Path.Combine(root, "Instructor.props"));
 
     // An empty value usually comes from an unset variable in a script.
     private static void RefuseEmpty(ParseResult parsed)

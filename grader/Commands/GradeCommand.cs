@@ -35,17 +35,19 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private readonly Option<bool> _resume = Inputs.Flag("--resume", "Resume the grading that the journal has recorded");
     private readonly Option<Shard?> _shard = Inputs.Shard("Run only every N-th scenario, starting with the I-th; 'labs merge' combines the results");
     private readonly Option<bool> _quiet = Inputs.Quiet();
+    private readonly Option<bool> _verbose = Inputs.Flag("--verbose", "Print a table of all scenarios, and all different failures");
 
     protected override Symbol[] Symbols =>
     [
         LabArgument, SubmissionOption, _part, _scenario, _trials, _seed, _jobs, _timeLimit, _seedSecret, _verify, ReferenceOption,
-        _requireIsolation, _journal, _resume, _shard, _quiet, _mine, _totalTimeLimit, .. _files.Options,
+        _requireIsolation, _journal, _resume, _shard, _quiet, _verbose, _mine, _totalTimeLimit, .. _files.Options,
     ];
 
     protected override int Run(ParseResult parsed)
     {
         if (parsed.GetValue(_mine) && Inputs.FirstGiven(parsed, [_verify, _seedSecret, _journal, _shard, .. _files.Options]) is { } other)
             throw new InputException($"your own tests give no points, so they have no result for {other.Name}; remove that option or --mine");
+        var detail = DetailOf(parsed);
         _files.Check(parsed);
         var choice = ChoiceOf(parsed);
         // An instructor's grade trusts nothing that an earlier command has left.
@@ -60,15 +62,17 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         using var journal = Journal(parsed, request);
         if (journal?.Notice is { } notice) Context.Print(notice);
         request = request with { Journal = journal };
-        var report = new GradeReport(Screen.Open(Context), Catalog, request, parsed.GetValue(_quiet))
+        var console = Screen.Open(Context);
+        var progress = new GradeProgress(console, request, detail);
+        var report = new GradeReport(console, Catalog, request, detail)
         {
             Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name)],
         };
-        using var run = new GradingRun(request, report.Finished);
+        using var run = new GradingRun(request, progress.Finished);
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
-            report.Watch(run.Trials, () => run.Run(Context.Cancel, report.TrialToShow));
+            progress.Watch(run.Trials, () => run.Run(Context.Cancel, report.TrialToShow));
         }
         catch (OperationCanceledException)
         {
@@ -87,6 +91,14 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (check is not null) return check.PrintComparison(request, result);
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
+
+    private GradeDetail DetailOf(ParseResult parsed) => (parsed.GetValue(_quiet), parsed.GetValue(_verbose)) switch
+    {
+        (true, true) => throw new InputException("--quiet and --verbose contradict each other; remove one of them"),
+        (true, _) => GradeDetail.Quiet,
+        (_, true) => GradeDetail.Verbose,
+        _ => GradeDetail.Normal,
+    };
 
     private void Publish(ParseResult parsed, StudentReport report, string? root)
     {

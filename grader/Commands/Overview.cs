@@ -1,13 +1,15 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>The answer to <c>labs --help</c>, which groups the commands by their users.</summary>
-/// <param name="audiences">The users and their commands.</param>
-internal sealed class Overview(IReadOnlyList<Audience> audiences) : SynchronousCommandLineAction
+/// <param name="audiences">The users and their commands; the students come first.</param>
+/// <param name="isInHandout">Whether the command runs in a student's repository.</param>
+internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isInHandout) : SynchronousCommandLineAction
 {
     /// <summary>The answer to <c>labs</c> without a command.</summary>
     public static string FirstSteps => $"""
@@ -27,16 +29,36 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences) : SynchronousC
     {
         if (parseResult.CommandResult.Command is not RootCommand root) return new HelpAction().Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
-        output.WriteLine($"{root.Description}\n\nUsage:\n  labs COMMAND [options]");
-        int width = root.Subcommands.Max(command => command.Name.Length);
-        foreach (var audience in audiences)
-        {
-            output.WriteLine($"\nCommands for {audience.Name}:");
-            foreach (var command in audience.Commands.Where(command => !command.Hidden))
-                output.WriteLine($"  {command.Name.PadRight(width)}  {command.Description}");
-        }
-
-        output.WriteLine("\n'labs COMMAND --help' lists a command's options, and 'labs --version' prints the version.");
+        foreach (string line in isInHandout() ? ForStudents() : ForAll(root)) output.WriteLine(line);
         return ExitStatus.Passed;
+    }
+
+    private IEnumerable<string> ForAll(RootCommand root) =>
+    [
+        $"{root.Description}", "", "Usage:", "  labs COMMAND [options]",
+        .. audiences.SelectMany(audience => Table(audience).Prepend($"Commands for {audience.Name}:").Prepend("")),
+        "", "'labs COMMAND --help' lists a command's options, and 'labs --version' prints the version.",
+    ];
+
+    private IEnumerable<string> ForStudents()
+    {
+        string lab = ShellWord.Launcher;
+        var others = Audience.CommandsOf(audiences).Except(audiences[0].Commands).Select(command => command.Name);
+        return
+        [
+            "Tests your code in labs/LAB/src, and explains its failures.", "", $"Usage: {lab} COMMAND [options]", "",
+            .. Table(audiences[0]), "",
+            .. Screen.Wrap($"Course staff also use: {string.Join(", ", others)}."), "",
+            "To begin, read labs/README.md. Then:",
+            $"  {lab} watch LAB         runs your code each time you save",
+            $"  {lab} grade LAB         shows your points, and the failure to fix first",
+            $"  {lab} COMMAND --help    lists the options of a command",
+        ];
+    }
+
+    private IEnumerable<string> Table(Audience audience)
+    {
+        int width = Audience.CommandsOf(audiences).Max(command => command.Name.Length);
+        return audience.Commands.Where(command => !command.Hidden).Select(command => $"  {command.Name.PadRight(width)}  {command.Description}");
     }
 }

@@ -5,6 +5,9 @@ namespace Labs.Grader.Terminal;
 /// <summary>The console that commands print on.</summary>
 internal static class Screen
 {
+    /// <summary>The width of a small terminal.</summary>
+    public const int Width = 80;
+
     private const int PlainWidth = 160;
 
     /// <summary>Opens the standard output, with colours and progress bars on a terminal, and plain lines anywhere else.</summary>
@@ -25,6 +28,18 @@ internal static class Screen
 
     /// <summary>Prints a line as it is. The console's own layout would wrap long lines.</summary>
     public static void Print(this IAnsiConsole console, string line) => console.Profile.Out.Writer.WriteLine(line);
+
+    /// <summary>Breaks prose at its spaces into lines for a small terminal. It must contain no path and no command.</summary>
+    public static IEnumerable<string> Wrap(string text)
+    {
+        while (text.Length > Width && text.LastIndexOf(' ', Width) is > 0 and var end)
+        {
+            yield return text[..end];
+            text = text[(end + 1)..];
+        }
+
+        yield return text;
+    }
 
     /// <summary>Runs work of unknown length behind a spinner if the output is a terminal.</summary>
     /// <param name="console">The console for the spinner.</param>

@@ -2,50 +2,38 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The failed scenarios of one run, with the one to look at first and a line for each of the others.</summary>
+/// <summary>The failed scenarios of one run, with the one to look at first and a few lines for those that differ from it.</summary>
 /// <param name="failures">A report for each failed scenario, in the order of the suite; not empty.</param>
 public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 {
-    private const int OthersMax = 10;
-    private const int WidthMax = 150;
+    private const int WidthMax = 155;
 
-    /// <summary>The failure to look at first. It is in the earliest part. There, it names a line of code, happens in most trials, is from
-    /// a staged scenario, breaks the rule that most scenarios break, and has a short run, in this order. If no code is written yet, it is
-    /// the suite's first.</summary>
+    /// <summary>The failure to look at first: the simplest scenario of the earliest part, which is the first in the order of the suite.
+    /// Within a part, code that is written comes before code that is not, and searches come last.</summary>
     /// <remarks>A staged scenario's name and comment say what it does, whereas a search's trial must be shrunk first. So if a staged
-    /// scenario of a later part breaks the same rule in most trials, it replaces a search or a rare failure. A specific wrong result comes
-    /// before a history that no order explains, which is harder to understand. A trial that the grader had to end, such as a hang, has
-    /// neither a hint nor a picture, so any failure with those comes before it.</remarks>
-    public FailureReport First { get; } = Clearest(
-    [
-        .. failures
-            .OrderBy(failure => failure.Part, StringComparer.Ordinal)
-            .ThenBy(failure => failure.IsUnwritten)
-            .ThenByDescending(failure => failure.HasLine)
-            .ThenByDescending(IsFrequent)
-            .ThenBy(failure => failure.IsSearch)
-            .ThenByDescending(failure => failure.IsUnwritten ? 0 : failures.Count(other => RuleOf(other) == RuleOf(failure)))
-            .ThenBy(failure => failure.At is { } at ? (long)at.TotalSeconds : long.MaxValue),
-    ]);
+    /// scenario of a later part breaks the same rule in most trials, it replaces a search. A trial that the grader had to end, such as a
+    /// hang, has neither a hint nor a picture, so any failure with those comes before it.</remarks>
+    public FailureReport First { get; } =
+        Clearest([.. failures.OrderBy(failure => failure.Part, StringComparer.Ordinal).ThenBy(failure => (failure.IsUnwritten, failure.IsSearch))]);
 
-    /// <summary>Returns a line for each of the others, and a single one for all scenarios of a part whose code is not written
-    /// yet.</summary>
+    /// <summary>The number of other failures that <see cref="Others"/> describes at most.</summary>
+    public int OthersMax { get; init; } = 3;
+
+    /// <summary>Returns two lines for each failure whose message differs from the first, and counts the scenarios that are not shown.
+    /// Code that is not written yet is left out.</summary>
     public IReadOnlyList<string> Others()
     {
-        List<string> lines = [];
-        var parts = failures.Where(failure => failure != First).GroupBy(failure => failure.Part);
-        foreach (var part in parts.OrderBy(part => part.Key, StringComparer.Ordinal))
-        {
-            lines.AddRange(part.Where(failure => !failure.IsUnwritten).Select(Line));
-            string more = First.Part == part.Key ? "more " : "";
-            int unwritten = part.Count(failure => failure.IsUnwritten);
-            if (unwritten > 0)
-                lines.Add($"  {part.Key}  not written yet: {unwritten} {more}scenario{(unwritten == 1 ? "" : "s")}");
-        }
+        var others = failures.Where(failure => failure != First && !failure.IsUnwritten).ToLookup(MessageOf);
+        // Another rule is more likely to be another bug.
+        var different = others.Where(alike => alike.Key != MessageOf(First)).OrderBy(alike => alike.Key.Rule == RuleOf(First)).ToList();
+        List<string> lines = [.. different.Take(OthersMax).SelectMany(alike => Describe([.. alike]))];
+        if (different.Skip(OthersMax).Sum(alike => alike.Count()) is > 0 and int hidden)
+            lines.Add($"  {MoreFail(hidden)} in other ways");
+        if (others[MessageOf(First)].Count() is > 0 and int same)
+            lines.Add($"  {MoreFail(same)} like the first");
+        return lines;
 
-        return lines.Count <= OthersMax + 1
-            ? lines
-            : [.. lines.Take(OthersMax), $"  and {lines.Count - OthersMax} more, after these"];
+        static string MoreFail(int count) => count == 1 ? "1 more scenario fails" : $"{count} more scenarios fail";
     }
 
     /// <summary>Returns the first failure and the others, with titles.</summary>
@@ -64,13 +52,18 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
             yield return line;
     }
 
-    private string Line(FailureReport failure)
+    private static string[] Describe(FailureReport[] alike)
     {
-        string what = MessageOf(failure) == MessageOf(First) ? "the same message as the first"
-            : failure.HasLine ? $"{failure.Kind} at {failure.Frame()}: {failure.ReasonText}"
-            : $"{failure.Kind}: {failure.ReasonText}";
-        string line = $"  {failure.Part}  {failure.Title}: {what}";
-        return line.Length <= WidthMax ? line : $"{line[..WidthMax]} ...";
+        var failure = alike[0];
+        string what = $"     {failure.Kind}{(failure.HasLine ? $" at {failure.Frame()}" : "")}: ";
+        string reason = failure.ReasonText;
+        // Only the reason is cut, because a path must stay whole.
+        int room = Math.Max(WidthMax / 3, WidthMax - what.Length);
+        return
+        [
+            $"  {failure.Part}  {failure.Title}{(alike.Length > 1 ? $" (and {alike.Length - 1} more)" : "")}",
+            what + (reason.Length <= room ? reason : $"{reason[..room]} ..."),
+        ];
     }
 
     private static FailureReport Clearest(FailureReport[] ordered)
@@ -78,22 +71,13 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         var first = ordered[0];
         if (IsBare(first))
             first = Array.Find(ordered, other => !IsBare(other) && !other.IsUnwritten && other.CanShrink) ?? first;
-        if (!first.IsUnwritten && !first.HasLine && !IsPlain(first))
-            first = Array.Find(ordered, other => IsPlain(other) && RuleOf(other) == RuleOf(first)) ?? first;
-        if (!IsAboutOrder(first))
-            return first;
-        return Array.Find(ordered, other =>
-            (other.Part, other.Kind, IsPlain(other)) == (first.Part, first.Kind, IsPlain(first)) && !IsAboutOrder(other)) ?? first;
+        if (first is { IsSearch: true, IsUnwritten: false, HasLine: false })
+            first = Array.Find(ordered, other => other is { IsSearch: false, Share: >= 0.5 } && RuleOf(other) == RuleOf(first)) ?? first;
+        return first;
     }
 
     private static bool IsBare(FailureReport failure) =>
         !FailureReport.IsRepeatable(failure.Kind) && failure.At is null && !failure.HasLine;
-
-    private static bool IsFrequent(FailureReport failure) => failure.Share >= 0.5;
-
-    private static bool IsPlain(FailureReport failure) => IsFrequent(failure) && !failure.IsSearch;
-
-    private static bool IsAboutOrder(FailureReport failure) => failure.Violation is { Topic: ViolationTopic.Order, Cause: null };
 
     private static FailureMark RuleOf(FailureReport failure) => FailureMark.Of(failure.Kind, failure.Violation);
 

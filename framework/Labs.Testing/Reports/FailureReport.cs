@@ -12,6 +12,7 @@ namespace Labs.Testing;
 public sealed partial record FailureReport(string Part, string Scenario, string Kind, string Reason)
 {
     private const int LinesMax = 10;
+    private const int CodeWidthMax = 69;
     private const string Undecided = "inconclusive";
     private const string NotWritten = "not written yet";
 
@@ -146,7 +147,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         List<string> after = [];
         foreach (var (i, line) in WhyLines().Index())
             Add(after, i == 0 ? "why" : "", line);
-        Add(after, "code", Frame());
+        Add(after, "code", Code());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "rule", Violation.RuleText());
         Add(after, "read", Violation.FirstSection() ?? Explanation());
@@ -185,6 +186,11 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             return Handout;
         return $"{Handout}#{(Kind == Word(FailureKind.Budget) ? "budget" : "what-failures-mean")}";
     }
+
+    // The reason usually names a method that is not written yet, so its name needn't make the line too long for a terminal.
+    private string Code() => IsUnwritten && Frame().Length > CodeWidthMax && CodePlace.In(Details) is { } place
+        ? $"{PathFor(place.File)}:{place.Line}"
+        : Frame();
 
     private string Counted()
     {

@@ -38,11 +38,24 @@ internal sealed class LabStatus
     /// <summary>Returns the points of the lab, a line for each part, and the next command.</summary>
     public IEnumerable<string> Lines()
     {
-        yield return $"{Name}: {(Grades.Any() || Score > 0 ? $"{Score} of {Points} points" : "not graded yet")}";
+        yield return $"{Name}: {Total()}";
         int width = _parts.Select(part => part.Part.Title.Length).DefaultIfEmpty().Max();
         foreach (var (part, grade, watched) in _parts)
             yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}".TrimEnd();
         yield return $"  next: {Next()}";
+    }
+
+    // A part that was not graded has not lost its points.
+    private string Total()
+    {
+        if (!Grades.Any() && Score == 0) return "not graded yet";
+        var graded = _parts.Select(part => (part.Part.Name, Points: part.Grade?.MaxScore ?? part.Watched?.Points ?? 0))
+            .Where(part => part.Points > 0).ToList();
+        int points = graded.Sum(part => part.Points);
+        if (points >= Points || Grades.Count() == _parts.Length) return $"{Score} of {Points} points";
+        if (graded.Count == 0) return "only optional parts are graded";
+        string names = $"{(graded.Count == 1 ? "part" : "parts")} {string.Join(", ", graded.Select(part => part.Name))}";
+        return $"{Score} of {points} points in {names}; the other {Points - points} are not graded yet";
     }
 
     // A grade removes what watch has found, so a finding is the later one. Unless all trials have passed, it says less than a grade of the

@@ -6,7 +6,8 @@ public sealed class CommandLineTests
     [
         Mistake("unknown command 'gade'; did you mean 'grade'?", "gade", "echo"),
         Mistake("unknown command 'help'; see labs --help", "help"),
-        Mistake("unknown option '--verbose'; see labs grade --help", "grade", "echo", "--verbose"),
+        Mistake("unknown option '--colour'; see labs grade --help", "grade", "echo", "--colour"),
+        Mistake("--quiet and --verbose contradict each other; remove one of them", "grade", "echo", "--quiet", "--verbose"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "ecko"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "labs/ecko/src/Ecko.cs"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "../labs/labs/ecko"),
@@ -106,6 +107,15 @@ public sealed class CommandLineTests
 
         Assert.That(outcome.Status, Is.EqualTo(2));
         Assert.That(outcome.Error, Does.Contain("\n  ./lab grade LAB "));
+    }
+
+    [Test]
+    public void In_a_handout_the_help_begins_and_ends_with_what_students_need()
+    {
+        using var course = new KeeperCourse();
+        course.Write("course/version", "1.0.0");
+
+        Approved.Check(course.Run("--help").Output, "Commands/HelpInHandout");
     }
 
     [Test]

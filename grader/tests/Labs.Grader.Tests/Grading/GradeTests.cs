@@ -57,7 +57,7 @@ public sealed partial class GradeTests
         var outcome = LabsProcess.Run("grade", "echo");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(outcome.Output, Does.Contain("echo, labs: 5 of 5 points; no failure in 65 trials (every scenario fails in fewer than 12 % of runs"));
+        Assert.That(outcome.Output, Does.EndWith("fewer than 12 % of runs, with 95 % confidence.\necho, labs: 5 of 5 points; no failure in 65 trials.\n"));
         Assert.That(outcome.Output, Does.Not.Contain('\u001b'), "piped output has no colours or cursor movements");
     }
 

@@ -38,7 +38,7 @@ public sealed class MyTestsTests
             .Select(line => _course.Run(line.Groups[1].Value.Split(' '))).ToList();
 
         Assert.That((graded.Status, graded.Error), Is.EqualTo((1, "")));
-        Assert.That(graded.Output, Does.Contain("safety: it remembers").And.Contain("1 of your 2 tests passed; 2 of 4 trials failed;"));
+        Assert.That(graded.Output, Does.Contain("safety: it remembers").And.Contain("1 of your 2 tests passed; 2 of 4 trials failed."));
         Assert.That(graded.Output, Does.Not.Contain("oints").And.Not.Contain("optional"));
         Assert.That(_course.PathOf(".labs/keeper/It_forgets.html"), Does.Exist);
         Assert.That(commands.Select(outcome => (outcome.Status, outcome.Error)), Is.EqualTo([(0, ""), (1, "")]));

@@ -27,7 +27,7 @@ public sealed class OptionalPartTests
         var (result, output) = Grade(points: 4, "IRelay");
 
         Assert.That((result.Score, result.MaxScore), Is.EqualTo((3, 7)));
-        Assert.That(output, Does.Match(@"C: Shouting \(not written yet\) +0/4 "));
+        Assert.That(output, Does.Match(@"\n  C  Shouting +0 of 4  not written yet\n"));
         Assert.That(output, Does.Contain("no class implements ILoudRelay, so part C is not written yet"));
         Assert.That(result.Tests[2].Trials, Is.EqualTo(Trials));
         Assert.That(result.Tests[2].Failures.Select(failure => failure.Seed), Is.Unique);
@@ -40,7 +40,7 @@ public sealed class OptionalPartTests
 
         Assert.That((result.Score, result.MaxScore), Is.EqualTo((3, 3)));
         Assert.That(output, Does.Contain("Start here: A loud relay shouts (part C)\n  safety: the relay did not shout"));
-        Assert.That(output, Does.Contain("trials failed (only in optional parts, which cost no points)"));
+        Assert.That(output, Does.Contain("Only optional parts have failures, which cost no points."));
     }
 
     private static (LabResult Result, string Output) Grade(int points, string contract)
@@ -75,8 +75,8 @@ public sealed class OptionalPartTests
         using var screen = new StringWriter { NewLine = "\n" };
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(screen) });
         console.Profile.Width = 160;
-        var report = new GradeReport(console, catalog, request, isQuiet: false);
-        using var run = new GradingRun(request, report.Finished);
+        var report = new GradeReport(console, catalog, request, GradeDetail.Normal);
+        using var run = new GradingRun(request, (_, _) => { });
         run.Run(CancellationToken.None);
         report.Print(run.Result, isComplete: true);
         return (run.Result, screen.ToString());

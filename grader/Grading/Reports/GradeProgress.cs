@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using Labs.Grader.Terminal;
+using Labs.Reporting;
+using Labs.Testing;
+using Spectre.Console;
+using static Labs.Grader.Terminal.Quantity;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Says what is graded, and shows the progress: as a bar on a terminal, and otherwise as a line now and then.</summary>
+/// <param name="console">The console to print on.</param>
+/// <param name="request">The submission and the options.</param>
+/// <param name="detail">How much to print.</param>
+internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, GradeDetail detail)
+{
+    private static readonly TimeSpan FirstLine = TimeSpan.FromSeconds(30);
+
+    // Some job runners end a command that is silent for ten minutes.
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(5);
+
+    private readonly Stopwatch _watch = new();
+    private TimeSpan _nextLine = FirstLine;
+    private ProgressTask? _bar;
+    private int _trials;
+    private int _done;
+    private int _failures;
+
+    /// <summary>Runs a grading, and shows its progress.</summary>
+    /// <param name="trials">The number of trials.</param>
+    /// <param name="run">The grading.</param>
+    public void Watch(int trials, Action run)
+    {
+        if (detail != GradeDetail.Quiet) PrintHead();
+        _trials = trials;
+        _watch.Start();
+        console.Watch(detail == GradeDetail.Quiet, "Starting workers", trials, bar =>
+        {
+            _bar = bar;
+            run();
+        });
+    }
+
+    /// <summary>Updates the progress when a trial ends; the result is null for a repetition.</summary>
+    public void Finished(Scenario scenario, TrialResult? result)
+    {
+        _done++;
+        _bar?.Increment(1);
+        if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
+        if (result.Verdict != Verdict.Passed) _failures++;
+        if (_bar is not null)
+        {
+            _bar.Description = $"Part {scenario.Part}, {Count(_failures, "failure")}";
+        }
+        else if (detail != GradeDetail.Quiet && _watch.Elapsed is var now && now >= _nextLine)
+        {
+            _nextLine = now + (now < SilenceMax ? now : SilenceMax);
+            console.Print($"... {100L * _done / Math.Max(_done, _trials)} % done, now in part {scenario.Part}, {Count(_failures, "failure")}");
+        }
+    }
+
+    private void PrintHead()
+    {
+        string lab = request.Suite.Suite.Lab.Name;
+        bool isVerbose = detail == GradeDetail.Verbose;
+        string seed = isVerbose || request.BaseSeed != Seeds.OfLab(lab) ? $", base seed {Seeds.Format(request.BaseSeed)}" : "";
+        string jobs = isVerbose ? $", {Count(request.Jobs, "trial")} at a time" : "";
+        console.Print($"Grading {request.Submission.Name} for {lab}: {Count(request.Scenarios.Count, "scenario")}{seed}{jobs}.");
+        if (request.Suite.CourseRelease is { } release)
+            console.Print($"Course release {PlainText.Line(release, most: 100)}, on release {Release.Current} of Labs.");
+    }
+}
