@@ -13,8 +13,10 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     /// <remarks>A staged scenario's name and comment say what it does, whereas a search's trial must be shrunk first. So if a staged
     /// scenario of a later part breaks the same rule in most trials, it replaces a search. A trial that the grader had to end, such as a
     /// hang, has neither a hint nor a picture, so any failure with those comes before it.</remarks>
-    public FailureReport First { get; } =
-        Clearest([.. failures.OrderBy(failure => failure.Part, StringComparer.Ordinal).ThenBy(failure => (failure.IsUnwritten, failure.IsSearch))]);
+    public FailureReport First { get; } = Clearest(
+    [
+        .. failures.OrderBy(failure => failure.Part, StringComparer.Ordinal).ThenBy(failure => (failure.IsUnwritten, failure.IsSearch)),
+    ]);
 
     /// <summary>The number of other failures that <see cref="Others"/> describes at most.</summary>
     public int OthersMax { get; init; } = 3;

@@ -20,7 +20,8 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
         : $"{result.Score} of {result.MaxScore} points");
 
-    private string Failures => (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")
+    private string Failures =>
+        (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")
         + (_inconclusive > 0 ? $", {_inconclusive:N0} inconclusive" : "");
 
     private bool IsClean => _failed + _inconclusive == 0 && _trials > 0;

@@ -56,7 +56,8 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     {
         if (Group(_all.Where(error => error.Id == ConflictMarker), error => error.Location.SourceTree) is [_, ..] conflicts)
             return conflicts;
-        var syntax = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics()).Select(error => (error.Id, error.Location)).ToHashSet();
+        var syntax = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics())
+            .Select(error => (error.Id, error.Location)).ToHashSet();
         var unreadable = _all.Where(error => syntax.Contains((error.Id, error.Location)));
         if (unreadable.DistinctBy(error => error.Location.SourceTree).Select(error => new[] { error }).ToList() is [_, ..] firstOfEachFile)
             return firstOfEachFile;

@@ -18,7 +18,8 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
     /// <summary>Returns an error with its help.</summary>
     public SourceProblem Explain(Diagnostic error)
     {
-        var problem = CompileErrors.ProblemOf(error) with { Help = $"the C# reference explains this error: {error.Descriptor.HelpLinkUri}" };
+        string link = error.Descriptor.HelpLinkUri;
+        var problem = CompileErrors.ProblemOf(error) with { Help = link.Length == 0 ? "" : $"the C# reference explains it: {link}" };
         if (NodeOf(error) is not { } node) return problem;
         if (IsOutsideClasses(error)) return OutsideClasses(problem, node);
         var model = compilation.GetSemanticModel(node.SyntaxTree);

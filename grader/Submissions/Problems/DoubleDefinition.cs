@@ -22,8 +22,8 @@ internal static class DoubleDefinition
             .Where(place => place.IsInSource && place != error.Location)
             .OrderBy(place => place.SourceTree == node.SyntaxTree).FirstOrDefault();
         if (other?.SourceTree is not { } tree) return problem;
-        if (tree == node.SyntaxTree)
-            return problem with { Help = $"remove or rename one of them; line {other.GetLineSpan().StartLinePosition.Line + 1} has that name, too" };
+        int line = other.GetLineSpan().StartLinePosition.Line + 1;
+        if (tree == node.SyntaxTree) return problem with { Help = $"remove or rename one of them; line {line} has that name, too" };
         string name = defined.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat);
         return problem with
         {

@@ -99,7 +99,8 @@ internal static class UnknownName
         return Within(compilation.GlobalNamespace)
             .Where(space => isExtension ? space.GetTypeMembers().Any(HasExtension) : space.GetTypeMembers(name).Any(IsUsable))
             .Select(space => space.ToDisplayString())
-            .OrderBy(space => (space.StartsWith("System", StringComparison.Ordinal), space.Length)).ThenBy(space => space, StringComparer.Ordinal)
+            .OrderBy(space => (space.StartsWith("System", StringComparison.Ordinal), space.Length))
+            .ThenBy(space => space, StringComparer.Ordinal)
             .FirstOrDefault();
 
         IEnumerable<INamespaceSymbol> Within(INamespaceSymbol space) => space.GetNamespaceMembers()

@@ -110,6 +110,7 @@ public sealed class CommandLineTests
     }
 
     [Test]
+    [Category("Approved")]
     public void In_a_handout_the_help_begins_and_ends_with_what_students_need()
     {
         using var course = new KeeperCourse();

@@ -10,6 +10,7 @@ public sealed partial class GradeScreenTests
     [TestCase("Failed", "return \"no\";", false)]
     [TestCase("Warned", "int unused; node.Others.Select(peer => peer.Id); return text;", false)]
     [TestCase("Verbose", "return \"no\";", false, "--verbose")]
+    [Category("Approved")]
     public void A_grade_prints_the_approved_text(string name, string say, bool fitsScreen, params string[] options)
     {
         using var submission = EchoSubmission.Saying(say);
@@ -23,6 +24,7 @@ public sealed partial class GradeScreenTests
     }
 
     [Test]
+    [Category("Approved")]
     public void The_status_counts_only_the_parts_that_were_graded()
     {
         using var folder = new ScratchFolder();

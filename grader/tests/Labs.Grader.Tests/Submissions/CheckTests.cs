@@ -14,6 +14,7 @@ public sealed class CheckTests
     }
 
     [Test]
+    [Category("Approved")]
     public void Check_grade_and_replay_show_each_violation_with_its_code_and_its_fix()
     {
         using var submission = EchoSubmission.Saying(Broken);

@@ -59,6 +59,7 @@ public sealed class CompileErrorTests
     ];
 
     [Test]
+    [Category("Approved")]
     public void Each_mistake_is_explained_as_approved()
     {
         var text = new StringBuilder();
@@ -74,7 +75,9 @@ public sealed class CompileErrorTests
     [Test]
     public void The_errors_of_a_secret_solution_show_no_code()
     {
-        SubmissionCompiler.TryCompile("Labs.Secret", [new SourceFile("A.cs", "class A { int Secret = \"\"; }"u8.ToArray())], [], [], out var errors);
+        var file = new SourceFile("A.cs", "class A { int Secret = \"\"; }"u8.ToArray());
+
+        SubmissionCompiler.TryCompile("Labs.Secret", [file], [], [], out var errors);
 
         Assert.That(errors!.Describe("it", showsCode: false), Does.Contain("A.cs:1:24: error CS0029").And.Not.Contain("Secret"));
     }

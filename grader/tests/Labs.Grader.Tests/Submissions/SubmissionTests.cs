@@ -21,6 +21,7 @@ public sealed class SubmissionTests
     }
 
     [Test]
+    [Category("Approved")]
     public void Compile_errors_name_file_line_and_column()
     {
         using var submission = EchoSubmission.Of("using Labs.Echo;\n\npublic sealed class Theirs : IEcho\n{\n    int x = \"no\";\n}\n");
