@@ -1,4 +1,3 @@
-using Labs.Simulation;
 using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Reports;
