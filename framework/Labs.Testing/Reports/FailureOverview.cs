@@ -26,8 +26,9 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     public IReadOnlyList<string> Others()
     {
         var others = failures.Where(failure => failure != First && !failure.IsUnwritten).ToLookup(MessageOf);
-        // Another rule is more likely to be another bug.
-        var different = others.Where(alike => alike.Key != MessageOf(First)).OrderBy(alike => alike.Key.Rule == RuleOf(First)).ToList();
+        // A failure that names a line is the easiest to fix, and another rule is more likely to be another bug.
+        var different = others.Where(alike => alike.Key != MessageOf(First))
+            .OrderBy(alike => (!alike.First().HasLine, alike.Key.Rule == RuleOf(First))).ToList();
         List<string> lines = [.. different.Take(OthersMax).SelectMany(alike => Describe([.. alike]))];
         if (different.Skip(OthersMax).Sum(alike => alike.Count()) is > 0 and int hidden)
             lines.Add($"  {MoreFail(hidden)} in other ways");

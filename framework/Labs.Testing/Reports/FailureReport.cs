@@ -12,7 +12,8 @@ namespace Labs.Testing;
 public sealed partial record FailureReport(string Part, string Scenario, string Kind, string Reason)
 {
     private const int LinesMax = 10;
-    private const int CodeWidthMax = 69;
+    private const int ScreenWidth = 80;
+    private const int LabelWidth = 11;
     private const string Undecided = "inconclusive";
     private const string NotWritten = "not written yet";
 
@@ -156,7 +157,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         foreach (string command in Commands)
             Add(after, "run", command);
 
-        List<string> lines = [$"{Title} (part {Part})", $"  {(IsUnwritten ? MissingCode() : $"{Kind}: {ReasonText}")}"];
+        List<string> lines = [$"{Title} (part {Part})", .. IsUnwritten ? ByClauses($"  {MissingCode()}") : [$"  {Kind}: {ReasonText}"]];
         if (!IsUnwritten && Counted() is { Length: > 0 } counted)
             lines.Add($"  {counted}");
         lines.AddRange(Shorten([.. Evidence()], Math.Max(1, LinesMax - lines.Count - after.Count)));
@@ -180,6 +181,10 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             ? ReasonText
             : $"{NotWritten}: {ReasonText}";
 
+    // A student's first report must fit a small terminal.
+    private static string[] ByClauses(string line) =>
+        line.Length > ScreenWidth && line.Split("; ", 2) is [var what, var fix] ? [$"{what};", $"  {fix}"] : [line];
+
     private string Explanation()
     {
         if (Handout.Length == 0 || IsUnwritten || Kind == Undecided)
@@ -188,7 +193,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     }
 
     // The reason usually names a method that is not written yet, so its name needn't make the line too long for a terminal.
-    private string Code() => IsUnwritten && Frame().Length > CodeWidthMax && CodePlace.In(Details) is { } place
+    private string Code() => IsUnwritten && LabelWidth + Frame().Length > ScreenWidth && CodePlace.In(Details) is { } place
         ? $"{PathFor(place.File)}:{place.Line}"
         : Frame();
 

@@ -1,6 +1,6 @@
 namespace Labs.Grader.Grading;
 
-/// <summary>How much a grade prints.</summary>
+/// <summary>The amount of text that a grade prints.</summary>
 internal enum GradeDetail
 {
     /// <summary>Only the summary line.</summary>

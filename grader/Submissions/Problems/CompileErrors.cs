@@ -21,7 +21,7 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
             .ThenBy(found => found.Location.SourceSpan.Start),
     ];
 
-    /// <summary>How the files were decoded, if that may be the cause.</summary>
+    /// <summary>A sentence on the encoding of the files, if that may be the cause.</summary>
     public string? Explanation { get; init; }
 
     /// <summary>Converts an error or a warning of the compiler, in its own words.</summary>

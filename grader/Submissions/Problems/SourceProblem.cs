@@ -9,7 +9,7 @@ namespace Labs.Grader.Submissions;
 /// <param name="Message">What is wrong.</param>
 internal sealed record SourceProblem(SourceLocation Location, string Rule, string Message)
 {
-    /// <summary>What to do instead, as a clause; empty if that is not known.</summary>
+    /// <summary>The suggested fix, as a clause; empty if none is known.</summary>
     public string Help { get; init; } = "";
 
     /// <summary>The reason of the rule, as a sentence; empty if the message gives it.</summary>

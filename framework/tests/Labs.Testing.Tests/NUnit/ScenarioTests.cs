@@ -81,8 +81,8 @@ public sealed class ScenarioTests
     {
         _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=1");
 
-        Assert.That(_run.Output.ToString(), Does.Contain("\nStart here: A server answers (part A)\n  exception: "));
-        Assert.That(_run.Output.ToString(), Does.Contain("\n\nThen:\n  A  Servers greet each other\n     liveness: "));
+        Assert.That(_run.Output.ToString(), Does.Contain("\nStart here: Servers greet each other (part A)\n  liveness: "));
+        Assert.That(_run.Output.ToString(), Does.Contain("\n\nThen:\n  A  A server answers\n     exception at "));
     }
 
     [Test]
