@@ -23,6 +23,7 @@ public interface INode
     int Majority { get; }
 
     /// <summary>This node's clock. In a simulation it is virtual, and can run faster or slower than another node's.</summary>
+    /// <remarks>Two nodes can read exactly the same time, so don't use it as an id or a seed.</remarks>
     TimeProvider Clock { get; }
 
     /// <summary>This node's random numbers. The seed of the run decides them. Use no other source.</summary>

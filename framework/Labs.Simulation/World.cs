@@ -13,6 +13,7 @@ public sealed partial class World
     private readonly List<Margin> _margins = [];
     private readonly SimulatedNode _tester;
     private readonly Fault _missingOperation;
+    private bool _doClocksAgree;
     private TimeSpan _lastMoment = TimeSpan.FromTicks(-1);
 
     // Converting local times would give other results on another machine. On Windows, a process can't set its time zone.
@@ -102,6 +103,8 @@ public sealed partial class World
         }
 
         _nodes.AddRange(group);
+        if (_doClocksAgree)
+            MakeClocksAgree();
         foreach (var node in group)
             node.Start();
         return group;
@@ -337,6 +340,15 @@ public sealed partial class World
         explanation is null || !NeedsExplanation(failure)
             ? failure
             : failure with { Violation = failure.Violation with { Cause = explanation.Violation } };
+
+    /// <summary>Gives the same clock to all nodes that have not run yet, and to all that are added later.</summary>
+    /// <remarks>The other nodes keep their clocks, because a timestamp must never jump.</remarks>
+    internal void MakeClocksAgree()
+    {
+        _doClocksAgree = true;
+        foreach (var node in _nodes.Where(node => node.Turns == 0))
+            node.Clock.AgreeWith(_tester.Clock);
+    }
 
     internal IReadOnlyList<SimulatedNode> GroupOf(SimulatedNode node) =>
         _groups.TryGetValue(node.Group, out var group) ? group : [node];

@@ -12,6 +12,9 @@ public static class Release
     /// <summary>The oldest release in which each seed gives the same trial as in this one.</summary>
     public static string SameTrialsSince => "1.1.0";
 
+    /// <summary>The oldest release in which each seed draws the same plan in a search whose lab is unchanged.</summary>
+    internal static string SamePlansSince => "1.4.0";
+
     /// <summary>Whether a text is a version of three numbers, such as <c>1.2.0</c>.</summary>
     public static bool IsVersion(string text) => Parse(text) is not null;
 

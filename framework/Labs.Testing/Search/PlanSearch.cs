@@ -24,6 +24,7 @@ public abstract class PlanSearch
     private readonly Cluster _cluster;
     private readonly PlanRun _run;
     private readonly SearchGate _gate;
+    private readonly SearchTies _ties;
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreached = [];
     private readonly Dictionary<string, bool> _situations = [];
@@ -45,7 +46,7 @@ public abstract class PlanSearch
         Messages = new SearchMessages(World, _run, _gate, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
         var parts = Parts = new SearchParts(cluster, _run, _gate, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
-        (Scale, Endings) = (new SearchScale(parts), new SearchEndings(parts));
+        (Scale, Endings, _ties) = (new SearchScale(parts), new SearchEndings(parts), new SearchTies(parts));
     }
 
     /// <summary>The world that the nodes run in.</summary>
@@ -110,6 +111,7 @@ public abstract class PlanSearch
                 Scale.DrawAt(point);
                 DrawAt(point);
             };
+            _ties.Draw();
             Scale.Draw(Draw);
             Endings.Draw();
         }
@@ -212,7 +214,8 @@ public abstract class PlanSearch
         && !_operations.Exists(operation => operation.Client == client && !operation.Done.IsCompleted);
 
     /// <summary>Begins an operation of a client that is ready, and lets its first messages arrive. Call it inside a step.</summary>
-    /// <remarks>The operation goes on during later steps. A crash of the client ends it.</remarks>
+    /// <remarks>The operation goes on during later steps. A crash of the client ends it. In some plans, no time passes here, so
+    /// that several operations begin at the same instant.</remarks>
     protected void Operate(NodeHandle client, Func<Task> operation)
     {
         if (!IsReady(client))
@@ -230,7 +233,7 @@ public abstract class PlanSearch
                 // The operation may have had its effect, or not.
             }
         })));
-        Time.Settle();
+        _ties.AfterOperationBegins();
     }
 
     private void Look(SearchPoint? point) => _unreached.RemoveAll(

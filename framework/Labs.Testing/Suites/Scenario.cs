@@ -70,7 +70,7 @@ public sealed class Scenario
     /// <summary>Whether the scenario draws plans: its name begins with <c>Search_</c>, or a declared service brings it.</summary>
     public bool IsSearch => _drawsPlans;
 
-    /// <summary>The oldest release in which a seed draws the same plan in this search; null if all releases do.</summary>
+    /// <summary>The oldest release in which a seed draws the same plan in this search; null if it is not a search.</summary>
     public string? DrawnSince { get; internal set; }
 
     /// <summary>The ids of the rules that only give advice.</summary>
@@ -136,7 +136,12 @@ public sealed class Scenario
     }
 
     /// <summary>Creates the cluster and runs the scenario's method.</summary>
-    internal Task RunAsync(Trial trial) => IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
+    internal Task RunAsync(Trial trial)
+    {
+        if (IsSearch)
+            EqualClocks.Prepare(trial.World);
+        return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
+    }
 
     // An exception in the lab's scenario leaves the trial undecided. In the student's own, it is a failure with a line and a picture.
     private async Task RunMineAsync(Trial trial)

@@ -42,8 +42,9 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             Rules = [.. declared.Rules, .. RuleList.In(assembly)],
         };
         string[] advice = suite.AdviceRules(path);
+        string? drawnSince = Release.IsBefore(Release.SamePlansSince, lab.SearchesSince) ? lab.SearchesSince : Release.SamePlansSince;
         foreach (var scenario in suite.Scenarios)
-            (scenario.AdviceRules, scenario.DrawnSince) = (advice, scenario.IsSearch ? lab.SearchesSince : null);
+            (scenario.AdviceRules, scenario.DrawnSince) = (advice, scenario.IsSearch ? drawnSince : null);
         return suite;
     }
 
