@@ -19,6 +19,7 @@ public sealed class KeptResultsTests
     [TestCase("1.0.0")]
     [TestCase("1.1.0")]
     [TestCase("1.2.0")]
+    [TestCase("1.3.0")]
     public void The_results_of_an_earlier_release_are_kept_and_all_files_are_written_from_them(string release)
     {
         Unpack(release);

@@ -25,15 +25,16 @@ public sealed class EarlierGradingTests
         Assert.That(outcome.Output, Does.Contain("since release 1.1.0 gave 11 of 22 points").And.EndWith(Verified));
     }
 
-    [TestCase("result.json", false)]
-    [TestCase("secret-result.json", true)]
-    public void A_result_of_the_last_release_is_verified(string file, bool isSecret)
+    [TestCase("1.3.0/result.json", false)]
+    [TestCase("1.2.0/result.json", false)]
+    [TestCase("1.2.0/secret-result.json", true)]
+    public void A_result_of_a_recent_release_is_verified(string file, bool isSecret)
     {
         using var folder = new ScratchFolder();
         folder.Write("secret", Secret);
         string[] secret = isSecret ? ["--seed-secret", $"{folder.Path}/secret"] : [];
 
-        var outcome = Run("grade", ["--verify", $"1.2.0/{file}", "--quiet", "--jobs", "1", .. secret]);
+        var outcome = Run("grade", ["--verify", file, "--quiet", "--jobs", "1", .. secret]);
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")), outcome.Output);
         Assert.That(outcome.Output, Does.EndWith(Verified));
@@ -145,7 +146,7 @@ public sealed class EarlierGradingTests
     }
 
     [Test]
-    public void A_journal_is_kept_if_only_the_release_differs([Values("1.1.0", "1.2.0")] string release)
+    public void A_journal_is_kept_if_only_the_release_differs([Values("1.1.0", "1.2.0", "1.3.0")] string release)
     {
         using var folder = new ScratchFolder();
         var (path, identity) = CopyJournal(release, folder);

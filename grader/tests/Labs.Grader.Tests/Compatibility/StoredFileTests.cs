@@ -13,6 +13,10 @@ public sealed class StoredFileTests
     private static readonly string[] All = ["1.0.0", "1.1.0", "1.2.0"];
 
     [Test]
+    public void A_result_with_the_parts_of_its_failures_is_written_again_with_the_same_bytes() =>
+        A_result_is_written_again_with_the_same_bytes("1.3.0", "result.json");
+
+    [Test]
     public void A_result_is_written_again_with_the_same_bytes(
         [ValueSource(nameof(All))] string release, [Values("result.json", "secret-result.json", "share-2.json")] string name)
     {
@@ -72,6 +76,10 @@ public sealed class StoredFileTests
         Assert.That((lab.Name, lab.Owns.Single(), lab.Parts.Count), Is.EqualTo(("echo", "src/**/*.cs", 2)));
         Assert.That(lab.Scenarios[1], Is.EqualTo(new LabScenario("It_comes_back_within_a_second", 2, 40, new Tolerance(1, 10))));
     }
+
+    [Test]
+    public void A_lab_file_says_since_when_its_searches_are_the_same() =>
+        Assert.That(Lab.Load(Releases.PathOf("1.3.0", "kv-server.lab.json")).SearchesSince, Is.EqualTo("1.3.0"));
 
     [Test]
     public void Failed_seeds_are_remembered([ValueSource(nameof(All))] string release)
