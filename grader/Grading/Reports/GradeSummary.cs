@@ -15,6 +15,7 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
     private readonly int _trials = result.Tests.Sum(test => test.Trials);
     private readonly int _failed = result.Tests.Sum(test => test.Failed);
     private readonly int _inconclusive = result.Tests.Sum(test => test.Inconclusive);
+    private readonly int _endedEarly = result.Tests.Sum(test => test.EndedEarly);
 
     private string Points => $"{result.Lab}, {result.Submission}: " + (isMine
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
@@ -42,13 +43,16 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
             : HasFewTrials ? " (too few trials to find rare failures)"
             : FailsOnlyInOptionalParts ? " (only in optional parts, which cost no points)"
             : "";
-        return $"{Points}; {Failures}{remark}; "
+        string early = _endedEarly == 0 ? "" : $"{Count(_endedEarly, "trial")} ended early; ";
+        return $"{Points}; {Failures}{remark}; {early}"
             + $"{result.VirtualTime.Ticks / TimeSpan.TicksPerSecond:N0} s of virtual time in {result.WallTime.TotalSeconds:0.0} s.";
     }
 
     /// <summary>Returns the summary as lines that fit a terminal.</summary>
     public IEnumerable<string> ShortLines()
     {
+        if (_endedEarly > 0)
+            yield return $"{Count(_endedEarly, "trial")} ended early, with right answers up to then. This costs no points.";
         if (Bound is { } bound) yield return $"Every scenario {bound}.";
         if (HasFewTrials) yield return "These are too few trials to find rare failures.";
         if (FailsOnlyInOptionalParts) yield return "Only optional parts have failures, which cost no points.";

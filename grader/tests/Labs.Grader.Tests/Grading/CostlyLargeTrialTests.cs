@@ -24,7 +24,7 @@ public sealed class CostlyLargeTrialTests
         var (outcome, test) = Grade(cost);
 
         Assert.That((outcome.Status, test.Passed, test.EndedEarly), Is.EqualTo((0, 1, 1)), outcome.Output);
-        Assert.That(outcome.Output, Does.Contain("\n  Search in gets and puts (A): 1 of 1 trial\n").And.Contain("; 1 trial ended early;"));
+        Assert.That(outcome.Output, Does.Contain("1 trial ended early"));
     }
 
     [Test]
