@@ -45,7 +45,7 @@ class Page {
     this.box.style.setProperty('--names', `${0.9 * Math.max(...run.nodes.map(node => run.texts[node].length))}ch`);
     for (const node of run.nodes) {
       const name = run.shortNameOf(node);
-      const head = element('span', { title: run.texts[node] }, this.lanes.lane < 14 ? '' : this.lanes.lane < 40 ? shorten(name) : name);
+      const head = element('span', { title: run.texts[node] }, this.lanes.lane < 14 ? '' : this.lanes.lane < 44 ? shorten(name) : name);
       head.style.left = `${LanesLeft + this.lanes.column.get(node)}px`;
       head.style.maxWidth = `${this.lanes.lane}px`;
       this.heads.append(head);
