@@ -41,7 +41,7 @@ internal sealed partial class WaitChain
         return FromServers(expected);
     }
 
-    // If the scenario waits for several calls, it waits for the oldest. A client that can reach nobody is excused.
+    // If the scenario waits for several calls, it waits for the oldest. A client that can reach no server is excused.
     private TraceEvent? AwaitedCall() => _run.Events.Where(call => call.Event == EventKind.Pending && _run.IsRunning(call.Node))
         .OrderByDescending(call => OperationOf(call) is { } operation && operation.Id == _run.Expected?.Cause)
         .ThenByDescending(call => _run.End - call.At >= _run.Long)
