@@ -52,7 +52,7 @@ public sealed class BuildsOnTests
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(outcome.Output, Does.Contain(
-            "A relay passes on an echo (part A)\n  No public class implements IRelay; write `public sealed class Relay : IRelay`. Part A needs it.\n"));
+            "A relay passes on an echo (part A)\n  No public class implements IRelay;\n  write `public sealed class Relay : IRelay`. Part A needs it.\n"));
         Assert.That(outcome.Output, Does.Contain("relay, theirs: 1 of 3 points; "));
     }
 
