@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Labs.Grader.Authoring;
 using Labs.Grader.Classes;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -44,7 +45,8 @@ internal sealed class CopiesCommand(CommandContext context)
                from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, known)
                select old with { Name = $"{place}/{old.Name}", Folder = $"{place}-{old.Folder}", IsKnown = true },
         ];
-        var pairs = SimilarPair.Among(submissions);
+        var solutions = ReadSolutions(lab, known);
+        var pairs = SimilarPair.Among(submissions, solutions);
         int shown = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
         OutputFile.CreateFolder(results.Folder);
         for (int i = 0; i < shown; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
@@ -52,6 +54,12 @@ internal sealed class CopiesCommand(CommandContext context)
         if (PathOf(parsed, _sources) is { } sources) Write(sources, skeleton, submissions);
         var list = results.Folder.Combine("index.html");
         Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
+        Context.Print(solutions.Count switch
+        {
+            0 => "This repository has no reference solution of the lab, so copies of that solution were not looked for.",
+            1 => "Each submission was also compared with the reference solution.",
+            _ => $"Each submission was also compared with the reference solution and {Quantity.Count(solutions.Count - 1, "variant")}.",
+        });
         return ExitStatus.Passed;
     }
 
@@ -84,6 +92,27 @@ internal sealed class CopiesCommand(CommandContext context)
                 Folder = submission.Name,
             };
         }
+    }
+
+    // Anyone who can read the repository of Labs has these solutions.
+    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> known)
+    {
+        List<ComparedSubmission> solutions = [];
+        if (!Directory.Exists(Path.Combine(Catalog.SolutionsFolder, lab.Name))) return solutions;
+        try
+        {
+            var bank = MutantBank.Open(Catalog, lab);
+            Add("the reference solution", bank.Reference);
+            foreach (var variant in bank.CorrectVariants()) Add($"the variant {variant.Name}", variant.Files);
+        }
+        catch (InputException error)
+        {
+            Context.Error.WriteLine($"labs: some solutions are left out: {PlainText.Line(error.Message)}");
+        }
+
+        return solutions;
+
+        void Add(string name, IReadOnlyList<SourceFile> files) => solutions.Add(new(name, name, files, new Fingerprints(files, known)));
     }
 
     private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)

@@ -69,10 +69,11 @@ internal sealed class MutantBank
         return variants.Count > 0
             ? variants
             : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; framework/LAB-AUTHORS.md describes variants");
-
-        IEnumerable<Mutant> In(string place) =>
-            Files(place, VariantExtension).Select(path => Submission(path)).Concat(Folders(place).Select(Whole));
     }
+
+    /// <summary>Reads the variants, if there are any, without the vacuous solutions.</summary>
+    /// <exception cref="InputException">One is malformed or does not match the reference.</exception>
+    public IEnumerable<Mutant> CorrectVariants() => In(Path.Combine(_solution, "variants"));
 
     /// <summary>Reads an attack or a variant.</summary>
     /// <remarks>Unlike a mutant, it is graded like a student's submission, with all checks.</remarks>
@@ -110,6 +111,9 @@ internal sealed class MutantBank
         (IsAttack(path) || path.EndsWith(VariantExtension, StringComparison.Ordinal)) && File.Exists(path);
 
     private static bool IsAttack(string path) => path.EndsWith(".attack", StringComparison.Ordinal);
+
+    private IEnumerable<Mutant> In(string folder) =>
+        Files(folder, VariantExtension).Select(path => Submission(path)).Concat(Folders(folder).Select(Whole));
 
     private Mutant Whole(string folder) =>
         new(Path.GetFileName(folder), "", "", [], new SubmissionLocator(_catalog, _lab).Read(folder).Files);

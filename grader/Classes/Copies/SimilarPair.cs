@@ -13,17 +13,26 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
     public int Percent => Shared * 100 / Math.Max(CountMin, Math.Min(First.Prints.Count, Second.Prints.Count));
 
     /// <summary>Compares all submissions with each other, and sorts the pairs by similarity.</summary>
-    public static IReadOnlyList<SimilarPair> Among(IReadOnlyList<ComparedSubmission> submissions) =>
+    /// <param name="submissions">The submissions.</param>
+    /// <param name="solutions">The course's solutions. They resemble each other, so a submission is paired only with the nearest.</param>
+    public static IReadOnlyList<SimilarPair> Among(
+        IReadOnlyList<ComparedSubmission> submissions, IReadOnlyList<ComparedSubmission>? solutions = null) =>
     [
         .. submissions.Index()
             .SelectMany(one => submissions.Skip(one.Index + 1), (one, other) => (First: one.Item, Second: other))
             .Where(pair => pair.First.Group != pair.Second.Group && !(pair.First.IsKnown && pair.Second.IsKnown))
-            .Select(pair => new SimilarPair(pair.First, pair.Second, pair.First.Prints.SharedWith(pair.Second.Prints).Count()))
+            .Select(pair => Of(pair.First, pair.Second))
+            .Concat(submissions.Where(one => !one.IsKnown)
+                .Select(one => solutions?.Select(solution => Of(one, solution)).MaxBy(pair => (pair.Percent, pair.Shared)))
+                .OfType<SimilarPair>())
             .OrderByDescending(pair => pair.Percent)
             .ThenByDescending(pair => pair.Shared)
             .ThenBy(pair => pair.First.Name, StringComparer.Ordinal)
             .ThenBy(pair => pair.Second.Name, StringComparer.Ordinal),
     ];
+
+    private static SimilarPair Of(ComparedSubmission first, ComparedSubmission second) =>
+        new(first, second, first.Prints.SharedWith(second.Prints).Count());
 }
 
 /// <summary>A submission with its fingerprints.</summary>

@@ -56,10 +56,24 @@ public sealed class CopiesTests
 
         var outcome = LabsProcess.RunIn(course.Folder, "copies", "echo", "class", "--out", "copies", "--sources", "sources");
 
-        Assert.That(outcome.Output, Is.EqualTo("Submissions compared: 3. Pairs to look at: 1, in copies/index.html.\n"), outcome.Error);
+        Assert.That(outcome.Output, Does.StartWith("Submissions compared: 3. Pairs to look at: 1, in copies/index.html.\n"), outcome.Error);
         Assert.That(course.Read("copies/index.html"), Does.Contain(">alice and bob</a>"));
         Assert.That(course.Read("copies/pair-1.html"), Does.Contain("href=\"#b0-").And.Contains("href=\"#a0-"));
         Assert.That(course.Read("sources/submissions/bob/echo/src/Theirs.cs"), Does.Contain("words"));
+    }
+
+    [Test]
+    public void A_copy_of_a_solution_of_the_course_is_shown_once()
+    {
+        using var course = new EchoClass();
+        var catalog = new LabCatalog(Labs.Testing.Repository.RootAbove(AppContext.BaseDirectory)!);
+        var solution = SubmissionLocator.ReadSolution(catalog, catalog.LabOf("kv-server")).Files;
+        OutputFile.WriteAll(course.PathOf("class/alice"), [.. solution.Select(file => Disguise.Of(file, seed: 1))]);
+
+        var outcome = LabsProcess.RunWith([("LABS_ROOT", catalog.Root)], course.Folder, "copies", "kv-server", "class", "--out", "copies");
+
+        Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,").And.Contain("with the reference solution and "), outcome.Error);
+        Assert.That(course.Read("copies/index.html"), Does.Match(">alice and the (reference solution|variant [a-z-]+)</a>"));
     }
 
     [Test]
