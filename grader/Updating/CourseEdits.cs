@@ -26,7 +26,7 @@ internal sealed class CourseEdits(LabCatalog catalog)
     /// <summary>Names the course's files that differ from the handout, in some labs and in those that they need.</summary>
     public IEnumerable<string> FileLines(IEnumerable<string> labs)
     {
-        if (_state is null || Find(_state, labs) is not [_, ..] edits) yield break;
+        if (_state is null || catalog.IsInstructors || Find(_state, labs) is not [_, ..] edits) yield break;
         yield return "These files of the course differ from the handout. Your instructor uses the originals, and may get another result:";
         foreach (var (path, how) in edits.Take(FilesMax)) yield return $"  {how,-7}  {PlainText.Line(SourcePaths.FromHere(catalog, path))}";
         if (edits.Count > FilesMax) yield return $"  and {edits.Count - FilesMax:N0} more";

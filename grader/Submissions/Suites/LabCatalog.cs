@@ -39,6 +39,9 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <exception cref="GraderException">There are several such folders.</exception>
     public string SolutionsFolder => Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
 
+    /// <summary>Whether the repository has a folder of reference solutions, so that it is an instructor's.</summary>
+    public bool IsInstructors => Directory.EnumerateDirectories(Root, "solutions-*").Any();
+
     /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
     /// folder.</summary>
     public static LabCatalog Find(CommandContext context) => Locate(context) with

@@ -29,6 +29,16 @@ public sealed class CourseEditsTests
     }
 
     [Test]
+    public void In_a_course_with_reference_solutions_the_edits_are_the_instructors()
+    {
+        using var course = new UpdateCourse();
+
+        course.Edit(("labs/a/tests/Suite.cs", "class Suite; // harder"), ("solutions-reference/a/src/Server.cs", ""));
+
+        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Lines("a"), Is.Empty);
+    }
+
+    [Test]
     public void The_status_notices_half_an_update_whose_files_are_no_edits()
     {
         using var course = new UpdateCourse();
