@@ -57,6 +57,18 @@ public sealed record LabResult
     /// <summary>The maximum points.</summary>
     public int MaxScore => Tests.Sum(test => test.Points);
 
+    /// <summary>The points of the hidden scenarios that were not graded, because a handout lacks them. They are not part of
+    /// <see cref="MaxScore"/>.</summary>
+    public int HiddenPoints { get; init; }
+
+    /// <summary>Returns points in words, such as <c>72 of 80 points; 20 more are hidden</c>.</summary>
+    public static string DescribePoints(int score, int maxScore, int hiddenPoints) => $"{score} of {maxScore} points" + hiddenPoints switch
+    {
+        <= 0 => "",
+        1 => "; 1 more is hidden",
+        _ => $"; {hiddenPoints} more are hidden",
+    };
+
     /// <summary>The result without the optional parts that are not written yet, with a note for each instead.</summary>
     /// <remarks>If nothing else was graded, these parts are kept.</remarks>
     public LabResult Shown => Tests.All(test => test.IsLeftOut)

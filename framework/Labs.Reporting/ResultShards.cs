@@ -61,6 +61,7 @@ public static class ResultShards
         ("the submission", result.Submission),
         ("the submission's hash", result.SubmissionHash),
         ("the seed", Hex.Format(result.BaseSeed)),
+        ("the number of hidden points that were left out", $"{result.HiddenPoints}"),
         ("the suite", result.SuiteHash),
         ("the selection of scenarios or trials", result.ShardOf),
         ("the reason why it was not run", result.Refusal),

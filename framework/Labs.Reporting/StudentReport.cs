@@ -14,6 +14,9 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Whether the report shows seeds and commands that replay a trial. It should not if the seeds come from a secret.</summary>
     public bool ShowsSeeds { get; init; } = true;
 
+    /// <summary>Whether the report shows the names and failures of hidden scenarios. Otherwise it shows only their points.</summary>
+    public bool ShowsHidden { get; init; }
+
     /// <summary>Returns the cause of a failure. Failures with equal causes are reported only once. By default, the cause is the kind and
     /// the reason.</summary>
     public Func<TrialFailure, object> CauseOf { get; init; } = failure => (failure.Kind, failure.Reason);
@@ -40,17 +43,32 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns a scenario's maximum points.</summary>
     public static int PointsOf(TestResult test) => Math.Max(0, test.Points);
 
+    /// <summary>Selects the pictures that the student may see.</summary>
+    /// <param name="pictures">The files, by the scenario's name.</param>
+    public IReadOnlyDictionary<string, string> Visible(IReadOnlyDictionary<string, string> pictures) => pictures
+        .Where(picture => ShowsSeeds && !Result.Tests.Any(test => test.Name == picture.Key && IsConcealed(test))).ToDictionary();
+
     /// <summary>The notes on how the submission was read, each in one line.</summary>
     internal IEnumerable<string> Notes => Result.Shown.Notes.Select(note => PlainText.Line(note));
 
-    /// <summary>The scenarios, without those of an optional part that is not written yet.</summary>
-    internal IReadOnlyList<TestResult> Tests => Result.Shown.Tests;
+    /// <summary>The scenarios, without those of an optional part that is not written yet. All files use only these, so that none
+    /// can reveal a hidden scenario.</summary>
+    internal IReadOnlyList<TestResult> Tests
+    {
+        get
+        {
+            int hidden = 0;
+            return [.. Result.Shown.Tests.Select(test => IsConcealed(test) ? OnlyPoints(test, ++hidden) : test)];
+        }
+    }
 
     internal string Lab => PlainText.Line(Result.Lab);
 
-    internal string HeadlinePoints => PlainText.Line(FinalPoints ?? $"{Score} of {MaxScore} points");
+    internal string HeadlinePoints => PlainText.Line(FinalPoints ?? Points);
 
-    internal string Total => $"{Score} of {MaxScore} points{(Refusal is null ? "" : ": the submission was not run")}";
+    internal string Total => $"{Points}{(Refusal is null ? "" : ": the submission was not run")}";
+
+    private string Points => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
 
     /// <summary>The seeds and versions that are needed to repeat the grade.</summary>
     internal IEnumerable<(string Name, string Value)> Receipt =>
@@ -60,6 +78,7 @@ public sealed record StudentReport(LabResult Result)
         ("framework", Result.Framework),
         ("submissionHash", Result.SubmissionHash),
         .. Result.CourseRelease is { } release ? [("courseRelease", PlainText.Line(release, most: 100))] : Array.Empty<(string, string)>(),
+        .. Result.HiddenPoints > 0 ? [("hiddenPoints", $"{Result.HiddenPoints}")] : Array.Empty<(string, string)>(),
     ];
 
     internal string RefusalText => PlainText.Lines(Refusal ?? "", RefusalMax);
@@ -72,6 +91,7 @@ public sealed record StudentReport(LabResult Result)
     internal string Outcome(TestResult test)
     {
         if (Refusal is not null) return "not run";
+        if (IsConcealed(test)) return IsPassed(test) ? "passed" : "not passed; the details are hidden";
         if (test.Failed == 0 && test.Inconclusive == 0) return $"no failure in {Count(test.Trials)}";
         string failed = test.Failed == 0 ? "no failure" : $"{test.Failed} failed";
         string undecided = test.Inconclusive == 0 ? "" : $", {test.Inconclusive} were inconclusive, which never counts as passed";
@@ -98,6 +118,26 @@ public sealed record StudentReport(LabResult Result)
 
     /// <summary>Returns the kind and the reason of a failure in one line.</summary>
     internal static string ReasonLine(TrialFailure failure) => PlainText.Line($"{failure.Kind}: {failure.Reason}");
+
+    private bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
+
+    // A submission controls the texts of its failures, and also its numbers of calls and events. So none of them is copied.
+    private static TestResult OnlyPoints(TestResult test, int number) => new()
+    {
+        Name = $"Hidden_scenario_{number}",
+        Part = test.Part,
+        IsHidden = true,
+        Points = test.Points,
+        Score = test.Score,
+        Verdict = test.Verdict,
+        Passed = 0,
+        Failed = 0,
+        Inconclusive = 0,
+        Failures = [],
+        VirtualTime = TimeSpan.Zero,
+        Rpcs = 0,
+        Events = 0,
+    };
 
     private static IEnumerable<TrialFailure> Shown(TestResult test) => test.Failures.DistinctBy(failure => failure.Kind);
 

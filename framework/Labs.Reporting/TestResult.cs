@@ -9,6 +9,9 @@ public sealed record TestResult
     /// <summary>The part of the lab that the scenario belongs to.</summary>
     public required string Part { get; init; }
 
+    /// <summary>Whether the scenario is hidden. Students' reports then show only its points, until the instructor releases it.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>The scenario's maximum points.</summary>
     public required int Points { get; init; }
 

@@ -112,6 +112,8 @@ internal sealed partial class BatchCommand(CommandContext context)
         }
 
         foreach (string line in files.Warnings(rows)) report.Write(line);
+        if (request.Suite.Suite.HiddenPointsBeside(request.Scenarios) is > 0 and var hidden)
+            report.Write($"These grades are incomplete: a handout lacks the hidden scenarios, with {hidden} of the points. Grade in your own course.");
         report.PrintOutdated(run.Outdated);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;

@@ -56,6 +56,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         var saved = ReadSaved(parsed);
         var suite = OpenLab(parsed);
         var check = saved is null ? null : new ResultCheck(saved, suite, Context.Output);
+        check?.CheckHidden();
         if (check is not null && check.PrintNeededRelease()) return ExitStatus.PointsLost;
         var request = Request(parsed, suite, choice, check);
         request = check?.Apply(request) ?? request;
@@ -66,7 +67,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         var progress = new GradeProgress(console, request, detail);
         var report = new GradeReport(console, Catalog, request, detail)
         {
-            Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name)],
+            Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name), .. DroppedParts.Gaps(Catalog, suite.Suite)],
         };
         using var run = new GradingRun(request, progress.Finished);
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
@@ -86,7 +87,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
         if (choice is { Given: null, WithReference: [] } && check is null && request.Secret is null)
             new LastGrades(Catalog).Keep(suite.Suite, result);
-        var forStudent = new StudentReport(result) { ShowsSeeds = request.Secret is null, CauseOf = FailureCause.Of };
+        var forStudent = ReportOn(result, suite) with { ShowsSeeds = request.Secret is null };
         Publish(parsed, forStudent, request.Submission.Root);
         if (check is not null) return check.PrintComparison(request, result);
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -99,6 +100,9 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         (_, true) => GradeDetail.Verbose,
         _ => GradeDetail.Normal,
     };
+
+    private static StudentReport ReportOn(LabResult result, BuiltSuite suite) =>
+        new(result) { ShowsHidden = suite.Suite.Lab.ReportsHidden, CauseOf = FailureCause.Of };
 
     private void Publish(ParseResult parsed, StudentReport report, string? root)
     {
@@ -131,6 +135,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             ? ScenarioChoice.Choose(mine.Require(), parts, pattern)
             : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);
         string? all = shard is null ? null : Shard.HashOf(scenarios, parsed.GetValue(_trials));
+        int hiddenPoints = suite.Suite.HiddenPointsBeside(scenarios);
         scenarios = shard?.Of(scenarios) ?? scenarios;
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         if (check is not null && secret is not null)
@@ -142,6 +147,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
                 SubmissionHash = SubmissionCheck.HashOf(choice, suite.Suite.Lab),
                 Shard = shard?.ToString(),
                 ShardOf = all,
+                HiddenPoints = hiddenPoints,
             });
         return new GradeRequest
         {
@@ -149,6 +155,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Scenarios = scenarios,
             Shard = shard,
             ShardOf = all,
+            HiddenPoints = hiddenPoints,
             Submission = mine?.AddTo(submission) ?? submission,
             BaseSeed = baseSeed,
             Secret = secret,
@@ -173,7 +180,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         catch (InputException error)
         {
             var paths = SourcePaths.Of(choice, suite.Suite.Lab);
-            Publish(parsed, new StudentReport(refuse(error.Message)), paths.Root);
+            Publish(parsed, ReportOn(refuse(error.Message), suite), paths.Root);
             throw new InputException(paths.FromHere(error.Message));
         }
     }

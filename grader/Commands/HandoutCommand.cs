@@ -2,6 +2,7 @@ using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
+using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
@@ -25,7 +26,9 @@ internal sealed class HandoutCommand(CommandContext context)
     private readonly Option<string?> _packages = Inputs.Value(
         "--packages", "DIR", "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed");
 
-    protected override Symbol[] Symbols => [_students, _labs, _gradescope, _feed, _packages];
+    private readonly Option<bool> _noHints = Inputs.Flag("--no-hints", "Leave the folded hints out of the labs' pages");
+
+    protected override Symbol[] Symbols => [_students, _labs, _gradescope, _feed, _packages, _noHints];
 
     protected override int Run(ParseResult parsed)
     {
@@ -34,13 +37,13 @@ internal sealed class HandoutCommand(CommandContext context)
         bool hasHandout = students is not null || bundles is not null;
         if (!hasHandout && (folder is null || source is not null))
             throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
-        var course = new CourseFiles(Catalog);
+        var course = new CourseFiles(Catalog) { HasHints = !parsed.GetValue(_noHints) };
         var labs = course.Choose([.. (parsed.GetValue(_labs) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))]);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
         if (hasHandout)
         {
             var feed = source is null ? Feed.InRepository(packages.Value) : Feed.Named(source, folder is null ? null : packages.Value);
-            var files = new HandoutFiles(Catalog, feed);
+            var files = new HandoutFiles(Catalog, course, feed);
             if (students is not null) WriteStudents(students, files.ForStudents(labs), labs);
             if (bundles is not null) WriteBundles(bundles, files, labs);
             if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
@@ -57,6 +60,14 @@ internal sealed class HandoutCommand(CommandContext context)
         HandoutFolder.Write(folder, files);
         Context.Print(
             $"{folder}: {files.Count:N0} files for students, with the labs {string.Join(", ", labs)}; release {CourseRelease.Of(folder)}.");
+        foreach (var suite in labs.Select(lab => new SuiteCopy(Catalog, lab, isForStudents: true)))
+        {
+            foreach (string line in DroppedParts.Describe(Catalog, suite.Built.Suite)) Context.Print(line);
+            string lab = suite.Built.Suite.Lab.Name;
+            if (suite.Built.Suite.Scenarios.Where(scenario => scenario.IsHidden).ToList() is not [_, ..] hidden) continue;
+            string what = $"{Count(hidden.Count, "hidden scenario")} of {lab}, with {Count(hidden.Sum(one => one.Points), "point")}";
+            Context.Print(suite.HasHidden ? $"Students get {what}, because of \"releaseHidden\" in its lab.json." : $"Students don't get {what}.");
+        }
     }
 
     private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs)

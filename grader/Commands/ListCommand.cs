@@ -14,8 +14,17 @@ internal sealed class ListCommand(CommandContext context) : LabsCommand(context,
     protected override int Run(ParseResult parsed)
     {
         var report = new ListReport(Screen.Open(Context));
-        if (parsed.GetValue(_lab) is { } name) report.Print(Catalog.Open(name).Suite);
-        else report.Print([.. Catalog.Labs().Select(Catalog.LabOf)]);
+        if (parsed.GetValue(_lab) is { } name)
+        {
+            var suite = Catalog.Open(name).Suite;
+            report.Print(suite);
+            foreach (string line in DroppedParts.Describe(Catalog, suite)) Context.Print(line);
+        }
+        else
+        {
+            report.Print([.. Catalog.Labs().Select(lab => DroppedParts.LabWithout(Catalog, lab))]);
+        }
+
         return ExitStatus.Passed;
     }
 }

@@ -26,7 +26,8 @@ internal sealed class MergeCommand(CommandContext context)
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
         var result = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
         OutputFile.Write(path, stream => ResultFile.Write(stream, result));
-        Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {result.Score} of {result.MaxScore} points.");
+        string points = LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints);
+        Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {points}.");
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 

@@ -53,7 +53,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
-        Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, pattern: null).Where(scenario => scenario.IsSearch)];
+        // Students see the runs of a quiz.
+        Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, pattern: null).Where(one => one.IsSearch && !one.IsHidden)];
         if (searches.Length == 0)
             throw new InputException($"the questions come from the runs of a search, and {(parts is null ? "this lab" : $"part {parts}")} has none");
         return download is null

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Authoring;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using static Labs.Grader.Terminal.Quantity;
 
@@ -24,7 +25,7 @@ internal sealed class RulesCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var built = OpenLab(parsed);
-        var (lab, rules, chosen) = (built.Suite.Lab.Name, built.Suite.Rules, parsed.GetValue(_rules) ?? []);
+        var (lab, rules, chosen) = (built.Suite.Lab.Name, built.Suite.KeptRules, parsed.GetValue(_rules) ?? []);
         if (rules.Count == 0)
             throw new InputException($"the suite of {lab} has no class Rules; the guide for lab authors says how to add it");
         if (chosen.Except(rules.Select(rule => rule.Id)).FirstOrDefault() is { } unknown)
@@ -33,7 +34,8 @@ internal sealed class RulesCommand(CommandContext context)
         var tables = new RuleTables(Path.Combine(Catalog.LabsFolder, lab), built.Suite);
         if (parsed.GetValue(_write)) tables.Write();
         var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
-        List<string> problems = [.. tables.Problems(), .. chain.Problems()];
+        List<string> problems = [.. tables.Problems(), .. chain.Problems(), .. LooseChecks.InHidden(built)];
+        foreach (string line in DroppedParts.Describe(Catalog, built.Suite)) Context.Print(line);
         problems.ForEach(Context.Print);
         int general = rules.Count(rule => rule.GeneralHints is not null);
         string mutants = general == 0 ? ", and each has a mutant" : general < rules.Count ? ", and each that you have added has a mutant" : "";

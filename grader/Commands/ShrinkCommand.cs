@@ -36,6 +36,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed);
         string name = plan?.Plan.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
+        if (scenario.Plan is { } hidden) throw new InputException($"{name} is a plan; write --plan {ShellWord.Quote(hidden.Path)}");
         ulong seed = plan?.Plan.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
         var failing = plan?.Plan.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
         var (html, given) = (OutputOf(parsed, _html), OutputOf(parsed, _out));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Grader.Updating;
 using Labs.Testing;
@@ -17,7 +18,8 @@ internal sealed class StatusCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         string? chosen = parsed.GetValue(_lab);
-        var labs = (chosen is null ? Catalog.Labs() : [Catalog.Require(chosen)]).Select(name => new LabStatus(Catalog, Catalog.LabOf(name)))
+        var labs = (chosen is null ? Catalog.Labs() : [Catalog.Require(chosen)])
+            .Select(name => new LabStatus(Catalog, DroppedParts.LabWithout(Catalog, name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
         var edits = new CourseEdits(Catalog);
         if (edits.Interruption is { } interruption) Context.Print($"{interruption}{Environment.NewLine}");

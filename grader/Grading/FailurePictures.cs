@@ -17,11 +17,26 @@ internal static class FailurePictures
     /// <summary>Selects the first failure of each cause.</summary>
     /// <returns>The failures, by their scenario's index in the result.</returns>
     public static IReadOnlyDictionary<int, TrialFailure> Choose(LabResult result) => result.Tests.Index()
-        .Select(test => (test.Index, Failure: test.Item.Failures.FirstOrDefault(IsDrawn)))
+        .Select(test => (test.Index, Test: test.Item, Failure: test.Item.Failures.FirstOrDefault(IsDrawn)))
         .Where(found => found.Failure is not null)
-        .DistinctBy(found => FailureCause.Of(found.Failure!))
+        .OrderBy(found => found.Test.IsHidden)
+        .DistinctBy(found => SubjectOf(found.Test, found.Failure!))
         .Take(CountMax)
         .ToDictionary(found => found.Index, found => found.Failure!);
+
+    /// <summary>Finds the pictures of a result in a folder, by scenario.</summary>
+    public static IReadOnlyDictionary<string, string> Find(LabResult result, string folder)
+    {
+        var files = Choose(result)
+            .Select(chosen => (Subject: SubjectOf(result.Tests[chosen.Key], chosen.Value), File: Path.Combine(folder, NameOf(chosen.Key))))
+            .Where(chosen => File.Exists(chosen.File))
+            .ToDictionary(chosen => chosen.Subject, chosen => chosen.File);
+        return result.Tests
+            .SelectMany(test => test.Failures, (test, failure) => (test.Name, File: files.GetValueOrDefault(SubjectOf(test, failure))))
+            .Where(found => found.File is not null)
+            .DistinctBy(found => found.Name)
+            .ToDictionary(found => found.Name, found => found.File!);
+    }
 
     /// <summary>Draws the pictures.</summary>
     /// <param name="request">The options of the grading.</param>
@@ -49,6 +64,10 @@ internal static class FailurePictures
 
         return pages;
     }
+
+    // Failures with the same cause share a picture, but a hidden scenario shares none with the others.
+    private static (bool IsHidden, object Cause) SubjectOf(TestResult test, TrialFailure failure) =>
+        (test.IsHidden, FailureCause.Of(failure));
 
     private static bool IsDrawn(TrialFailure failure) =>
         !failure.IsUnwritten && failure.Kind != "inconclusive" && FailureReport.IsRepeatable(failure.Kind);

@@ -43,6 +43,7 @@ internal sealed class GradingRun : IDisposable
         SubmissionHash = _request.Submission.SourceHash,
         BaseSeed = _request.BaseSeed,
         Tests = [.. _request.Scenarios.Select(Combine)],
+        HiddenPoints = _request.HiddenPoints ?? _request.Suite.Suite.HiddenPointsBeside(_request.Scenarios),
         WallTime = _watch.Elapsed,
         Sandbox = _pool.Sandbox & _request.Submission.CompilerSandbox,
         Framework = Release.Current,

@@ -98,7 +98,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
         var job = new WorkerJob(suite.Files, [compiled.Image, .. below.Select(one => one.Image)]);
-        var replay = new ReplayLine(suite.Suite.Lab.Name, name, []);
+        var replay = new ReplayLine(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
         return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };
     }
 
@@ -120,7 +120,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             checkedOne.Files,
             checkedOne.SourceHash,
             new WorkerJob(suite.Files, checkedOne.Images),
-            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference))
+            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference) { Plans = suite.Plans })
         {
             Root = checkedOne.Root,
             FromHere = new SourcePaths(choice, checkedOne.Root).FromHere,

@@ -53,7 +53,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public LoadedSubmission AddTo(LoadedSubmission submission) => submission with
     {
         Job = submission.Job with { MyTests = Content },
-        Replay = submission.Replay with { Plans = Content.Plans },
+        Replay = submission.Replay with { Plans = [.. submission.Replay.Plans, .. Content.Plans] },
         Warnings = [.. submission.Warnings, .. Warnings],
     };
 }

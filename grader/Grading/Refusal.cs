@@ -21,6 +21,7 @@ internal static class Refusal
             SubmissionHash = "",
             BaseSeed = baseSeed,
             Tests = [.. scenarios.Select(Nothing)],
+            HiddenPoints = suite.Suite.HiddenPointsBeside(scenarios),
             WallTime = TimeSpan.Zero,
             Framework = Release.Current,
             CourseRelease = suite.CourseRelease,
@@ -32,6 +33,7 @@ internal static class Refusal
     {
         Name = scenario.Name,
         Part = scenario.Part,
+        IsHidden = scenario.IsHidden,
         Points = scenario.Points,
         Score = 0,
         Verdict = TestVerdict.Failed,

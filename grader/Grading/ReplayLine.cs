@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 /// <param name="WithReference">The lower labs for which the reference solution replaced the submission.</param>
 internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<string> WithReference)
 {
-    /// <summary>The student's own plans, which commands name by their files.</summary>
+    /// <summary>The hidden plans and the student's own, which commands name by their files.</summary>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
     /// <summary>Whether commands name the release of Labs, because they may be run on another machine or much later.</summary>

@@ -90,6 +90,16 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         ? pair.Stored.Trials
         : throw new InputException($"the result can't be repeated: it has {pair.Stored.Trials} trials of {pair.Scenario.Name}");
 
+    /// <summary>Checks that the file and the lab either both have the hidden scenarios, or both lack them.</summary>
+    /// <exception cref="InputException">Only one of them has the hidden scenarios.</exception>
+    public void CheckHidden()
+    {
+        if (_file.HiddenPoints > 0 && suite.Suite.Scenarios.Any(scenario => scenario.IsHidden))
+            throw new InputException("the result was graded in a handout, without the hidden scenarios; verify it in that handout, or grade the submission here without --verify");
+        if (_file.Tests.Any(test => test.IsHidden) && suite.Suite.Lab.Parts.Any(part => part.HiddenPoints > 0))
+            throw new InputException("the result includes hidden scenarios, which this handout lacks; only the instructor's course can verify it");
+    }
+
     private Scenario[] FindScenarios()
     {
         Scenario[] found = [.. _file.Tests.Select(test => suite.Suite.Find(test.Name) ?? throw new InputException(

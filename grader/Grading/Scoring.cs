@@ -24,6 +24,7 @@ internal static class Scoring
         {
             Name = scenario.Name,
             Part = scenario.Part,
+            IsHidden = scenario.IsHidden,
             Points = scenario.Points,
             Score = verdict == TestVerdict.Passed ? scenario.Points : 0,
             Verdict = verdict,

@@ -27,6 +27,9 @@ internal sealed record StoredResult
     [Description("The sum of the scenarios' points.")]
     public required int MaxScore { get; init; }
 
+    [Description("In a handout: the points of the hidden scenarios, which were not graded and are not part of maxScore.")]
+    public int? HiddenPoints { get; init; }
+
     [Description("The graded scenarios, in the lab's order.")]
     public required IReadOnlyList<StoredTest> Tests { get; init; }
 
@@ -75,6 +78,7 @@ internal sealed record StoredResult
         BaseSeed = result.BaseSeed,
         Score = result.Score,
         MaxScore = result.MaxScore,
+        HiddenPoints = result.HiddenPoints > 0 ? result.HiddenPoints : null,
         Tests = [.. result.Tests.Select(StoredTest.Of)],
         WallSeconds = decimal.Round(Seconds.Of(result.WallTime), 3),
         Walls = [.. SandboxFeatureNames.Each(result.Sandbox)],
@@ -96,6 +100,7 @@ internal sealed record StoredResult
         Submission = Submission,
         SubmissionHash = SubmissionHash,
         BaseSeed = BaseSeed,
+        HiddenPoints = HiddenPoints ?? 0,
         Tests = [.. Tests.Select(test => test?.ToResult() ?? throw new FormatException("an entry of tests is null"))],
         WallTime = Seconds.ToTime(WallSeconds),
         Sandbox = SandboxFeatureNames.Read(Walls ?? []),

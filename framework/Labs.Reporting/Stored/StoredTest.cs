@@ -12,6 +12,9 @@ internal sealed record StoredTest
     [Description("The scenario's part of the lab.")]
     public required string Part { get; init; }
 
+    [Description("True for a hidden scenario.")]
+    public bool? Hidden { get; init; }
+
     [Description("The scenario's maximum points.")]
     public required int Points { get; init; }
 
@@ -59,6 +62,7 @@ internal sealed record StoredTest
     {
         Name = test.Name,
         Part = test.Part,
+        Hidden = test.IsHidden ? true : null,
         Points = test.Points,
         Score = test.Score,
         Verdict = test.Verdict,
@@ -79,6 +83,7 @@ internal sealed record StoredTest
     {
         Name = Name,
         Part = Part,
+        IsHidden = Hidden == true,
         Points = Points,
         Score = Score,
         Verdict = Verdict,

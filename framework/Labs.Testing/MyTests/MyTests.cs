@@ -98,7 +98,8 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         }
     }
 
-    private static PlanFile Parse(MyPlan file)
+    /// <summary>Parses a plan.</summary>
+    internal static PlanFile Parse(MyPlan file)
     {
         try
         {
@@ -110,11 +111,12 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         }
     }
 
-    private static Scenario ScenarioOf(MyPlan file, Suite suite)
+    /// <summary>Creates the scenario of a student's plan, or of a hidden plan with its entry in <c>lab.json</c>.</summary>
+    internal static Scenario ScenarioOf(MyPlan file, Suite suite, LabScenario? listed = null)
     {
         var plan = Parse(file);
         if (plan.Lab != suite.Lab.Name)
-            throw new LabException($"{file.Path} is a plan of {plan.Lab}; move it to labs/{plan.Lab}/{Folder}.");
+            throw new LabException($"{file.Path} is a plan of {plan.Lab}; move it to labs/{plan.Lab}/{(listed is null ? Folder : Lab.HiddenFolder)}.");
         if (suite.Find(plan.Scenario) is not { IsSearch: true } search)
         {
             string searches = string.Join(", ", suite.Scenarios.Where(one => one.IsSearch).Select(one => one.Name));
@@ -122,7 +124,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         }
 
         return plan.Attempt.Servers <= search.Servers
-            ? search.Following(file, plan.Attempt, plan.Lines)
+            ? search.Following(file, plan.Attempt, plan.Lines, listed)
             : throw new LabException($"{file.Path}: {search.Name} has at most {search.Servers} servers; change the line 'servers'.");
     }
 }

@@ -40,6 +40,8 @@ internal static class TestTree
         Order(found.Select(scenario => tests[scenario.Name]));
         foreach (var part in Missing(found, tested).GroupBy(scenario => scenario.Part))
             Fold(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
+        if (suite.Scenarios.Where(scenario => scenario.Plan is not null).ToList() is [_, ..] plans)
+            Add(root, typeof(Plans).FullName!, plans.Select(scenario => (scenario.Name, scenario.Part)));
     }
 
     private static void AddPlans(TestAssembly root, IReadOnlyList<MyPlan> plans)

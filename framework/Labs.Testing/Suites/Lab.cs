@@ -20,6 +20,9 @@ public sealed record Lab(
     /// <summary>The name of the file.</summary>
     public const string FileName = "lab.json";
 
+    /// <summary>The folder of a lab that has the hidden scenarios and plans.</summary>
+    public const string HiddenFolder = "tests/Hidden";
+
     /// <summary>The mean processor time that a trial of the reference solution takes; null if the file doesn't say.</summary>
     public TimeSpan? TrialCost { get; init; }
 
@@ -28,6 +31,15 @@ public sealed record Lab(
 
     /// <summary>The oldest release in which a seed draws the same plans in the lab's searches; null if all releases do.</summary>
     public string? SearchesSince { get; init; }
+
+    /// <summary>Whether students' reports show the names and failures of hidden scenarios.</summary>
+    public bool ReportsHidden { get; init; }
+
+    /// <summary>Whether handouts contain the hidden scenarios.</summary>
+    public bool HandsOutHidden { get; init; }
+
+    /// <summary>The error of a retired name whose scenario is not listed. It counts only if no part was dropped.</summary>
+    internal string? StrayName { get; init; }
 
     /// <summary>Reads a <c>lab.json</c>.</summary>
     /// <exception cref="LabException">The file doesn't exist or is wrong. The message names the file and the member, and says what to

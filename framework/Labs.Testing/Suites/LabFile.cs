@@ -18,6 +18,7 @@ internal sealed class LabFile
     private readonly string _path;
     private readonly JsonSource _source;
     private readonly HashSet<string> _scenarioNames = [];
+    private string? _strayName;
 
     private LabFile(string path, JsonSource source) => (_path, _source) = (path, source);
 
@@ -25,6 +26,12 @@ internal sealed class LabFile
     public static string ReadText(string path, string kind = "a lab.json")
     {
         using var file = File.OpenRead(path);
+        return ReadText(file, path, kind);
+    }
+
+    /// <inheritdoc cref="ReadText(string, string)"/>
+    public static string ReadText(Stream file, string path, string kind)
+    {
         byte[] bytes = new byte[file.CanSeek && file.Length < BytesMax ? file.Length + 1 : BytesMax + 1];
         int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         if (length > BytesMax)
@@ -55,15 +62,17 @@ internal sealed class LabFile
             root,
             "",
             ["name", "title", "assembly", "parts", "scenarios"],
-            ["owns", "buildsOn", "trialMilliseconds", "retiredNames", "demands", "searchesSince"]);
+            ["owns", "buildsOn", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden"]);
         HashSet<string> parts = [];
+        string[] below = Items(root, "", "buildsOn", TextOf);
+        string? release = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
         return new Lab(
             Text(root, "", "name"),
             Text(root, "", "title"),
             Text(root, "", "assembly"),
             Has(root, "owns") ? Items(root, "", "owns", TextOf) : [OwnedByDefault],
-            Items(root, "", "buildsOn", TextOf),
-            Items(root, "", "parts", (item, at) => Part(item, at, parts)),
+            below,
+            Items(root, "", "parts", (item, at) => Part(item, at, parts, below)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
         {
             TrialCost = Has(root, "trialMilliseconds")
@@ -71,27 +80,46 @@ internal sealed class LabFile
                 : null,
             Demands = Items(root, "", "demands", TextOf),
             SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
+            ReportsHidden = release is not null,
+            HandsOutHidden = release == "all",
+            StrayName = _strayName,
         };
     }
+
+    private string HiddenRelease(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String && value.GetString() is ("reports" or "all") and var text
+            ? text
+            : throw Wrong(value, "releaseHidden", $"is {JsonSource.Show(value)}", "write \"reports\" or \"all\", or remove it");
 
     private string Version(JsonElement value, string at) => TextOf(value, at) is var text && Release.IsVersion(text)
         ? text
         : throw Wrong(value, at, "is not a release", "write a version such as 1.3.0");
 
-    private LabPart Part(JsonElement item, string at, HashSet<string> seen)
+    private LabPart Part(JsonElement item, string at, HashSet<string> seen, string[] below)
     {
-        Check(item, at, ["name", "title"], []);
+        Check(item, at, ["name", "title"], ["needs", "hiddenPoints"]);
         string name = Text(item, at, "name");
         if (name is not [>= 'A' and <= 'Z'])
             throw Wrong(item.GetProperty("name"), $"{at}.name", $"is \"{name}\"", "write one capital letter");
         if (!seen.Add(name))
             throw Wrong(item, "parts", $"has \"{name}\" twice", "keep one");
-        return new LabPart(name, Text(item, at, "title"));
+        return new LabPart(name, Text(item, at, "title"))
+        {
+            Needs = Has(item, "needs") ? Items(item, at, "needs", (need, place) => Need(need, place, below)) : null,
+            HiddenPoints = Has(item, "hiddenPoints") ? Number(item, at, "hiddenPoints", 0, PointsMax * PointsMax) : 0,
+        };
     }
+
+    private string Need(JsonElement value, string at, string[] below) => TextOf(value, at).Split('/') switch
+    {
+        [[>= 'A' and <= 'Z'] part] => part,
+        [var lab, [>= 'A' and <= 'Z'] part] when below.Contains(lab) => $"{lab}/{part}",
+        _ => throw Wrong(value, at, $"is {JsonSource.Show(value)}", "write a part's letter, or LAB/LETTER for a lab in buildsOn"),
+    };
 
     private LabScenario Scenario(JsonElement item, string at)
     {
-        Check(item, at, ["name", "points", "trials"], ["tolerance", "formerNames"]);
+        Check(item, at, ["name", "points", "trials"], ["tolerance", "formerNames", "hidden"]);
         var tolerance = Tolerance.Default;
         if (item.TryGetProperty("tolerance", out var given)
             && !(given.ValueKind == JsonValueKind.String && Tolerance.TryParse(given.GetString() ?? "", out tolerance)))
@@ -104,6 +132,7 @@ internal sealed class LabFile
         return new LabScenario(name, Number(item, at, "points", 0, PointsMax), Number(item, at, "trials", 1, TrialsMax), tolerance)
         {
             FormerNames = Items(item, at, "formerNames", NewName),
+            IsHidden = item.TryGetProperty("hidden", out var hidden) && Boolean(hidden, $"{at}.hidden"),
         };
     }
 
@@ -127,7 +156,12 @@ internal sealed class LabFile
             foreach (var old in Members(release.Value, at))
             {
                 if (!places.TryGetValue(TextOf(old.Value, $"{at}.{old.Name}"), out int place))
-                    throw Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", "write the scenario's name, or remove the line");
+                {
+                    const string Fix = "write the scenario's name, or remove the line";
+                    _strayName ??= Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", Fix).Message;
+                    continue;
+                }
+
                 if (!_scenarioNames.Add(old.Name))
                     throw Wrong(old.Value, $"{at}.{old.Name}", "is a name that a scenario already has", "remove the line");
                 retired.Add((place, new RetiredName(old.Name, release.Name)));
@@ -166,6 +200,10 @@ internal sealed class LabFile
         value.ValueKind == JsonValueKind.String && value.GetString() is { Length: > 0 } text
             ? text
             : throw Wrong(value, at, $"is {Kind(value)}", "write a string that is not empty");
+
+    private bool Boolean(JsonElement value, string at) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
+        ? value.GetBoolean()
+        : throw Wrong(value, at, $"is {JsonSource.Show(value)}", "write true or false, without quotation marks");
 
     private int Number(JsonElement item, string at, string name, int min, int max)
     {

@@ -13,6 +13,9 @@ public sealed record LabScenario(string Name, int Points, int Trials, Tolerance 
     /// <summary>The names that the scenario had only in releases with other trials.</summary>
     public IReadOnlyList<RetiredName> RetiredNames { get; init; } = [];
 
+    /// <summary>Whether the file marks the scenario as one that students don't get.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>All names that select the scenario, beginning with the current one.</summary>
     public IEnumerable<string> Names => [Name, .. FormerNames, .. RetiredNames.Select(retired => retired.Name)];
 }

@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>A plan of a search in a student's <c>my-tests</c>.</summary>
+/// <summary>A plan of a search that is a test: one in a student's <c>my-tests</c>, or a hidden one.</summary>
 /// <param name="Path">The file's path from the repository's root, with slashes.</param>
 /// <param name="Text">The file's text, in the format <c>labs-plan/1</c>.</param>
 public sealed record MyPlan(string Path, string Text)

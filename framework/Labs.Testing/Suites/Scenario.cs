@@ -43,7 +43,10 @@ public sealed class Scenario
     /// <summary>Whether a student wrote the scenario, in <c>my-tests</c>.</summary>
     public bool IsMine { get; private init; }
 
-    /// <summary>The plan in <c>my-tests</c> that decides the scenario's only trial; null if the seed decides.</summary>
+    /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
+    public bool IsHidden { get; internal set; }
+
+    /// <summary>The saved plan that decides the scenario's only trial; null if the seed decides.</summary>
     public MyPlan? Plan { get; private init; }
 
     /// <summary>The trial that <see cref="Plan"/> describes, and the line of each step in its file; null if there is no plan.</summary>
@@ -68,7 +71,8 @@ public sealed class Scenario
     public Tolerance Tolerance { get; }
 
     /// <summary>Whether the scenario draws plans: its name begins with <c>Search_</c>, or a declared service brings it.</summary>
-    public bool IsSearch => _drawsPlans;
+    /// <remarks>A hidden plan is not a search, because it draws nothing.</remarks>
+    public bool IsSearch => _drawsPlans && (Plan is null || IsMine);
 
     /// <summary>The oldest release in which a seed draws the same plan in this search; null if it is not a search.</summary>
     public string? DrawnSince { get; internal set; }
@@ -115,11 +119,12 @@ public sealed class Scenario
         }
     }
 
-    /// <summary>Creates the scenario that runs one plan of this search.</summary>
-    internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines) =>
-        new(_attribute, new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _drawsPlans)
+    /// <summary>Creates the scenario that runs one plan of this search. Only a hidden plan is listed in <c>lab.json</c>.</summary>
+    internal Scenario Following(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
+        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _drawsPlans)
         {
-            IsMine = true,
+            IsMine = listed is null,
+            IsHidden = listed is not null,
             Plan = plan,
             Planned = (attempt, lines),
             AdviceRules = AdviceRules,

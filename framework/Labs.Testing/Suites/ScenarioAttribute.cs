@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Labs.Simulation;
 using NUnit.Framework;
 
@@ -9,6 +10,20 @@ namespace Labs.Testing;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed partial class ScenarioAttribute : NUnitAttribute
 {
+    /// <summary>Marks a scenario in a suite that was compiled for release 1.3.0 or earlier.</summary>
+    public ScenarioAttribute()
+        : this("")
+    {
+    }
+
+    /// <summary>Marks a scenario.</summary>
+    /// <param name="path">The scenario's source file, which the compiler fills in.</param>
+    [OverloadResolutionPriority(1)]
+    public ScenarioAttribute([CallerFilePath] string path = "") => SourcePath = $"/{path}".Replace('\\', '/');
+
+    /// <summary>The scenario's source file, with slashes.</summary>
+    internal string SourcePath { get; }
+
     /// <summary>The part of the lab: a capital letter.</summary>
     public required string Part { get; init; }
 

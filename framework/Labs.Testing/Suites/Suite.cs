@@ -3,12 +3,21 @@ using System.Reflection;
 namespace Labs.Testing;
 
 /// <summary>A lab's scenarios.</summary>
-/// <param name="Lab">The content of <c>lab.json</c>.</param>
+/// <param name="Lab">The content of <c>lab.json</c>, without the scenarios of dropped parts.</param>
 /// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
-public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
+public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
 {
     /// <summary>The rules of the handout, in their order; empty if the suite has no class <c>Rules</c>.</summary>
     public IReadOnlyList<Rule> Rules { get; init; } = [];
+
+    /// <summary>The rules, without those whose table is that of a dropped part.</summary>
+    public IReadOnlyList<Rule> KeptRules => [.. Rules.Where(rule => !DroppedParts.Contains(rule.Table))];
+
+    /// <summary>The letters of the parts that the suite has, but <c>lab.json</c> doesn't list. Their scenarios are left out.</summary>
+    public IReadOnlyList<string> DroppedParts { get; private init; } = [];
+
+    // The dropped parts without a separate interface.
+    private IReadOnlyList<string> DroppedBasics { get; init; } = [];
 
     /// <summary>Finds the scenarios of a suite: its methods that have a <see cref="ScenarioAttribute"/>. Its <c>lab.json</c> is the
     /// nearest one in the assembly's folder or above.</summary>
@@ -32,14 +41,30 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         var declared = DeclaredSuite.In(assembly);
         declared.Check(lab, path);
         var methods = Methods(assembly, declared.Scenarios);
-        // A course may leave an optional part out, and so does a file that is older than the part.
-        var needed = methods.Where(one => one.Value.Attribute.Needs is null || lab.Parts.Any(part => part.Name == one.Value.Attribute.Part))
-            .Select(one => one.Key);
+        var dropped = methods.Where(one => IsDropped(one.Value.Attribute.Part, lab)).ToDictionary();
+        var needed = methods.Keys.Except(dropped.Keys);
         if (needed.Except(lab.Scenarios.Select(s => s.Name)).Order(StringComparer.Ordinal).FirstOrDefault() is { } unlisted)
-            throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.");
-        var suite = new Suite(lab, [.. lab.Scenarios.Select(listed => Make(listed, lab, methods, path, assembly))])
+        {
+            string fix = IsInHiddenFolder(methods[unlisted].Attribute, lab)
+                ? "Add it, with \"hidden\": true."
+                : $"If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.";
+            throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. {fix}");
+        }
+
+        if (dropped.Count == 0 && lab.StrayName is { } stray)
+            throw new LabException(stray);
+        if (dropped.Count == methods.Count && dropped.Keys.FirstOrDefault() is { } first)
+            throw new LabException($"{path}: 'parts' lacks {dropped[first].Attribute.Part}, the part of {first}; add it.");
+        var plans = HiddenPlans(assembly, lab, path, methods.Keys);
+        var written = lab.Scenarios.Where(listed => !dropped.ContainsKey(listed.Name) && !plans.ContainsKey(listed.Name))
+            .Select(listed => Make(listed, lab, methods, path, assembly));
+        var all = WithPlans(new Suite(lab, [.. written]), plans, dropped.Keys).ToDictionary(scenario => scenario.Name);
+        LabScenario[] kept = [.. lab.Scenarios.Where(listed => all.ContainsKey(listed.Name))];
+        var suite = new Suite(lab with { Scenarios = kept }, [.. kept.Select(listed => all[listed.Name])])
         {
             Rules = [.. declared.Rules, .. RuleList.In(assembly)],
+            DroppedParts = [.. dropped.Values.Select(one => one.Attribute.Part).Distinct().Order(StringComparer.Ordinal)],
+            DroppedBasics = [.. dropped.Values.Where(one => one.Attribute.Needs is null).Select(one => one.Attribute.Part)],
         };
         string[] advice = suite.AdviceRules(path);
         string? drawnSince = Release.IsBefore(Release.SamePlansSince, lab.SearchesSince) ? lab.SearchesSince : Release.SamePlansSince;
@@ -50,6 +75,32 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
 
     /// <summary>Finds the scenario that has this name, or had it before; returns null if there is none.</summary>
     public Scenario? Find(string name) => Scenarios.FirstOrDefault(scenario => scenario.Names.Contains(name));
+
+    /// <summary>Lists the dropped parts that a student would need for another part.</summary>
+    /// <param name="lab">This lab, or any other.</param>
+    /// <param name="part">A part of that lab.</param>
+    public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)
+    {
+        ArgumentNullException.ThrowIfNull(lab);
+        ArgumentNullException.ThrowIfNull(part);
+        bool isOwn = lab.Name == Lab.Name;
+        return DroppedParts.Where(dropped => part.Needs?.Contains(isOwn ? dropped : $"{Lab.Name}/{dropped}")
+            ?? (DroppedBasics.Contains(dropped) && (isOwn ? dropped[0] < part.Name[0] : lab.BuildsOn.Contains(Lab.Name))));
+    }
+
+    /// <summary>In a handout, returns the hidden points of the parts that a grade of some scenarios covers.</summary>
+    public int HiddenPointsBeside(IReadOnlyList<Scenario> graded)
+    {
+        var left = Scenarios.Except(graded).Select(scenario => scenario.Part).ToHashSet();
+        return Lab.Parts.Where(part => left.Count == 0 || (!left.Contains(part.Name) && graded.Any(one => one.Part == part.Name)))
+            .Sum(part => part.HiddenPoints);
+    }
+
+    // A part that is not a letter is a mistake, which is reported later.
+    private static bool IsDropped(string part, Lab lab) => part is [>= 'A' and <= 'Z'] && !lab.Parts.Any(listed => listed.Name == part);
+
+    private static bool IsInHiddenFolder(ScenarioAttribute attribute, Lab lab) =>
+        attribute.SourcePath.Contains($"/{lab.Name}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
 
     private string[] AdviceRules(string path)
     {
@@ -76,12 +127,23 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         string path,
         Assembly assembly)
     {
+        string hidden = $"labs/{lab.Name}/{Lab.HiddenFolder}";
         if (!methods.TryGetValue(listed.Name, out var found))
-            throw new LabException($"{path}: 'scenarios' lists {listed.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or write the scenario.");
+        {
+            string fix = listed.IsHidden
+                ? $"write the scenario in {hidden}, or save a plan there as {listed.Name}.plan"
+                : "write the scenario";
+            throw new LabException($"{path}: 'scenarios' lists {listed.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or {fix}.");
+        }
+
         var scenario = Scenario.From(found.Method, found.Attribute, listed);
-        return lab.Parts.Any(part => part.Name == scenario.Part)
+        if (listed.IsHidden && scenario.IsDeclared)
+            throw new LabException($"{path}: {listed.Name} can't be hidden, because it is part of Labs; remove \"hidden\", and put one of its plans into {hidden} instead.");
+        // The folder decides, so a forgotten "hidden" gives nothing away.
+        scenario.IsHidden = IsInHiddenFolder(found.Attribute, lab);
+        return scenario.IsHidden || !listed.IsHidden
             ? scenario
-            : throw new LabException($"{path}: 'parts' lacks {scenario.Part}, the part of {scenario.Name}; add it.");
+            : throw new LabException($"{path}: {listed.Name} is hidden, but students get its file {Path.GetFileName(found.Attribute.SourcePath)}; write the scenario in {hidden}, or remove \"hidden\".");
     }
 
     /// <summary>Finds the methods that are scenarios, by name, and adds them to those of a declaration.</summary>

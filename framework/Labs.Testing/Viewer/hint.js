@@ -11,7 +11,7 @@ function hintLink(place, section) {
   link.textContent = place;
   if (!section.length) return link;
   link.className = 'link';
-  link.title = 'Show the rule and its hints';
+  link.title = 'Show this section of the handout';
   const dialog = document.body.appendChild(hintDialog(section));
   link.addEventListener('click', () => dialog.showModal());
   return link;

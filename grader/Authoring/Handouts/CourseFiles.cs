@@ -1,3 +1,4 @@
+using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -10,6 +11,9 @@ internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly string[] Extensions =
         [".cs", ".csproj", ".css", ".gif", ".jpg", ".js", ".json", ".md", ".plan", ".png", ".props", ".svg", ".targets", ".txt"];
+
+    /// <summary>Whether the pages keep their folded hints.</summary>
+    public bool HasHints { get; init; } = true;
 
     /// <summary>Lists the labs that the user has named, or all.</summary>
     /// <exception cref="InputException">One of the names is not a lab's.</exception>
@@ -24,8 +28,11 @@ internal sealed class CourseFiles(LabCatalog catalog)
     public IReadOnlyList<string> WithNeeded(string lab) => [.. catalog.Labs().Intersect(SuiteInputs.FoldersOf(catalog.LabsFolder, lab))];
 
     /// <summary>Lists the files of some labs.</summary>
-    /// <exception cref="InputException">A lab is incomplete, or a skeleton contains a solution.</exception>
-    public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs)
+    /// <param name="labs">The labs.</param>
+    /// <param name="isForStudents">Whether students get the files. If not, they include the hidden scenarios.</param>
+    /// <exception cref="InputException">A lab is incomplete or needs a dropped part, or a file gives away a solution or a hidden
+    /// scenario.</exception>
+    public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs, bool isForStudents = true)
     {
         string[] leftOut =
         [
@@ -36,21 +43,63 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !leftOut.Contains(path.Split('/')[1]))
             .Select(file => PageLinks.Without(file, path => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab)))
             .ToList();
-        var paths = sources.Select(file => file.Path).ToHashSet(StringComparer.Ordinal);
-        foreach (string lab in labs) RefuseIncomplete(lab, labs, paths);
-        SolutionLeak.Refuse(sources, catalog.SolutionsFolder);
-        return
+        foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
+        SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
+        var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
+        if (suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList() is [_, ..] gaps)
+            throw new InputException(string.Join('\n', gaps));
+        var shaped = isForStudents ? ForStudents(sources, suites) : sources;
+        string[] paths = [.. shaped.Select(file => file.Path)];
+        SourceFile[] files =
         [
-            .. sources,
+            .. shaped,
             .. labs.Select(lab =>
                 SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
-            .. labs.SelectMany(lab => SuiteCopy.Of(catalog, lab)),
+            .. labs.SelectMany(lab => suites[lab].Files()),
             .. labs.Select(lab => SolutionFilter.Of(lab, WithNeeded(lab), paths)),
             SolutionFile.Of(paths),
         ];
+        foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
+        {
+            // Another lab may have a visible scenario with the same name.
+            string[] others = [.. labs.Where(lab => hidden.Any(one => suites[lab].Built.Suite.Find(one.Name) is { IsHidden: false }))];
+            HiddenLeak.Refuse(files.Where(file => !file.Path.Split('/').Intersect(others).Any()), hidden);
+        }
+
+        return files;
     }
 
-    private void RefuseIncomplete(string lab, IReadOnlyList<string> labs, HashSet<string> paths)
+    /// <summary>Compiles the examples in <c>my-tests</c> with the students' suites, which no other command of an instructor does.</summary>
+    /// <exception cref="InputException">An example doesn't compile, or has the wrong form.</exception>
+    public void CheckExamples(IReadOnlyList<string> labs)
+    {
+        using var compiler = new Compiler(CompilerLimits.Default, catalog.Cache);
+        foreach (var suite in labs.Select(lab => new SuiteCopy(catalog, lab, isForStudents: true)))
+        {
+            var built = suite.Built with { Files = suite.Build };
+            try
+            {
+                MyTestsBuild.Load(compiler, catalog with { Root = catalog.Course, BuiltIn = null }, built, catalog.Cancel);
+            }
+            catch (InputException error)
+            {
+                throw new InputException($"students would get a broken example in labs/{built.Suite.Lab.Name}/{MyTests.Folder}; correct it:\n{error.Message}");
+            }
+        }
+    }
+
+    private IReadOnlyList<SourceFile> ForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites) => HandoutPages.Cut(
+        [
+            .. from file in sources
+               let suite = suites.GetValueOrDefault(file.Path.Split('/')[1])
+               where !IsHidden(file) || suite?.HasHidden == true
+               select file.Path.Split('/') is [_, _, Lab.FileName] ? StudentsLabFile.Of(file, suite.Built.Suite, suite.Withheld) : file,
+        ],
+        suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, HasHints)));
+
+    private static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);
+
+    private void RefuseIncomplete(string lab, IReadOnlyList<string> labs, string[] paths)
     {
         if (WithNeeded(lab).Except(labs).ToList() is [_, ..] needed)
         {

@@ -1,3 +1,4 @@
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Updating;
 
@@ -5,26 +6,47 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Puts a handout together.</summary>
 /// <param name="catalog">The course.</param>
+/// <param name="course">The files of its labs.</param>
 /// <param name="feed">The feed from which the handout gets the packages.</param>
-internal sealed class HandoutFiles(LabCatalog catalog, Feed feed)
+internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)
 {
-    private readonly CourseFiles _course = new(catalog);
+    private const string Agents = "AGENTS.md";
+    private const string OwnAgents = $"labs/{Agents}";
 
     /// <summary>Lists the files of the students' repository, sorted by path.</summary>
-    /// <inheritdoc cref="CourseFiles.Of"/>
-    public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs) => Complete(labs, Kit.Files.ContentOf(Kit.Students));
+    /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
+    public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs)
+    {
+        var files = course.Of(labs);
+        course.CheckExamples(labs);
+        var more = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == Agents ? OwnOr(file) : file);
+        return Complete(files, more.OfType<SourceFile>());
+    }
 
-    /// <summary>Lists the files that Gradescope needs to grade a lab.</summary>
-    /// <inheritdoc cref="CourseFiles.Of"/>
-    public IReadOnlyList<SourceFile> ForGradescope(string lab) =>
-        Complete(_course.WithNeeded(lab), Kit.Files.ContentOf(Kit.Gradescope).Append(SourceFile.OfText("lab.txt", lab)));
+    /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
+    /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
+    public IReadOnlyList<SourceFile> ForGradescope(string lab) => Complete(
+        course.Of(course.WithNeeded(lab), isForStudents: false),
+        Kit.Files.ContentOf(Kit.Gradescope).Append(SourceFile.OfText("lab.txt", lab)));
 
-    private List<SourceFile> Complete(IReadOnlyList<string> labs, IEnumerable<SourceFile> more)
+    // The file in the root of a clone is for the instructor's own assistant. Only in a course that began as a handout is it the students'.
+    private SourceFile? OwnOr(SourceFile standard)
+    {
+        var own = new FileTree(catalog.Course);
+        if (own.Has(OwnAgents)) return NotBlank(own.Read(OwnAgents) with { Path = Agents });
+        bool wasHandedOut = own.Has(CourseRelease.ManifestName)
+            && RepositoryState.Read(catalog.Course, force: true).Current.Files.Any(file => file.Path == Agents);
+        return !wasHandedOut ? standard : own.Has(Agents) ? NotBlank(own.Read(Agents)) : null;
+
+        static SourceFile? NotBlank(SourceFile file) => string.IsNullOrWhiteSpace(TextDecoder.Decode(file.Content).Text) ? null : file;
+    }
+
+    private List<SourceFile> Complete(IEnumerable<SourceFile> labs, IEnumerable<SourceFile> more)
     {
         List<SourceFile> files =
         [
-            .. _course.Of(labs).Concat(CourseSetup.Files(feed, catalog.Course)).Concat(more)
-                .Where(file => !Kit.IsForInstructors(file.Path))
+            .. labs.Concat(CourseSetup.Files(feed, catalog.Course)).Concat(more)
+                .Where(file => !Kit.IsForInstructors(file.Path) && file.Path != OwnAgents)
                 .Select(file => PageLinks.Without(file, Kit.IsForInstructors)),
         ];
         return [.. files.Concat(Manifest.FilesFor(files)).OrderBy(file => file.Path, StringComparer.Ordinal)];

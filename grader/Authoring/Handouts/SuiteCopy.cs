@@ -1,15 +1,47 @@
 using Labs.Grader.Submissions;
+using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Copies a lab's built suite into a handout, so that students need no build before their first grade.</summary>
-internal static class SuiteCopy
+/// <summary>A lab's built suite in a handout, so that students need no build before their first grade.</summary>
+internal sealed class SuiteCopy
 {
-    /// <summary>Lists the assemblies with their symbols, and the hash of their sources.</summary>
+    private readonly LabCatalog _catalog;
+    private readonly string _lab;
+
+    /// <summary>Loads the course's suite.</summary>
+    /// <param name="catalog">The course.</param>
+    /// <param name="lab">The lab's name.</param>
+    /// <param name="isForStudents">Whether students get the copy. If not, it always has the hidden scenarios.</param>
     /// <exception cref="InputException">The suite can't be built.</exception>
-    /// <exception cref="Testing.LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>
-    public static IEnumerable<SourceFile> Of(LabCatalog catalog, string lab) => catalog.Open(lab).Files.Binaries()
+    /// <exception cref="LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>
+    public SuiteCopy(LabCatalog catalog, string lab, bool isForStudents)
+    {
+        (_catalog, _lab, Built) = (catalog, lab, catalog.Open(lab));
+        HasHidden = !isForStudents || Built.Suite.Lab.HandsOutHidden;
+    }
+
+    /// <summary>The course's suite, with its hidden scenarios.</summary>
+    public BuiltSuite Built { get; }
+
+    /// <summary>Whether the copy has the folder of the hidden scenarios, if there is one.</summary>
+    public bool HasHidden { get; }
+
+    /// <summary>The scenarios that the copy lacks, because they are hidden.</summary>
+    public IReadOnlyList<Scenario> Withheld => [.. Built.Suite.Scenarios.Where(scenario => scenario.IsHidden && !HasHidden)];
+
+    /// <summary>The build that is copied.</summary>
+    /// <exception cref="InputException">The suite can't be built without its hidden scenarios.</exception>
+    public SuiteFiles Build => field ??= SourcesHash == SuiteInputs.HashOf(_catalog.LabsFolder, _lab)
+        ? Built.Files
+        : new SuiteBuild(_catalog, _lab, withHidden: false).Find();
+
+    private string SourcesHash => SuiteInputs.HashOf(_catalog.LabsFolder, _lab, HasHidden);
+
+    /// <summary>Lists the assemblies with their symbols, and the hash of their sources.</summary>
+    /// <inheritdoc cref="Build"/>
+    public IEnumerable<SourceFile> Files() => Build.Binaries()
         .Select(path => new SourceFile(Path.GetFileName(path), File.ReadAllBytes(path)))
-        .Append(SourceFile.OfText(CourseLayout.SuiteStamp, SuiteInputs.HashOf(catalog.LabsFolder, lab)))
-        .Select(file => file.In($"{CourseLayout.Suites}/{lab}"));
+        .Append(SourceFile.OfText(CourseLayout.SuiteStamp, SourcesHash))
+        .Select(file => file.In($"{CourseLayout.Suites}/{_lab}"));
 }

@@ -15,12 +15,12 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
 
     private readonly IReadOnlyList<Mutant> _witnesses = MutantBank.Open(catalog, suite.Suite.Lab).OfRules();
 
-    private IReadOnlyList<Rule> Rules => suite.Suite.Rules;
+    private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
 
     /// <summary>Lists the rules that no mutant breaks, and the mutants that name no rule of the lab.</summary>
     public IEnumerable<string> Problems()
     {
-        string[] ids = [.. Rules.Select(rule => rule.Id)];
+        string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
         foreach (string id in Rules.Where(rule => rule.GeneralHints is null).Select(rule => rule.Id)
             .Except(_witnesses.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";

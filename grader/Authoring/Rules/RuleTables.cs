@@ -35,7 +35,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     {
         var texts = Pages.ToDictionary(page => Name(page), File.ReadAllText);
         var tables = texts.Values.SelectMany(text => Table().Matches(text)).Select(table => table.Groups["name"].Value).ToList();
-        foreach (string table in suite.Rules.Select(rule => rule.Table).Except(tables))
+        foreach (string table in suite.KeptRules.Select(rule => rule.Table).Except(tables))
             yield return $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong";
         foreach (string table in tables.Except(suite.Rules.Select(rule => rule.Table)))
             yield return $"no rule belongs to the table '{table}'; remove the line <!-- rules: {table} -->";
@@ -48,7 +48,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         }
 
         var anchors = Anchors;
-        foreach (var rule in suite.Rules.Where(rule => !anchors.Contains(rule.Hints)))
+        foreach (var rule in suite.KeptRules.Where(rule => !anchors.Contains(rule.Hints)))
             yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
     }
 

@@ -88,6 +88,7 @@ internal sealed record BatchRequest
         return new(graded.Result!)
         {
             ShowsSeeds = ShowsSeeds,
+            ShowsHidden = Suite.Suite.Lab.ReportsHidden,
             CauseOf = FailureCause.Of,
             FinalPoints = terms.Heading,
             Terms = [.. terms.Sentences()],

@@ -54,7 +54,7 @@ internal sealed class Rubric
         let change = _changes.GetValueOrDefault(test.Name)
         where change is not null
         let worth = change.Points == 0 ? "does not count" : $"counts {Count((int)change.Points, "point")}"
-        select $"The scenario '{test.Name.Replace('_', ' ')}' {worth}: {change.Reason}";
+        select $"{(test.IsHidden ? "A hidden scenario" : $"The scenario '{test.Name.Replace('_', ' ')}'")} {worth}: {change.Reason}";
 
     private int? PointsOf(string scenario, string release) => _changes.TryGetValue(scenario, out var change) ? (int)change.Points
         : release == Release.Current && _today.TryGetValue(scenario, out int points) ? points

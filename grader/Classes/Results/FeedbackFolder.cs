@@ -31,8 +31,7 @@ internal sealed class FeedbackFolder(UserPath folder)
             {
                 foreach (var (submission, report) in reports)
                 {
-                    var found = report.ShowsSeeds ? pictures(submission, report.Result) : new Dictionary<string, string>();
-                    var files = Write(submission, report, found);
+                    var files = Write(submission, report, report.Visible(pictures(submission, report.Result)));
                     if (submission.First.Downloads.Where(file => file.Number > 0).MinBy(RankOf) is not { } download) continue;
                     Add(zip, download.Name, CommentOf(download, files));
                     count++;

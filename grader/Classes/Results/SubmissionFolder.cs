@@ -65,18 +65,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     /// <summary>Finds the pictures of the failures, by scenario.</summary>
     /// <remarks>Failures with the same cause share a picture.</remarks>
-    public IReadOnlyDictionary<string, string> PicturesOf(LabResult result)
-    {
-        var causes = FailurePictures.Choose(result)
-            .Select(chosen => (Cause: FailureCause.Of(chosen.Value), File: Path.Combine(Folder, FailurePictures.NameOf(chosen.Key))))
-            .Where(chosen => File.Exists(chosen.File))
-            .ToDictionary(chosen => chosen.Cause, chosen => chosen.File);
-        return result.Tests
-            .SelectMany(test => test.Failures, (test, failure) => (test.Name, File: causes.GetValueOrDefault(FailureCause.Of(failure))))
-            .Where(found => found.File is not null)
-            .DistinctBy(found => found.Name)
-            .ToDictionary(found => found.Name, found => found.File!);
-    }
+    public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
 
     private static string NameOf(Candidate candidate) => $"candidate-{candidate.Hash[..16]}.json";
 

@@ -23,7 +23,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly Dictionary<string, int> _planned =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
-    /// <summary>The lines that say in what the repository differs from the course's handout.</summary>
+    /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
 
     private bool IsVerbose => detail == GradeDetail.Verbose;

@@ -19,7 +19,7 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
 
     private string Points => $"{result.Lab}, {result.Submission}: " + (isMine
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
-        : $"{result.Score} of {result.MaxScore} points");
+        : LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints));
 
     private string Failures =>
         (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")

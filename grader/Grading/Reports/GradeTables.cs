@@ -50,7 +50,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
             string remark = tests.All(IsMissing) ? " (not written yet)" : tests.All(test => test.Points == 0) ? " (optional)" : "";
             AddRow("bold", $"{part.Name}: {part.Title}{remark}", tests);
             foreach (var test in tests.Where(test => !IsMissing(test)))
-                AddRow(Color([test]), test.Name.Replace('_', ' '), [test]);
+                AddRow(Color([test]), test.Name.Replace('_', ' ') + (test.IsHidden ? " (hidden)" : ""), [test]);
         }
 
         AddRow("bold", "All", result.Tests);

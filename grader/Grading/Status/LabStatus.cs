@@ -41,7 +41,11 @@ internal sealed class LabStatus
         yield return $"{Name}: {Total()}";
         int width = _parts.Select(part => part.Part.Title.Length).DefaultIfEmpty().Max();
         foreach (var (part, grade, watched) in _parts)
-            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}".TrimEnd();
+        {
+            string hidden = part.HiddenPoints > 0 ? $" ({Terminal.Quantity.Count(part.HiddenPoints, "hidden point")})" : "";
+            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}{hidden}".TrimEnd();
+        }
+
         yield return $"  next: {Next()}";
     }
 
@@ -52,7 +56,8 @@ internal sealed class LabStatus
         var graded = _parts.Select(part => (part.Part.Name, Points: part.Grade?.MaxScore ?? part.Watched?.Points ?? 0))
             .Where(part => part.Points > 0).ToList();
         int points = graded.Sum(part => part.Points);
-        if (points >= Points || Grades.Count() == _parts.Length) return $"{Score} of {Points} points";
+        if (points >= Points || Grades.Count() == _parts.Length)
+            return LabResult.DescribePoints(Score, Points, _lab.Parts.Sum(part => part.HiddenPoints));
         if (graded.Count == 0) return "only optional parts are graded";
         string names = $"{(graded.Count == 1 ? "part" : "parts")} {string.Join(", ", graded.Select(part => part.Name))}";
         return $"{Score} of {points} points in {names}; the other {Points - points} are not graded yet";

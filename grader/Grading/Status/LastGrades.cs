@@ -15,10 +15,11 @@ internal sealed class LastGrades(LabCatalog catalog)
         {
             if (part.Count() < suite.Scenarios.Count(scenario => scenario.Part == part.Key)) continue;
             string path = PathOf(result.Lab, part.Key);
+            int hidden = suite.Lab.Parts.First(listed => listed.Name == part.Key).HiddenPoints;
             try
             {
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
-                OutputFile.Write(path, stream => ResultFile.Write(stream, result with { Tests = [.. part] }));
+                OutputFile.Write(path, stream => ResultFile.Write(stream, result with { Tests = [.. part], HiddenPoints = hidden }));
                 new WatchFindings(catalog, suite.Lab.Name).Forget(part.Key);
             }
             catch (InputException)

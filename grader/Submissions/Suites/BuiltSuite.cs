@@ -25,6 +25,9 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     /// <summary>A hash of the sources without <c>lab.json</c>, which a change of points leaves the same.</summary>
     public string CodeHash => field ??= Grader.SourceHash.Of(Sources.Where(source => source.Path != Lab.FileName));
 
+    /// <summary>The hidden plans.</summary>
+    public IReadOnlyList<MyPlan> Plans => [.. Suite.Scenarios.Select(scenario => scenario.Plan).OfType<MyPlan>()];
+
     /// <summary>Loads a lab's suite from the build that belongs to its sources.</summary>
     public static BuiltSuite Load(LabCatalog catalog, string lab)
     {
@@ -59,8 +62,10 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
 
     private static SourceFile[] ReadSources(string lab)
     {
+        string hidden = Path.Combine(lab, Lab.HiddenFolder);
         var sources = SourceFolders
             .SelectMany(folder => Directory.EnumerateFiles(Path.Combine(lab, folder), "*.cs", SearchOption.AllDirectories))
+            .Concat(Directory.Exists(hidden) ? Directory.GetFiles(hidden, $"*{PlanFile.Extension}", SearchOption.AllDirectories) : [])
             .Append(Path.Combine(lab, Lab.FileName))
             .Select(path => (Path: Path.GetRelativePath(lab, path).Replace(Path.DirectorySeparatorChar, '/'), Full: path))
             // Emacs marks an unsaved file with a link that leads nowhere, such as '.#RaftCluster.cs'.

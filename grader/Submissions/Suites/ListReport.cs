@@ -18,7 +18,8 @@ internal sealed class ListReport(IAnsiConsole console)
                 Markup.Escape(lab.Title),
                 string.Join(", ", lab.Parts.Select(part => part.Name)),
                 $"{lab.Scenarios.Count}",
-                $"{lab.Scenarios.Sum(scenario => scenario.Points)}");
+                $"{lab.Scenarios.Sum(scenario => scenario.Points)}"
+                + (lab.Parts.Sum(part => part.HiddenPoints) is > 0 and var hidden ? $" + {hidden} hidden" : ""));
         }
 
         console.Write(table);
@@ -32,7 +33,12 @@ internal sealed class ListReport(IAnsiConsole console)
         foreach (var part in suite.Lab.Parts)
         {
             foreach (var scenario in suite.Scenarios.Where(scenario => scenario.Part == part.Name))
-                table.AddRow(part.Name, Markup.Escape(scenario.Name), $"{scenario.Points}", $"{scenario.Trials}");
+            {
+                string name = Markup.Escape(scenario.Name) + (scenario.IsHidden ? " (hidden)" : "");
+                table.AddRow(part.Name, name, $"{scenario.Points}", $"{scenario.Trials}");
+            }
+
+            if (part.HiddenPoints > 0) table.AddRow(part.Name, "(hidden scenarios)", $"{part.HiddenPoints}", "");
         }
 
         console.Write(table);

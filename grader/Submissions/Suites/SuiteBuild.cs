@@ -9,7 +9,8 @@ namespace Labs.Grader.Submissions;
 /// <remarks>Commands use a copy of the build in <c>.labs/suites</c>, which stays as it is while the next build runs.</remarks>
 /// <param name="catalog">The course.</param>
 /// <param name="lab">The lab's name.</param>
-internal sealed class SuiteBuild(LabCatalog catalog, string lab)
+/// <param name="withHidden">Whether to build the hidden scenarios, too.</param>
+internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
 {
     private const int HashLength = 16;
     private const int ErrorsMax = 20;
@@ -36,7 +37,9 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private string Builds => Path.Combine(Clone ?? catalog.Root, ".labs", "suites");
 
-    private string Output => Path.Combine(Tests, "bin", "grading", IsInClone ? Configuration : "Release");
+    private string Output => Path.Combine(Tests, "bin", withHidden ? "grading" : "handout", IsInClone ? Configuration : "Release");
+
+    private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, withHidden);
 
     /// <summary>Returns the files of the build.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
@@ -53,10 +56,10 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
         if (Existing() is { } builtMeanwhile) return builtMeanwhile;
         while (true)
         {
-            string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
+            string hash = SourcesHash;
             var files = Build();
             // A source may have been saved during the build.
-            if (SuiteInputs.HashOf(catalog.LabsFolder, lab) == hash) return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hash));
+            if (SourcesHash == hash) return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hash));
         }
 
         void SayWaiting() => catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
@@ -66,7 +69,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
     {
         if (!IsInClone)
         {
-            string hash = SuiteInputs.HashOf(catalog.LabsFolder, lab);
+            string hash = SourcesHash;
             if (HandedOut(catalog.Course, hash) is { } handed) return LocksLoadedFiles && !catalog.IsBuiltIn ? KeepCopy(handed) : handed;
             return (Installation.IsPackage ? HandedOut(Installation.Folder, hash) : null) ?? FilesIn(CopyOf(hash));
         }
@@ -84,20 +87,23 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab)
 
     private SuiteFiles Build()
     {
-        catalog.Progress.WriteLine($"Building the suite of {lab}, because labs/{lab}/tests or a contract is new or has changed.");
+        string suite = withHidden ? $"the suite of {lab}" : $"the suite of {lab} without its hidden scenarios";
+        catalog.Progress.WriteLine($"Building {suite}, because labs/{lab}/tests or a contract is new or has changed.");
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
         Folders.Delete(Output);
         string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
+        if (!withHidden) arguments = [.. arguments, "-p:WithoutHidden=true"];
         if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={clone == Installation.Folder}"];
         if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
         {
             // The SDK's host and a crashed MSBuild print no error of this form.
             if (!output.Contains(": error ", StringComparison.Ordinal))
                 throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
+            string fix = withHidden ? "correct or undo the changes outside src" : $"move what other files use out of {Lab.HiddenFolder}";
             // This is NuGet's code for a feed that can't be reached.
             throw output.Contains("error NU1301", StringComparison.Ordinal)
                 ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
-                : new InputException($"the suite of {lab} can't be built; correct or undo the changes outside src:\n{Errors(output)}");
+                : new InputException($"{suite} can't be built; {fix}:\n{Errors(output)}");
         }
 
         return FilesIn(Output)

@@ -21,16 +21,27 @@ internal static partial class SuiteInputs
     }
 
     /// <summary>Lists the sources of a suite, and those that it may use from other labs. Points are not among them.</summary>
-    public static IEnumerable<string> FilesOf(string labs, string lab) =>
-        FoldersOf(labs, lab).SelectMany(folder => FilesIn(Path.Combine(labs, folder)));
+    /// <param name="labs">The folder of the labs.</param>
+    /// <param name="lab">The lab's name.</param>
+    /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
+    public static IEnumerable<string> FilesOf(string labs, string lab, bool withHidden = true) =>
+        from folder in FoldersOf(labs, lab)
+        from path in FilesIn(Path.Combine(labs, folder))
+        where (withHidden && folder == lab) || !IsHidden(Path.GetRelativePath(Path.Combine(labs, folder), path))
+        select path;
+
+    /// <summary>Whether a file is in the folder of the hidden scenarios.</summary>
+    /// <param name="path">The file's path in its lab.</param>
+    public static bool IsHidden(string path) =>
+        path.Replace(Path.DirectorySeparatorChar, '/').StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal);
 
     /// <summary>Lists the places that contain the files of <see cref="FilesOf"/>. They don't have to exist.</summary>
     public static IEnumerable<string> PlacesOf(string labs, string lab) =>
         FoldersOf(labs, lab).SelectMany(folder => PlacesIn(Path.Combine(labs, folder)));
 
     /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
-    public static string HashOf(string labs, string lab) => SourceHash.Of(
-        from path in FilesOf(labs, lab)
+    public static string HashOf(string labs, string lab, bool withHidden = true) => SourceHash.Of(
+        from path in FilesOf(labs, lab, withHidden)
         select new SourceFile(Path.GetRelativePath(labs, path).Replace(Path.DirectorySeparatorChar, '/'), File.ReadAllBytes(path)));
 
     private static IEnumerable<string> UsedBy(string labs, string folder)

@@ -75,8 +75,6 @@ public sealed class LabPropertyTests
 
     [TestCase("\"Second\"]", "\"Two\"]", "line 6: scenarios has \"Two\" twice; keep one.")]
     [TestCase("\"Old\":", "\"First\":", "line 8: retiredNames.1.0.0.First is a name that a scenario already has; remove the line.")]
-    [TestCase("\"Two\" }", "\"Three\" }",
-        "line 8: retiredNames.1.0.0.Old names no scenario; write the scenario's name, or remove the line.")]
     [TestCase("1.0.0", "old", "line 8: retiredNames.old is not a release; write a version such as 1.0.0.")]
     public void An_old_name_must_select_exactly_one_scenario(string good, string bad, string message) => Assert.That(
         () => Lab.Parse(Good.Replace(good, bad, StringComparison.Ordinal), "lab.json"),

@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
 
 /// <summary>Checks that each lab's handout is its specification. <c>.ci/long</c> lets the searches find the rules' mutants.</summary>
-public sealed partial class LabRulesTests
+public sealed class LabRulesTests
 {
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
@@ -18,16 +17,5 @@ public sealed partial class LabRulesTests
     }
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
-    public void Every_check_belongs_to_a_rule(BuiltLab lab)
-    {
-        var without =
-            from file in Catalog.Open(lab.Name).Sources
-            from Match check in CheckWithoutRule().Matches(System.Text.Encoding.UTF8.GetString(file.Content))
-            select $"{file.Path}: {check.Value}";
-
-        Assert.That(without, Is.Empty);
-    }
-
-    [GeneratedRegex(@"\bHandout\.See\(|\bExpect\.(Safety|Unsafe|Budget|DiskBudget|Progress|Within)\b|\bnew FailureException\((?![^;]*\.Describe\()")]
-    private static partial Regex CheckWithoutRule();
+    public void Every_check_belongs_to_a_rule(BuiltLab lab) => Assert.That(LooseChecks.In(Catalog.Open(lab.Name)), Is.Empty);
 }

@@ -37,7 +37,7 @@ public sealed class HandoutTests
     {
         string[] wanted =
         [
-            "README.md", "lab", "lab.cmd", "Labs.sln", "LICENSE", "global.json", "Directory.Build.props", "nuget.config",
+            "README.md", "AGENTS.md", "lab", "lab.cmd", "Labs.sln", "LICENSE", "global.json", "Directory.Build.props", "nuget.config",
             ".gitattributes", ".gitignore", ".editorconfig",
             ".github/workflows/classroom.yml", ".github/grade", ".github/begun", ".devcontainer/devcontainer.json", ".vscode/tasks.json",
             "framework/Labs.Framework/INode.cs", "framework/Labs.Framework/BannedSymbols.txt", "handout.json", "labs/README.md",
@@ -241,6 +241,58 @@ public sealed class HandoutTests
         Assert.That(suite.Suite.Scenarios.Select(scenario => scenario.Points), Has.All.AtLeast(10));
         File.WriteAllText(Path.Combine(lab, "tests", "More.cs"), "// more");
         Assert.That(SuiteInputs.HashOf(course.LabsFolder, "kv-server"), Is.Not.EqualTo(stamp));
+    }
+
+    [Test]
+    public void An_example_that_does_not_compile_is_not_handed_out()
+    {
+        var course = Copy("example");
+        HandoutFolder.Write(course.Root, [SourceFile.OfText("labs/kv-server/my-tests/Old.cs", "class Old : Removed;")], isAlone: false);
+
+        var outcome = Run(course.Root, "stale", "--feed", "https://feed.example/index.json");
+
+        Assert.That(outcome.Status, Is.EqualTo(2));
+        Assert.That(outcome.Error, Does.Contain("a broken example in labs/kv-server/my-tests").And.Contain("my-tests/Old.cs:1:13: error CS0246"));
+        Assert.That(Directory.Exists(Path.Combine(_folder.Path, "stale")), Is.False);
+    }
+
+    [Test]
+    public void A_dropped_part_gives_no_points_and_must_not_be_needed()
+    {
+        var course = Copy("dropped");
+        string path = Path.Combine(course.LabsFolder, "kv-server", "lab.json");
+        string[] lines = File.ReadAllLines(path);
+        File.WriteAllLines(path, lines.Where(line => !line.Contains("\"name\": \"B\"")));
+
+        Assert.That(Refusal(course), Does.StartWith("Students need the dropped part B of kv-server for part C of kv-server. Restore part B"));
+
+        // The instructor has the part's section, and only the suite knows which scenarios belong to it.
+        File.WriteAllLines(path, lines.Where(line => !line.Contains("\"name\": \"C\"")));
+        var listed = DroppedParts.LabWithout(course, "kv-server").Scenarios.Select(scenario => scenario.Name);
+        var files = new CourseFiles(course).Of(["kv-server"]).ToDictionary(file => file.Path, file => file.Text());
+        Assert.That(listed, Does.Contain("Search_in_resends").And.No.Member("Search_in_locks"));
+        Assert.That(files["labs/kv-server/lab.json"], Does.Contain("Search_in_resends").And.Not.Contain("Search_in_locks"));
+        Assert.That(files["labs/kv-server/README.md"], Does.Contain("## Part B").And.Not.Contain("Part C"));
+    }
+
+    [TestCase("labs/AGENTS.md", "Ours.", false, "Ours.")]
+    [TestCase("labs/AGENTS.md", " ", false, null)]
+    [TestCase("AGENTS.md", "Private notes.", false, "# For coding assistants")]
+    [TestCase("AGENTS.md", "Ours.", true, "Ours.")]
+    [TestCase("other.md", "", true, null)]
+    public void A_course_can_replace_or_delete_the_file_for_assistants(string path, string text, bool beganAsHandout, string? expected)
+    {
+        var course = Copy(Path.GetRandomFileName());
+        Directory.Delete(Path.Combine(course.LabsFolder, "kv-server", "my-tests"), recursive: true);
+        HandoutFolder.Write(course.Root, [SourceFile.OfText(path, text)], isAlone: false);
+        if (beganAsHandout) File.WriteAllBytes(Path.Combine(course.Root, "handout.json"), _files["handout.json"]);
+
+        var files = new HandoutFiles(course, new CourseFiles(course), Feed.Named("https://feed.example/index.json", packages: null))
+            .ForStudents(["kv-server"]).Where(file => file.Path.EndsWith("AGENTS.md", StringComparison.Ordinal));
+
+        Assert.That(
+            files.Select(file => $"{file.Path}: {file.Text().Split('\n')[0]}"),
+            expected is null ? Is.Empty : Is.EqualTo([$"AGENTS.md: {expected}"]));
     }
 
     [Test]

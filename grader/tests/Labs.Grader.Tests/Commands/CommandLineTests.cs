@@ -11,7 +11,7 @@ public sealed class CommandLineTests
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "ecko"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "labs/ecko/src/Ecko.cs"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "../labs/labs/ecko"),
-        Mistake("there is no lab 'paxos'; choose from echo, keeper, relay", "list", "paxos"),
+        Mistake("there is no lab 'paxos'; choose from echo, keeper, relay, vault", "list", "paxos"),
         Mistake("unknown option '--sed'; did you mean '--seed'?", "grade", "echo", "--sed", "0x1"),
         Mistake("Required argument 'LAB' missing for command: 'grade'; see labs grade --help", "grade"),
         Mistake("unexpected argument 'raft'; see labs grade --help", "grade", "echo", "raft"),

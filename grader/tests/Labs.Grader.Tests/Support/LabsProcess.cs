@@ -12,7 +12,7 @@ internal sealed class LabsProcess : IDisposable
     private readonly Task<string> _output;
     private readonly Task<string> _error;
 
-    private LabsProcess(string folder, string[] arguments)
+    private LabsProcess(string root, string folder, string[] arguments)
     {
         string program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "labs.exe" : "labs");
         var start = new ProcessStartInfo(program, arguments)
@@ -22,7 +22,7 @@ internal sealed class LabsProcess : IDisposable
             UseShellExecute = false,
             WorkingDirectory = folder,
         };
-        start.Environment["LABS_ROOT"] = Root;
+        start.Environment["LABS_ROOT"] = root;
         start.Environment["LABS_CACHE"] = "off";
         // These tests may run in a job of GitHub, whose log the grader must not use.
         start.Environment.Remove("GITHUB_ACTIONS");
@@ -52,7 +52,14 @@ internal sealed class LabsProcess : IDisposable
         CommandHost.Run([("LABS_ROOT", root)], root, ["run", .. arguments], string.Join('\n', commands));
 
     /// <summary>Starts the built program.</summary>
-    public static LabsProcess Start(string folder, params string[] arguments) => new(folder, arguments);
+    public static LabsProcess Start(string folder, params string[] arguments) => new(Root, folder, arguments);
+
+    /// <summary>Runs a command in another repository, in its own process. One process can load only one build of a suite.</summary>
+    public static Outcome RunApart(string root, params string[] arguments)
+    {
+        using var process = new LabsProcess(root, root, arguments);
+        return process.End();
+    }
 
     /// <summary>Waits for the end of the command.</summary>
     public Outcome End()

@@ -1,0 +1,106 @@
+using System.Text.RegularExpressions;
+using Labs.Grader.Submissions;
+using Labs.Testing;
+
+namespace Labs.Grader.Authoring;
+
+/// <summary>Cuts from a lab's pages what a course leaves out: the dropped parts, and the hints.</summary>
+/// <param name="built">The lab's suite.</param>
+/// <param name="hasHints">Whether students get the hints.</param>
+internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
+{
+    private readonly Suite _suite = built.Suite;
+
+    /// <summary>Whether the course leaves anything out.</summary>
+    public bool AreCut => !hasHints || _suite.DroppedParts.Count > 0;
+
+    /// <summary>Returns what is left of a page; null if the page was only about dropped parts.</summary>
+    /// <param name="name">The page's path in the lab.</param>
+    /// <param name="text">The page's text.</param>
+    public string? Cut(string name, string text)
+    {
+        var page = new MarkdownText(text);
+        bool hadParts = page.Headings.Any(IsOfDroppedPart);
+        RemoveParts(page, name);
+        if (!hasHints) RemoveHints(page, name);
+        // A page that has only its title left was an introduction to these parts.
+        if (name != "README.md") return hadParts && page.Headings.Count() <= 1 ? null : page.ToString();
+        if (_suite.DroppedParts.Count > 0)
+        {
+            string those = _suite.DroppedParts.Count == 1 ? "that part" : "those parts";
+            AddNote(page, $"This course leaves out {DroppedParts.Name(_suite.DroppedParts)}. Ignore any text and code that is only for {those}.");
+        }
+
+        return page.ToString();
+    }
+
+    /// <summary>Removes the sections that have lost all their text. One to which a failure can link states its rules instead.</summary>
+    /// <param name="name">The page's path in the lab.</param>
+    /// <param name="original">The page's text in the course.</param>
+    /// <param name="text">What is left of the text.</param>
+    public string Tidy(string name, string original, string text)
+    {
+        var page = new MarkdownText(text);
+        foreach (string heading in page.EmptyHeadings.Except(new MarkdownText(original).EmptyHeadings).ToList())
+        {
+            var rules = RulesOf(name, heading).Select(rule => $"- {rule.Sentence}").DefaultIfEmpty("See the rules of the lab.");
+            if (IsLinked(name, heading)) page.Add(heading, string.Join('\n', rules));
+            else page.RemoveSections(other => other == heading);
+        }
+
+        return page.ToString();
+    }
+
+    private void RemoveParts(MarkdownText page, string name)
+    {
+        var hints = _suite.Rules.Except(_suite.KeptRules).Select(rule => rule.Hints).ToHashSet();
+        page.RemoveSections(heading =>
+            IsOfDroppedPart(heading) || (name == Rule.HintsFile && hints.Contains(Handout.AnchorOf(heading)!) && !IsLinked(name, heading)));
+        page.RemoveTables(line => _suite.DroppedParts.Any(part => line.Trim() == $"<!-- rules: {part} -->"));
+        page.RemoveCode(line => IsDropped(PartOption().Match(line)));
+        page.RemoveSentences(sentence => IsDropped(AboutPart().Match(sentence)));
+
+        bool IsDropped(Match match) => _suite.DroppedParts.Contains(match.Groups["part"].Value);
+    }
+
+    private void RemoveHints(MarkdownText page, string name)
+    {
+        string before = page.ToString();
+        page.RemoveFolds(heading => IsLinked(name, heading));
+        if (page.ToString() == before) return;
+        page.RemoveSentences(AboutHints().IsMatch);
+        if (page.ToString().Contains("hints", StringComparison.OrdinalIgnoreCase)) AddNote(page, "This course leaves out the hints.");
+    }
+
+    // A course can begin as a handout, whose pages have the note already.
+    private static void AddNote(MarkdownText page, string note)
+    {
+        if (!page.ToString().Contains(note, StringComparison.Ordinal)) page.Add(heading: null, $"> {note}");
+    }
+
+    private bool IsOfDroppedPart(string heading) => DroppedParts.PartOfHeading(heading) is { } part && _suite.DroppedParts.Contains(part);
+
+    private IEnumerable<Rule> RulesOf(string name, string heading) =>
+        _suite.KeptRules.Where(rule => name == Rule.HintsFile && rule.Hints == Handout.AnchorOf(heading));
+
+    // A check can name another section than its rule does.
+    private bool IsLinked(string name, string heading) => RulesOf(name, heading).Any() || built.Sources
+        .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
+        .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"--part (?<part>[A-Z])(?![\w,])", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex PartOption();
+
+    [GeneratedRegex(
+        @"^\(?(In\s+part|Part|The\s+optional\s+part)\s+(?<part>[A-Z])(?!\w|,?\s+(and|or|to)\s)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex AboutPart();
+
+    // Not every sentence with the word is meant, because protocols have hints, too.
+    [GeneratedRegex(
+        @"\b(un)?fold.*\bhints\b|\bhints\b.*\b(un)?fold|^If\s+the\s+hints\b|^\(?The\s+hints\s+of\b",
+        RegexOptions.ExplicitCapture | RegexOptions.Singleline,
+        matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex AboutHints();
+}

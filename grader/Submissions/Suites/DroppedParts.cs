@@ -1,0 +1,50 @@
+using System.Text.RegularExpressions;
+using Labs.Testing;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>The parts that a course has dropped from a lab, by removing them from <c>parts</c> in its <c>lab.json</c>.</summary>
+internal static partial class DroppedParts
+{
+    /// <summary>Names some parts, as in <c>part C</c> or <c>parts E, F and G</c>.</summary>
+    public static string Name(IReadOnlyList<string> parts) =>
+        parts is [var only] ? $"part {only}" : $"parts {string.Join(", ", parts.SkipLast(1))} and {parts[^1]}";
+
+    /// <summary>Says which parts are dropped, and which other parts of the course need them, in sentences.</summary>
+    public static IEnumerable<string> Describe(LabCatalog catalog, Suite suite) => suite.DroppedParts.Count == 0
+        ? []
+        : Gaps(catalog, suite).Prepend($"This course leaves out {Name(suite.DroppedParts)} of {suite.Lab.Name}.");
+
+    /// <summary>Says which parts of the course need a dropped part, and what to do, in one line for each lab.</summary>
+    /// <param name="catalog">The course.</param>
+    /// <param name="suite">The suite whose parts may be dropped.</param>
+    /// <param name="labs">The labs that may need them; null for all.</param>
+    public static IEnumerable<string> Gaps(LabCatalog catalog, Suite suite, IEnumerable<string>? labs = null) =>
+        from name in suite.DroppedParts.Count == 0 ? [] : labs ?? catalog.Labs()
+        let lab = name == suite.Lab.Name ? suite.Lab : catalog.LabOf(name)
+        let needs = lab.Parts.SelectMany(part => suite.DroppedPartsNeededBy(lab, part), (part, needed) => (part.Name, needed)).ToList()
+        where needs.Count > 0
+        let users = Name([.. needs.Select(need => need.Name).Distinct()])
+        let missing = Name([.. needs.Select(need => need.needed).Distinct()])
+        select $"Students need the dropped {missing} of {suite.Lab.Name} for {users} of {name}. Restore {missing}, drop {users}, "
+            + $"or change \"needs\" of {users} in labs/{name}/{Lab.FileName}.";
+
+    /// <summary>Reads a lab's <c>lab.json</c>, without the scenarios of dropped parts.</summary>
+    /// <remarks>Only the suite knows a scenario's part. It may need a build, so it is loaded only if a page has a part that the file
+    /// lacks. In a handout, neither has the part.</remarks>
+    public static Lab LabWithout(LabCatalog catalog, string name)
+    {
+        var lab = catalog.LabOf(name);
+        bool hasOthers = Directory.EnumerateFiles(Path.Combine(catalog.LabsFolder, name), "*.md", new EnumerationOptions())
+            .Where(File.Exists).SelectMany(File.ReadLines).Select(PartOfHeading)
+            .Any(part => part is not null && !lab.Parts.Any(listed => listed.Name == part));
+        return hasOthers ? catalog.Open(name).Suite.Lab : lab;
+    }
+
+    /// <summary>Returns the letter in a heading such as <c>## Part C: a lock</c>; null for any other line.</summary>
+    public static string? PartOfHeading(string line) =>
+        Heading().Match(line) is { Success: true } match ? match.Groups["part"].Value : null;
+
+    [GeneratedRegex(@"^#+ +Part (?<part>[A-Z])(?![\w']| and | to )", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Heading();
+}
