@@ -33,6 +33,9 @@ public sealed record LabResult
     /// <summary>A hash of the suite's sources.</summary>
     public required string SuiteHash { get; init; }
 
+    /// <summary>The lower labs that the suite's models replaced, so that the student's solutions of them were not graded.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
     /// <summary>The reason why no trial was run, such as a compile error or a broken rule; null if trials were run.</summary>
     public string? Refusal { get; init; }
 

@@ -60,6 +60,7 @@ public static class ResultShards
         ("the lab", result.Lab),
         ("the submission", result.Submission),
         ("the submission's hash", result.SubmissionHash),
+        ("the choice of models (--with-model)", string.Join(',', result.Models)),
         ("the seed", Hex.Format(result.BaseSeed)),
         ("the number of hidden points that were left out", $"{result.HiddenPoints}"),
         ("the suite", result.SuiteHash),

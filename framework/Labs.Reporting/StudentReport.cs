@@ -49,7 +49,9 @@ public sealed record StudentReport(LabResult Result)
         .Where(picture => ShowsSeeds && !Result.Tests.Any(test => test.Name == picture.Key && IsConcealed(test))).ToDictionary();
 
     /// <summary>The notes on how the submission was read, each in one line.</summary>
-    internal IEnumerable<string> Notes => Result.Shown.Notes.Select(note => PlainText.Line(note));
+    internal IEnumerable<string> Notes => Result.Models
+        .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
+        .Concat(Result.Shown.Notes).Select(note => PlainText.Line(note));
 
     /// <summary>The scenarios, without those of an optional part that is not written yet. All files use only these, so that none
     /// can reveal a hidden scenario.</summary>

@@ -53,7 +53,7 @@ internal sealed partial class BatchCommand(CommandContext context)
     protected override Symbol[] Symbols =>
     [
         LabArgument, _class, _out, _dryRun, _resume, _only, .. _classOptions.All, .. ResultOptions, _preview, _part, _trials, _seed,
-        _seedSecret, _showSeeds, _jobs, _timeLimit, _shard, ReferenceOption, _requireIsolation, _quiet,
+        _seedSecret, _showSeeds, _jobs, _timeLimit, _shard, ReferenceOption, ModelOption, _requireIsolation, _quiet,
     ];
 
     protected override int Run(ParseResult parsed)
@@ -154,7 +154,8 @@ internal sealed partial class BatchCommand(CommandContext context)
         var course = ChoiceOf(parsed);
         // Otherwise, a wrong name would cost all students their points.
         course.CheckReferences(lab);
-        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed)).For(Catalog, lab, course.WithReference);
+        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed))
+            .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var import = ClassImport.Read(
             Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
         return (import, Request(parsed, suite, course, import));
@@ -176,6 +177,7 @@ internal sealed partial class BatchCommand(CommandContext context)
             Rules = Rules(parsed, suite.Suite, import.Authorship),
             Regrade = parsed.GetValue(_regrade),
             WithReference = course.WithReference,
+            Models = course.ModelsOf(suite.Suite.Lab),
             ReferenceHash = SubmissionCheck.HashOfReferences(Catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),
             Secret = secret,

@@ -10,7 +10,7 @@ namespace Labs.Grader.Commands;
 internal sealed class CheckCommand(CommandContext context)
     : LabsCommand(context, "check", "Compiles a submission and lists the rules that it breaks, without running it.")
 {
-    protected override Symbol[] Symbols => [LabArgument, SubmissionOption, ReferenceOption];
+    protected override Symbol[] Symbols => [LabArgument, SubmissionOption, ReferenceOption, ModelOption];
 
     protected override int Run(ParseResult parsed)
     {

@@ -37,7 +37,10 @@ internal sealed class DebugCommand(CommandContext context)
 
         if (Catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
         Context.Print($"Building {tests} ...");
-        return Dotnet.Run(Catalog.Root, ["build", tests, "-t:BuildForDebugger"], Context.Cancel) is { } errors
+        string[] models = Catalog.LabOf(trial.Lab).Models is []
+            ? []
+            : [$"-p:WithModel={string.Join('+', trial.Models.DefaultIfEmpty(Lab.NoModel))}"];
+        return Dotnet.Run(Catalog.Root, ["build", tests, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;
     }

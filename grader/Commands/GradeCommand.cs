@@ -40,7 +40,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     protected override Symbol[] Symbols =>
     [
         LabArgument, SubmissionOption, _part, _scenario, _trials, _seed, _jobs, _timeLimit, _seedSecret, _verify, ReferenceOption,
-        _requireIsolation, _journal, _resume, _shard, _quiet, _verbose, _mine, _totalTimeLimit, .. _files.Options,
+        ModelOption, _requireIsolation, _journal, _resume, _shard, _quiet, _verbose, _mine, _totalTimeLimit, .. _files.Options,
     ];
 
     protected override int Run(ParseResult parsed)
@@ -54,6 +54,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (Inputs.FirstGiven(parsed, _seedSecret, _requireIsolation, _verify) is not null)
             choice = choice with { Catalog = Catalog with { Cache = null } };
         var saved = ReadSaved(parsed);
+        if (saved is not null) choice = choice with { WithModel = saved.Result.Models };
         var suite = OpenLab(parsed);
         var check = saved is null ? null : new ResultCheck(saved, suite, Context.Output);
         check?.CheckHidden();
@@ -85,7 +86,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         report.Print(result, isComplete: true, run.Traced);
         if (parsed.GetValue(_mine))
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
-        if (choice is { Given: null, WithReference: [] } && check is null && request.Secret is null)
+        if (choice.IsAsInCourse(suite.Suite.Lab) && check is null && request.Secret is null)
             new LastGrades(Catalog).Keep(suite.Suite, result);
         var forStudent = ReportOn(result, suite) with { ShowsSeeds = request.Secret is null };
         Publish(parsed, forStudent, request.Submission.Root);
@@ -113,7 +114,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private SavedResult? ReadSaved(ParseResult parsed)
     {
         if (PathOf(parsed, _verify) is not { } path) return null;
-        if (Inputs.FirstGiven(parsed, _part, _scenario, _trials, _seed, _shard) is { } other)
+        if (Inputs.FirstGiven(parsed, _part, _scenario, _trials, _seed, _shard, ModelOption) is { } other)
             throw new InputException($"--verify takes its settings from the file; remove {other.Name}");
         return SavedResult.Read(path);
     }
@@ -128,6 +129,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private GradeRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice choice, ResultCheck? check)
     {
         var shard = parsed.GetValue(_shard);
+        var models = choice.ModelsOf(suite.Suite.Lab);
         using var compiler = Compiler.For(choice);
         var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, Context.Cancel) : null;
         var (parts, pattern) = (parsed.GetValue(_part), parsed.GetValue(_scenario));
@@ -145,6 +147,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Refusal.Result(suite, scenarios, choice.Name, baseSeed, reason) with
             {
                 SubmissionHash = SubmissionCheck.HashOf(choice, suite.Suite.Lab),
+                Models = models,
                 Shard = shard?.ToString(),
                 ShardOf = all,
                 HiddenPoints = hiddenPoints,

@@ -16,7 +16,7 @@ internal sealed class HuntCommand(CommandContext context)
     private readonly Option<string?> _html = Inputs.Value(
         "--html", "FILE", "Write the picture of the run to this file, and open no browser (default: a file in .labs/)");
 
-    protected override Symbol[] Symbols => [LabArgument, _part, _seed, SubmissionOption, ReferenceOption, _html];
+    protected override Symbol[] Symbols => [LabArgument, _part, _seed, SubmissionOption, ReferenceOption, ModelOption, _html];
 
     private static string NoBug(string? parts, bool hasAvoided) =>
         $"no {(hasAvoided ? "new " : "")}bug was found that shows only after a fault"

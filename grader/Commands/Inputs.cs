@@ -31,6 +31,20 @@ internal static partial class Inputs
     public static Option<string[]> Values(string name, string valueName, string description) =>
         new(name) { HelpName = valueName, Description = description };
 
+    /// <summary>Creates the option that replaces lower labs with the suite's models.</summary>
+    public static Option<string[]> Models() => Values(
+        "--with-model",
+        "LAB",
+        "Use the suite's model of this lower lab instead of a solution; 'none' for no model (default: withModel in lab.json)");
+
+    /// <summary>Returns the labs after <see cref="Models"/>; null if the option is not given.</summary>
+    public static IReadOnlyList<string>? ModelsIn(ParseResult parsed, Option<string[]> option) => parsed.GetValue(option) switch
+    {
+        null or [] => null,
+        [Testing.Lab.NoModel] => [],
+        var labs => labs,
+    };
+
     /// <summary>Creates the option for the number of things to do at once, such as <c>trials to run</c>.</summary>
     public static Option<int?> Jobs(string things = "trials to run") =>
         Count("--jobs", $"The number of {things} at the same time (default: one for each processor)", 1024);

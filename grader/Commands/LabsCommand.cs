@@ -25,6 +25,8 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
         "LAB",
         "Use the reference solution of this lab instead of the submission's own; for a lab that the graded lab builds on");
 
+    protected Option<string[]> ModelOption { get; } = Inputs.Models();
+
     /// <summary>The command's arguments and options, in the order of its help.</summary>
     protected abstract Symbol[] Symbols { get; }
 
@@ -51,7 +53,10 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
 
     /// <summary>Returns the submission that the user has chosen.</summary>
     protected SubmissionChoice ChoiceOf(ParseResult parsed) =>
-        new(Catalog, PathOf(parsed, SubmissionOption), parsed.GetValue(ReferenceOption) ?? []);
+        new(Catalog, PathOf(parsed, SubmissionOption), parsed.GetValue(ReferenceOption) ?? [])
+        {
+            WithModel = Inputs.ModelsIn(parsed, ModelOption),
+        };
 
     /// <summary>Returns the path after an option; null if the option is not given.</summary>
     protected UserPath? PathOf(ParseResult parsed, Option<string?> option) => context.PathOf(parsed.GetValue(option));

@@ -57,7 +57,7 @@ internal sealed class MutantsCommand(CommandContext context)
     protected override Symbol[] Symbols =>
     [
         _labs, _mutant, _generated, _variants, _part, _scenario, _trials, _best, _seed, _jobs, _timeLimit, _json, _write, _quiet, _sample,
-        _sampleKey, _untilDead, _expect,
+        _sampleKey, _untilDead, _expect, ModelOption,
     ];
 
     protected override int Run(ParseResult parsed)
@@ -105,7 +105,9 @@ internal sealed class MutantsCommand(CommandContext context)
         string kind = areVariants ? "solution" : "mutant";
         var watch = Stopwatch.StartNew();
         var plan = Plan(parsed, suite.Suite, stopsAtDeath: isGenerated || parsed.GetValue(_untilDead));
-        var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants);
+        var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
+        if (models.Count > 0) lab += $" on the model of {string.Join(" and ", models)}";
+        var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
         var compiled = isGenerated ? compiler.Some(mutants, Context.Cancel) : compiler.All(mutants, kind, Context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
         var matrix = RunAll(parsed, plan, compiled, report, kind);
@@ -122,7 +124,7 @@ internal sealed class MutantsCommand(CommandContext context)
         }
 
         if (PathOf(parsed, _json) is { } file)
-            OutputFile.Write(file, stream => KillFile.Write(stream, lab, plan.BaseSeed, matrix, isComplete: !plan.StopsAtDeath));
+            OutputFile.Write(file, stream => KillFile.Write(stream, suite.Suite.Lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
         return areVariants ? matrix.Results.All(result => result.Unexpected.Count == 0) : matrix.Survivors.Count == 0;
     }
 

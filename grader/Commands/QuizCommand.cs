@@ -40,7 +40,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
 
     private Option[] OptionsOfClass => [_out, _seedSecret, _resume, .. _classOptions.All, _gradeFile, _jobs, _requireIsolation];
 
-    protected override Symbol[] Symbols => [LabArgument, _class, .. OptionsOfClass, _part, ReferenceOption, _seed, SubmissionOption];
+    protected override Symbol[] Symbols =>
+        [LabArgument, _class, .. OptionsOfClass, _part, ReferenceOption, ModelOption, _seed, SubmissionOption];
 
     protected override int Run(ParseResult parsed)
     {
@@ -124,7 +125,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile) is { } file ? [file] : []);
-        settings = settings.For(course.Catalog, lab, course.WithReference) with { Decisions = Decisions.Read(results.Folder) };
+        string[] replaced = [.. course.WithReference, .. course.ModelsOf(lab)];
+        settings = settings.For(course.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }
 

@@ -26,7 +26,10 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
 
     protected override Symbol[] Symbols =>
-        [LabArgument, _scenario, _seed, _release, SubmissionOption, ReferenceOption, _schedule, _plan, _trace, _html, _server, _last];
+    [
+        LabArgument, _scenario, _seed, _release, SubmissionOption, ReferenceOption, ModelOption, _schedule, _plan, _trace, _html, _server,
+        _last,
+    ];
 
     protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_schedule, _plan], _scenario, _seed);
 
@@ -84,7 +87,8 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
             report.PrintPicture(html.Shown);
         }
 
-        new ShownTrials(Catalog.Root).Show(ShownTrial.Of(scenarios.Lab, scenario, traced, attempt) with { Picture = html?.Full });
+        var shown = ShownTrial.Of(scenarios.Lab, scenario, traced, attempt) with { Picture = html?.Full, Models = submission.Job.Models };
+        new ShownTrials(Catalog.Root).Show(shown);
         bool isSame = graded.Verdict == traced.Verdict && graded.Run.TraceHash == traced.Run.TraceHash;
         if (graded.Verdict != Verdict.Passed || !isSame) return ExitStatus.PointsLost;
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;

@@ -59,7 +59,7 @@ internal sealed partial class RunCommand(CommandContext context)
         string[] modes = ReadModes(parsed, suite.Suite.Lab.Name, deployment);
         bool isLoad = modes.Length > 1 || Inputs.FirstGiven(parsed, _clients, _duration, _faults, _history, _json, _gets) is not null;
         var plan = isLoad ? Plan(parsed, suite.Suite.Lab.Name, deployment) : null;
-        var choice = ChoiceOf(parsed);
+        var choice = ChoiceOf(parsed) with { WithModel = [] };
         using var disks = DiskFolder.Open(PathOf(parsed, _data), suite.Suite.Lab.Name, servers);
         if (plan is not null && disks.Number > 1 && deployment is ServiceDeployment { HasOnlyNewKeys: false })
             throw new InputException($"the answers of {suite.Suite.Lab.Name} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
@@ -93,7 +93,7 @@ internal sealed partial class RunCommand(CommandContext context)
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
             throw new InputException(OnlySimulated(suite.Suite.Lab.Name, scenario.Name, deployment));
-        var choice = ChoiceOf(parsed);
+        var choice = ChoiceOf(parsed) with { WithModel = [] };
         using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
             suite, deployment, LoadedSubmission.Load(suite, choice, Context.Cancel), scenario.Servers, ScenarioClients);

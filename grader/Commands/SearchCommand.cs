@@ -27,7 +27,7 @@ internal sealed class SearchCommand(CommandContext context)
     private readonly Option<int?> _jobs = Inputs.Jobs();
 
     protected override Symbol[] Symbols =>
-        [LabArgument, _part, _scenario, _time, _exhaustive, _seed, SubmissionOption, ReferenceOption, _jobs];
+        [LabArgument, _part, _scenario, _time, _exhaustive, _seed, SubmissionOption, ReferenceOption, ModelOption, _jobs];
 
     protected override int Run(ParseResult parsed)
     {
@@ -40,10 +40,11 @@ internal sealed class SearchCommand(CommandContext context)
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
         var report = FailureReport.Of(found.Scenario, found.Result).With(submission);
+        var shown = ShownTrial.Of(submission.Replay.Lab, found.Scenario, found.Result, found.Attempt);
         if (report is { CanShrink: true, IsUnwritten: false })
             report = Shrink(submission, found, jobs);
         else
-            new ShownTrials(Catalog.Root).Show(ShownTrial.Of(submission.Replay.Lab, found.Scenario, found.Result, found.Attempt));
+            new ShownTrials(Catalog.Root).Show(shown with { Models = submission.Job.Models });
         foreach (string line in new FailureOverview([report]).Lines(report)) Context.Print(line);
         return ExitStatus.PointsLost;
     }

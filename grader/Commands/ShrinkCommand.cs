@@ -26,7 +26,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _html = Inputs.Html();
 
     protected override Symbol[] Symbols =>
-        [LabArgument, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, _out, _jobs, _timeLimit, _html];
+        [LabArgument, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, ModelOption, _out, _jobs, _timeLimit, _html];
 
     protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_plan], _scenario, _seed);
 

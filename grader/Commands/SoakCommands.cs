@@ -18,6 +18,7 @@ internal sealed class SoakCommands(CommandContext context)
     private readonly Option<string?> _submission = Inputs.Value(
         "--submission", "PATH", "A solution that you trust, because it runs without a sandbox (default: the reference solution)");
 
+    private readonly Option<string[]> _models = Inputs.Models();
     private readonly Option<int?> _jobs = Inputs.Jobs();
 
     public Command MakeSoak()
@@ -33,7 +34,7 @@ internal sealed class SoakCommands(CommandContext context)
             "--servers", "Use only this many servers, as a shrunk failure does; skips scenarios that have no more", 1024);
         var command = new Command("soak", "Runs many trials of a correct solution, and shows how near it came to each limit.")
         {
-            _lab, _submission, part, pattern, trials, grades, seed, subsets, servers, _jobs,
+            _lab, _submission, part, pattern, trials, grades, seed, subsets, servers, _jobs, _models,
         };
         command.SetAction(parsed =>
         {
@@ -115,7 +116,8 @@ internal sealed class SoakCommands(CommandContext context)
     {
         var catalog = LabCatalog.Find(context);
         var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission))));
+        var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, _models), withReference: []);
+        return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission)), models));
     }
 
     private TraceRecording Recording(ParseResult parsed)

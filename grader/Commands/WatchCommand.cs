@@ -12,7 +12,7 @@ internal sealed class WatchCommand(CommandContext context)
     private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
     private readonly Option<bool> _mine = Inputs.Mine();
 
-    protected override Symbol[] Symbols => [LabArgument, _part, _scenario, SubmissionOption, ReferenceOption, _mine];
+    protected override Symbol[] Symbols => [LabArgument, _part, _scenario, SubmissionOption, ReferenceOption, ModelOption, _mine];
 
     protected override int Run(ParseResult parsed)
     {
@@ -23,7 +23,7 @@ internal sealed class WatchCommand(CommandContext context)
         using var session = new WatchSession(suite, choice, scenarios, report)
         {
             ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, pattern) : own.Suite.Scenarios,
-            Findings = choice is { Given: null, WithReference: [] } ? new WatchFindings(Catalog, suite.Suite.Lab.Name) : null,
+            Findings = choice.IsAsInCourse(suite.Suite.Lab) ? new WatchFindings(Catalog, suite.Suite.Lab.Name) : null,
         };
         try
         {

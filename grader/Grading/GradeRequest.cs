@@ -67,6 +67,6 @@ internal sealed record GradeRequest
         $"framework {Release.Current}",
         $"{(Secret is null ? "seed" : "secret seed set")} {Seeds.Format(BaseSeed)}",
         $"of {Submission.SourceHash}",
-        $"with {ReferenceHash}",
+        $"with {ReferenceHash}{string.Concat(Submission.Job.Models.Select(lab => $" model {lab}"))}",
         $"limit {Limits.Time.TotalSeconds}{(Limits.TotalTime == TimeBudget.Unlimited ? "" : $" total {Limits.TotalTime.TotalSeconds}")}");
 }

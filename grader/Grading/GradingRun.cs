@@ -49,6 +49,7 @@ internal sealed class GradingRun : IDisposable
         Framework = Release.Current,
         CourseRelease = _request.Suite.CourseRelease,
         SuiteHash = _request.Suite.SourceHash,
+        Models = _request.Submission.Job.Models,
         Notes = _request.Submission.Notes,
         Shard = _request.Shard?.ToString(),
         ShardOf = _request.ShardOf,

@@ -90,22 +90,30 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <param name="files">Its files.</param>
     /// <param name="below">The compiled reference solutions of the labs that it builds on.</param>
     /// <param name="hasRules">Whether the rules for students apply.</param>
+    /// <param name="models">The lower labs that the suite's models replace.</param>
     /// <exception cref="InputException">It does not compile, or it breaks a rule.</exception>
     public static LoadedSubmission Compile(
-        BuiltSuite suite, string name, IReadOnlyList<SourceFile> files, IReadOnlyList<CompiledSubmission> below, bool hasRules = false)
+        BuiltSuite suite,
+        string name,
+        IReadOnlyList<SourceFile> files,
+        IReadOnlyList<CompiledSubmission> below,
+        bool hasRules = false,
+        IReadOnlyList<string>? models = null)
     {
         var compiled = SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
         var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
-        var job = new WorkerJob(suite.Files, [compiled.Image, .. below.Select(one => one.Image)]);
+        var job = new WorkerJob(suite.Files, [compiled.Image, .. below.Select(one => one.Image)]) { Models = models ?? [] };
         var replay = new ReplayLine(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
+        if (models is [_, ..]) replay = replay.On(suite.Suite.Lab, models);
         return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };
     }
 
-    /// <summary>Compiles the reference solutions of the labs that a lab builds on.</summary>
-    public static IReadOnlyList<CompiledSubmission> CompileBelow(BuiltSuite suite, LabCatalog catalog) =>
+    /// <summary>Compiles the reference solutions of the labs that a lab builds on, except those that models replace.</summary>
+    public static IReadOnlyList<CompiledSubmission> CompileBelow(
+        BuiltSuite suite, LabCatalog catalog, IReadOnlyList<string>? models = null) =>
     [
-        .. catalog.LabsBelow(suite.Suite.Lab).Select(lab => SubmissionCheck.Compile(
+        .. catalog.LabsBelow(suite.Suite.Lab, except: models).Select(lab => SubmissionCheck.Compile(
             lab, SubmissionLocator.ReadSolution(catalog, lab).Files, suite.Files.Contracts)),
     ];
 
@@ -114,13 +122,14 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     {
         string lab = suite.Suite.Lab.Name;
         var order = new CompileOrder(choice.ToAbsolute(), lab, suite.Files.Contracts) { IsSimulated = isSimulated };
+        var models = choice.ModelsOf(suite.Suite.Lab);
         var checkedOne = compiler.Check(order, cancel);
         var submission = new LoadedSubmission(
             checkedOne.Name,
             checkedOne.Files,
             checkedOne.SourceHash,
-            new WorkerJob(suite.Files, checkedOne.Images),
-            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference) { Plans = suite.Plans })
+            new WorkerJob(suite.Files, checkedOne.Images) { Models = models },
+            new ReplayLine(lab, choice.Given?.Shown, choice.WithReference) { Plans = suite.Plans }.On(suite.Suite.Lab, models))
         {
             Root = checkedOne.Root,
             FromHere = new SourcePaths(choice, checkedOne.Root).FromHere,

@@ -12,8 +12,30 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>The hidden plans and the student's own, which commands name by their files.</summary>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
+    /// <summary>The lower labs that the suite's models replaced.</summary>
+    public IReadOnlyList<string> Models { get; private init; } = [];
+
+    // The lower labs that have a model, but ran as the student has written them.
+    private IReadOnlyList<string> UnusedModels { get; init; } = [];
+
+    // Whether the course would use a model unless the command says otherwise.
+    private bool NeedsNoModel { get; init; }
+
     /// <summary>Whether commands name the release of Labs, because they may be run on another machine or much later.</summary>
     public bool NamesRelease { get; init; } = true;
+
+    /// <summary>Returns a writer of commands that use these models of a lab.</summary>
+    public ReplayLine On(Lab lab, IReadOnlyList<string> models) => this with
+    {
+        Models = models,
+        UnusedModels = [.. lab.Models.Except(models).Except(WithReference)],
+        NeedsNoModel = models is [] && lab.WithModel.Except(WithReference).Any(),
+    };
+
+    /// <summary>Returns the advice to grade a scenario on the models that were not used; null if there are none.</summary>
+    public ModelAdvice? ModelAdvice(string scenario) => UnusedModels is []
+        ? null
+        : new(UnusedModels, (this with { Models = [.. Models, .. UnusedModels], NeedsNoModel = false }).Grade(scenario));
 
     /// <summary>Writes the command that repeats a trial.</summary>
     /// <param name="scenario">The scenario's name.</param>
@@ -46,6 +68,7 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     {
         string command = $"{ShellWord.Launcher} {arguments}";
         if (Submission is not null) command += $" --submission {ShellWord.Quote(Submission)}";
+        command += string.Concat((NeedsNoModel ? [Testing.Lab.NoModel] : Models).Select(lab => $" --with-model {ShellWord.Quote(lab)}"));
         return command + string.Concat(WithReference.Select(lab => $" --with-reference {ShellWord.Quote(lab)}"));
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SavedResult
     private static readonly string[] Costly = ["busy-loop", "hang", "memory", "worker"];
 
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
-    private static readonly string[] Receipt = ["lab", "submissionHash", "suiteHash", "framework"];
+    private static readonly string[] Receipt = ["lab", "submissionHash", "suiteHash", "framework", "models"];
 
     private readonly string _path;
     private readonly JsonElement _root;

@@ -8,6 +8,9 @@ namespace Labs.Grader.Submissions;
 /// <param name="WithReference">The lower labs for which the reference solution replaces the submission.</param>
 internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IReadOnlyList<string> WithReference)
 {
+    /// <summary>The lower labs that the user wants the suite's models to replace; null for the course's default.</summary>
+    public IReadOnlyList<string>? WithModel { get; init; }
+
     /// <summary>The submission's folder or archive.</summary>
     public string Folder => Given?.Full ?? Catalog.DefaultSubmission;
 
@@ -16,6 +19,15 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
 
     /// <summary>Returns the same choice with an absolute path.</summary>
     public SubmissionChoice ToAbsolute() => this with { Given = Given is null ? null : Path.GetFullPath(Given) };
+
+    /// <inheritdoc cref="ModelChoice.Of"/>
+    public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Of(lab, WithModel, WithReference);
+
+    /// <summary>Whether this is the student's own work, run as the course grades it.</summary>
+    public bool IsAsInCourse(Lab lab) => Given is null && WithReference is [] && ModelsOf(lab).ToHashSet().SetEquals(lab.WithModel);
+
+    /// <summary>Lists the lower labs whose sources are compiled, which are those without a model.</summary>
+    public IReadOnlyList<Lab> LabsBelow(Lab lab) => Catalog.LabsBelow(lab, except: ModelsOf(lab));
 
     /// <summary>Checks that the graded lab builds on all labs of <see cref="WithReference"/>, and that their solutions exist.</summary>
     /// <exception cref="InputException">It does not build on one of them, or a solution is missing.</exception>
@@ -28,8 +40,10 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
                 : $"{lab.Name} does not build on '{name}'; {Nearest.Hint(name, lab.BuildsOn)}");
         }
 
-        if (WithReference.FirstOrDefault(name => !HasReference(name)) is { } missing)
-            throw new InputException($"there is no reference solution of {missing} in this repository; only instructors have it");
+        _ = ModelsOf(lab);
+        if (WithReference.FirstOrDefault(name => !HasReference(name)) is not { } missing) return;
+        string instead = lab.Models.Contains(missing) ? $"; use --with-model {missing} instead" : "";
+        throw new InputException($"there is no reference solution of {missing} in this repository; only instructors have it{instead}");
     }
 
     /// <summary>Reads the files of the graded lab.</summary>
@@ -56,6 +70,7 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
             string hint = HasReference(lab.Name)
                 ? $"--with-reference {lab.Name} uses the reference solution instead"
                 : $"hand in your {lab.Name} with it";
+            if (above.Models.Contains(lab.Name)) hint += $"; --with-model {lab.Name} runs the scenarios without it";
             throw new InputException($"{above.Name} builds on {lab.Name}: {error.Message}; {hint}");
         }
     }

@@ -51,6 +51,9 @@ internal sealed record StoredResult
     [Description("The SHA-256 hash of the lab's contract, suite and lab.json.")]
     public required string SuiteHash { get; init; }
 
+    [Description("The lower labs that the suite's models replaced (--with-model), if any.")]
+    public IReadOnlyList<string>? Models { get; init; }
+
     [Description("Why no trial was run, such as a compile error.")]
     public string? Refusal { get; init; }
 
@@ -86,6 +89,7 @@ internal sealed record StoredResult
         Framework = result.Framework,
         CourseRelease = result.CourseRelease,
         SuiteHash = result.SuiteHash,
+        Models = result.Models.Count > 0 ? result.Models : null,
         Refusal = result.Refusal,
         Notes = result.Notes.Count > 0 ? result.Notes : null,
         Commit = result.Commit,
@@ -107,6 +111,7 @@ internal sealed record StoredResult
         Framework = Framework,
         CourseRelease = CourseRelease,
         SuiteHash = SuiteHash,
+        Models = [.. Models?.Select(lab => lab ?? "") ?? []],
         Refusal = Refusal,
         Notes = [.. Notes?.Select(note => note ?? "") ?? []],
         Commit = Commit,

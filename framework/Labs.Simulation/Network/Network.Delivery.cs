@@ -6,6 +6,27 @@ public sealed partial class Network
     // A delay in this range does not count as a deviation.
     private static readonly NetworkProfile.Range Usual = NetworkProfile.Labrpc.RequestDelay;
 
+    private (long Time, bool IsLost) ArrivalOfRequest(in Fate fate)
+    {
+        var arrival = Kernel.Now + DelayOf(fate, Profile.RequestDelay, RandomStream.RequestDelay);
+        if (Occurs(Profile.LateRequestPerMille, RandomStream.RequestLate, fate))
+            arrival += DrawDelay(fate.Link, Profile.LateRequestDelay, RandomStream.RequestLateDelay, fate.Key);
+        return (arrival, Occurs(Profile.RequestLossPerMille, RandomStream.RequestLoss, fate));
+    }
+
+    private (long Time, bool IsLost) ArrivalOfReply(in Fate fate)
+    {
+        var arrival = Kernel.Now + DelayOf(fate, Profile.ReplyDelay, RandomStream.ReplyDelay);
+        if (Occurs(Profile.LateReplyPerMille, RandomStream.ReplyLate, fate))
+        {
+            var spread = KeyedRandom.Between(Draw(RandomStream.ReplyLateRange, fate.Key), 0, Profile.LateReplySpread.Ticks);
+            arrival += Profile.LateReplyMin.Ticks
+                + Kernel.Exploration.Delay(RandomStream.ReplyLateDelay, fate.Key, fate.Link.Id, 0, 1 + spread);
+        }
+
+        return (arrival, Occurs(Profile.ReplyLossPerMille, RandomStream.ReplyLoss, fate));
+    }
+
     private bool Occurs(int perMille, RandomStream purpose, in Fate fate) =>
         perMille > 0 && KeyedRandom.Chance(Draw(purpose, fate.Key), perMille) && Happens(purpose, fate);
 

@@ -85,7 +85,7 @@ public sealed partial class SimulatedNode
     internal Kernel Kernel => World.Kernel;
 
     /// <summary>Whether the node is really paused, and the pause is not suppressed.</summary>
-    internal bool IsHalted => _pause.IsInForce;
+    public bool IsHalted => _pause.IsInForce;
 
     internal NodeClock Clock { get; }
 

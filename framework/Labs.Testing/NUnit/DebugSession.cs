@@ -30,7 +30,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             Servers = trial.Attempt.Servers,
             Stop = trial.StopBefore(stop) is { } point ? point with { Reached = Stop } : null,
         };
-        var result = TrialRunner.Run(scenario, subject, trial.Attempt.Seed, options);
+        var result = TrialRunner.Run(scenario, subject.WithModels([.. trial.Models.Union(subject.Models)]), trial.Attempt.Seed, options);
         bool isSame = trial.TraceHash == 0 || trial.TraceHash == result.Run.TraceHash;
         if (stop > 0 && !isStopped)
             output.WriteLine($"The debugger did not stop, because no code ran at event {stop} or after it.");
@@ -62,6 +62,6 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
 
         ulong chosen = seed ?? Seeds.OfLab(lab);
         var attempt = scenario.Planned?.Attempt ?? new Attempt(chosen, scenario.ServersOf(chosen), Schedule.Everything);
-        return (new ShownTrial(lab, scenario.Name, attempt, TraceHash: 0), 0);
+        return (new ShownTrial(lab, scenario.Name, attempt, TraceHash: 0) { Models = place.Models }, 0);
     }
 }

@@ -9,6 +9,12 @@ namespace Labs.Testing;
 /// <param name="Root">The repository's root; null if the suite isn't in a repository.</param>
 internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, string Submission, string? Root)
 {
+    /// <summary>The lower labs that the suite's models replace. The build has left them out of <see cref="Below"/>.</summary>
+    public IReadOnlyList<string> Models { get; private init; } = [];
+
+    /// <summary>The value of <c>--with-model</c> that a command needs to run the same trials; empty if it needs none.</summary>
+    private IReadOnlyList<string> ModelOptions { get; init; } = [];
+
     /// <summary>Reads the folders that the build has stored in the suite's assembly.</summary>
     /// <exception cref="SubjectException">The assembly does not contain them.</exception>
     public static SuitePlace Of(Assembly suite)
@@ -17,12 +23,17 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         string? root = Repository.RootAbove(folder);
         string[] subjects = Metadata(suite, "Subject").Split(';');
         string submission = Relative(root, Metadata(suite, "Submission"));
-        return new SuitePlace(subjects[0], subjects[1..], submission, root);
+        string[] options = FindMetadata(suite, "WithModel")?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        return new SuitePlace(subjects[0], subjects[1..], submission, root)
+        {
+            Models = [.. options.Except([Lab.NoModel])],
+            ModelOptions = options,
+        };
     }
 
     /// <summary>Loads the submission.</summary>
     /// <exception cref="SubjectException">The submission does not exist, or can't be loaded.</exception>
-    public Subject Load(bool weave) => Testing.Subject.Load([.. Below.Prepend(Subject).Select(Read)], weave);
+    public Subject Load(bool weave) => Testing.Subject.Load([.. Below.Prepend(Subject).Select(Read)], weave).WithModels(Models);
 
     /// <summary>Reads an assembly with its symbols.</summary>
     public static SubmissionAssembly Read(string assembly)
@@ -44,13 +55,23 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
 
     /// <summary>Returns a command for the submission.</summary>
     public string Command(string verb, string what) =>
-        $"{ShellWord.Launcher} {verb} {what}{(Submission == "labs" ? "" : $" --submission {ShellWord.Quote(Submission)}")}";
+        $"{ShellWord.Launcher} {verb} {what}{(Submission == "labs" ? "" : $" --submission {ShellWord.Quote(Submission)}")}"
+        + string.Concat(ModelOptions.Select(lab => $" --with-model {ShellWord.Quote(lab)}"));
+
+    /// <summary>Returns the command that grades a scenario on the models that this build doesn't use; null if there are none.</summary>
+    public ModelAdvice? ModelAdvice(Lab lab, Scenario scenario) => lab.Models.Except(Models).ToList() is [_, ..] others
+        ? new(others, (this with { ModelOptions = lab.Models })
+            .Command("grade", $"{lab.Name}{(scenario.IsMine ? " --mine" : "")} --scenario {ShellWord.Quote(scenario.Name)}"))
+        : null;
 
     /// <summary>Returns a file's path, relative to the root if it is in the repository.</summary>
     public string PathFor(string path) => Relative(Root, path);
 
+    private static string? FindMetadata(Assembly suite, string key) =>
+        suite.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(metadata => metadata.Key == key)?.Value;
+
     private static string Metadata(Assembly suite, string key) =>
-        suite.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(metadata => metadata.Key == key)?.Value
+        FindMetadata(suite, key)
         ?? throw new SubjectException($"{suite.GetName().Name} was built without a submission; build it again.");
 
     private static string Relative(string? root, string path)

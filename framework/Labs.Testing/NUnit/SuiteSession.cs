@@ -31,7 +31,8 @@ internal sealed class SuiteSession
         bool isDebugging = entry?.IsAttached ?? Debugger.IsAttached;
         _suite = tested.Load(weave: !isDebugging);
         _place = tested.Place;
-        TestContext.Error.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)})");
+        string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
+        TestContext.Error.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _shown = _place.Root is null ? null : new ShownTrials(_place.Root);
@@ -146,8 +147,9 @@ internal sealed class SuiteSession
             PathFor = _place.PathFor,
             Picture = report.IsUnwritten || _place.Root is null ? null : PictureFile.Write(_place.Root, lab, scenario, traced, commands),
             Commands = commands,
+            ModelAdvice = _place.ModelAdvice(_suite.Lab, scenario),
         };
-        return (report, ShownTrial.Of(lab, scenario, traced) with { Picture = report.Picture });
+        return (report, ShownTrial.Of(lab, scenario, traced) with { Picture = report.Picture, Models = _place.Models });
     }
 
     private static string Count(List<TrialResult> results, int left)

@@ -60,6 +60,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Commands that repeat the run, to paste into a shell.</summary>
     public IReadOnlyList<string> Commands { get; init; } = [];
 
+    /// <summary>The advice to try the suite's models; null if it has none that the trial didn't use.</summary>
+    public ModelAdvice? ModelAdvice { get; init; }
+
     /// <summary>Converts the path of a source file into one that the reader can open.</summary>
     public Func<string, string> PathFor { get; init; } = static path => path;
 
@@ -161,6 +164,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         if (!IsUnwritten && Counted() is { Length: > 0 } counted)
             lines.Add($"  {counted}");
         lines.AddRange(Shorten([.. Evidence()], Math.Max(1, LinesMax - lines.Count - after.Count)));
+        Add(after, "model", ModelAdvice?.For(this) ?? "");
         return [.. lines, .. after];
     }
 

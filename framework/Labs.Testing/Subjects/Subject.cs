@@ -21,6 +21,9 @@ public sealed class Subject
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
     public string Name => _assemblies[0].GetName().Name ?? "";
 
+    /// <summary>The lower labs for which the suite must use its model, and not the student's classes.</summary>
+    public IReadOnlyList<string> Models { get; private init; } = [];
+
     /// <summary>The source of the objects that replace the student's; null in the simulation.</summary>
     internal IStandIns? StandIns { get; }
 
@@ -62,6 +65,9 @@ public sealed class Subject
         using var resolver = new SubjectReferences([.. others, .. images], references);
         return [.. images.Select(image => Weaver.Weave(image, resolver))];
     }
+
+    /// <summary>Returns the same submission, with other <see cref="Models"/>.</summary>
+    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs };
 
     /// <summary>Whether a class of the submission implements a contract, even a class that is not usable.</summary>
     public bool Implements(Type contract) => StandIns is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;

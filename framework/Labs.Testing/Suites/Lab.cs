@@ -23,6 +23,15 @@ public sealed record Lab(
     /// <summary>The folder of a lab that has the hidden scenarios and plans.</summary>
     public const string HiddenFolder = "tests/Hidden";
 
+    /// <summary>The word that turns off <see cref="WithModel"/>, in place of a lab's name.</summary>
+    public const string NoModel = "none";
+
+    /// <summary>The labs of <see cref="BuildsOn"/> of which the suite has a model, which can replace the student's solution.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
+    /// <summary>The labs of <see cref="Models"/> that this course replaces by default.</summary>
+    public IReadOnlyList<string> WithModel { get; init; } = [];
+
     /// <summary>The mean processor time that a trial of the reference solution takes; null if the file doesn't say.</summary>
     public TimeSpan? TrialCost { get; init; }
 

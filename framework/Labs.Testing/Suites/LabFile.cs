@@ -62,7 +62,7 @@ internal sealed class LabFile
             root,
             "",
             ["name", "title", "assembly", "parts", "scenarios"],
-            ["owns", "buildsOn", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden"]);
+            ["owns", "buildsOn", "models", "withModel", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden"]);
         HashSet<string> parts = [];
         string[] below = Items(root, "", "buildsOn", TextOf);
         string? release = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
@@ -75,6 +75,8 @@ internal sealed class LabFile
             Items(root, "", "parts", (item, at) => Part(item, at, parts, below)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
         {
+            Models = Among(root, "models", "buildsOn"),
+            WithModel = Among(root, "withModel", "models"),
             TrialCost = Has(root, "trialMilliseconds")
                 ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, MillisecondsMax))
                 : null,
@@ -135,6 +137,11 @@ internal sealed class LabFile
             IsHidden = item.TryGetProperty("hidden", out var hidden) && Boolean(hidden, $"{at}.hidden"),
         };
     }
+
+    private string[] Among(JsonElement root, string name, string all) => Items(root, "", name, (value, at) =>
+        TextOf(value, at) is var lab && Items(root, "", all, TextOf).Contains(lab)
+            ? lab
+            : throw Wrong(value, at, $"is \"{lab}\"", $"write a lab that {all} lists, or remove it"));
 
     private string NewName(JsonElement value, string at)
     {

@@ -12,6 +12,9 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
     /// <summary>Whether the scenario is in <c>my-tests</c>.</summary>
     public bool IsMine { get; init; }
 
+    /// <summary>The lower labs that the suite's models replaced.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
     /// <summary>The file with the run's picture, relative to the repository's root or absolute; null if there is none.</summary>
     public string? Picture { get; init; }
 
@@ -50,7 +53,8 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
     public string Describe()
     {
         string run = ShrunkFrom is not null ? "the shrunk run" : Attempt.Schedule.Keys is not null ? "the plan or schedule" : "the trial";
-        return $"{run} with seed {Seeds.Format(Attempt.Seed)} of '{TraceText.Plain(Scenario.Replace('_', ' '))}' ({Lab})";
+        string models = string.Concat(Models.Select(model => $", on the model of {TraceText.Plain(model)}"));
+        return $"{run} with seed {Seeds.Format(Attempt.Seed)} of '{TraceText.Plain(Scenario.Replace('_', ' '))}' ({Lab}{models})";
     }
 
     private static List<(int Event, StopPoint Point)> StopsIn(IReadOnlyList<TraceEvent> trace)

@@ -108,7 +108,8 @@ public sealed partial class ShownTrials(string root)
         string? ShrunkFrom,
         string? Picture,
         int LastEvent,
-        IReadOnlyList<StoredStop> Stops)
+        IReadOnlyList<StoredStop> Stops,
+        IReadOnlyList<string>? Models = null)
     {
         public static StoredTrial Of(ShownTrial trial) => new(
             TrialSchema,
@@ -121,7 +122,8 @@ public sealed partial class ShownTrials(string root)
             trial.ShrunkFrom is { } hash ? Seeds.Format(hash) : null,
             trial.Picture,
             trial.LastEvent,
-            [.. trial.Stops.Select(stop => new StoredStop(stop.Event, stop.Point.Iteration, stop.Point.Node, stop.Point.At.Ticks))]);
+            [.. trial.Stops.Select(stop => new StoredStop(stop.Event, stop.Point.Iteration, stop.Point.Node, stop.Point.At.Ticks))],
+            trial.Models);
 
         public ShownTrial? Read(string lab, string scenario)
         {
@@ -131,6 +133,7 @@ public sealed partial class ShownTrials(string root)
             return new ShownTrial(lab, scenario, attempt, Seeds.Parse(TraceHash))
             {
                 IsMine = IsMine,
+                Models = Models ?? [],
                 Picture = Picture,
                 ShrunkFrom = ShrunkFrom is null ? null : Seeds.Parse(ShrunkFrom),
                 LastEvent = LastEvent,

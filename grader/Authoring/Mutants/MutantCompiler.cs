@@ -8,9 +8,10 @@ namespace Labs.Grader.Authoring;
 /// <param name="suite">The lab's suite.</param>
 /// <param name="catalog">The repository.</param>
 /// <param name="hasRules">Whether the rules for students apply.</param>
-internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool hasRules)
+/// <param name="models">The lower labs that the suite's models replace.</param>
+internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool hasRules, IReadOnlyList<string>? models = null)
 {
-    private readonly IReadOnlyList<CompiledSubmission> _below = LoadedSubmission.CompileBelow(suite, catalog);
+    private readonly IReadOnlyList<CompiledSubmission> _below = LoadedSubmission.CompileBelow(suite, catalog, models);
 
     /// <summary>Compiles mutants that must all compile.</summary>
     /// <param name="mutants">The mutants.</param>
@@ -26,9 +27,9 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 
     /// <summary>Compiles a mutant, and loads it into this process.</summary>
     /// <exception cref="InputException">It does not compile, or breaks a rule.</exception>
-    public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images);
+    public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images).WithModels(models ?? []);
 
-    private LoadedSubmission Compile(Mutant mutant) => LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules);
+    private LoadedSubmission Compile(Mutant mutant) => LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules, models);
 
     private (string Name, CompiledMutant? Compiled, string Error)[] Try(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. mutants.AsParallel().AsOrdered().WithCancellation(cancel).Select(Try)];

@@ -10,13 +10,14 @@ internal static class TrustedSolution
     /// <param name="catalog">The repository.</param>
     /// <param name="suite">The lab's suite.</param>
     /// <param name="folder">The solution's folder; null for the reference solution.</param>
+    /// <param name="models">The lower labs that the suite's models replace.</param>
     /// <exception cref="InputException">The solution is missing, does not compile, or breaks a rule.</exception>
-    public static Subject Load(LabCatalog catalog, BuiltSuite suite, string? folder)
+    public static Subject Load(LabCatalog catalog, BuiltSuite suite, string? folder, IReadOnlyList<string> models)
     {
         var lab = suite.Suite.Lab;
         if (folder is null && !Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab.Name)))
             throw new InputException($"there is no reference solution of {lab.Name} in this repository; name a solution with --submission");
-        return Subject.Load([.. catalog.LabsBelow(lab).Prepend(lab).Select(one => Compile(one).Image)]);
+        return Subject.Load([.. catalog.LabsBelow(lab, except: models).Prepend(lab).Select(one => Compile(one).Image)]).WithModels(models);
 
         CompiledSubmission Compile(Lab one)
         {

@@ -28,7 +28,10 @@ internal sealed record BatchRequest
     /// <summary>The lower labs for which the reference solution replaces the submission.</summary>
     public required IReadOnlyList<string> WithReference { get; init; }
 
-    /// <summary>A hash of these reference solutions; empty if there are none.</summary>
+    /// <summary>The lower labs that the suite's models replace.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
+    /// <summary>A hash of the reference solutions; empty if there are none.</summary>
     public string ReferenceHash { get; init; } = "";
 
     /// <summary>The seed from which all trial seeds are derived, or the id of the set of seeds if there is a secret.</summary>
@@ -76,7 +79,7 @@ internal sealed record BatchRequest
             $"{(Secret is null ? "seed" : "secret seed set")} {Seeds.Format(BaseSeed)}",
             Trials is { } trials ? $"{trials}" : "own",
             $"{Scenarios.Count} {Shard.HashOf(Scenarios, Trials)}",
-            string.Join(',', WithReference.Append(ReferenceHash)),
+            string.Join(',', Models.Select(BatchSettings.ModelOf).Concat(WithReference).Append(ReferenceHash)),
             $"{Limits.Time.TotalSeconds}",
             SourceHash.Of([new SourceFile(Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', rules)))])[..16]);
     }

@@ -83,7 +83,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         || (candidate.Refusal is null && !_kept.IsCurrent(known)
             && SubmissionCheck.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab).Contains(known.SubmissionHash));
 
-    private SubmissionChoice ChoiceOf(Candidate candidate) => new(request.Catalog, candidate.Path, request.WithReference);
+    private SubmissionChoice ChoiceOf(Candidate candidate) =>
+        new(request.Catalog, candidate.Path, request.WithReference) { WithModel = request.Models };
 
     // A time without a zone is not stored, because the deadline's zone may still change.
     private static LabResult WithTime(LabResult result, Candidate candidate) => result with
@@ -106,7 +107,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             string reason =
                 PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
             var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
-            return new Graded(result with { SubmissionHash = candidate.Hash });
+            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Models });
         }
     }
 

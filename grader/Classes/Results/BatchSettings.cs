@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Seeds">The base seed, or the id of the set of secret seeds, with the words that say which it is.</param>
 /// <param name="Trials">The number of trials of each scenario, or <c>own</c>.</param>
 /// <param name="Scenarios">The number of scenarios, and their hash.</param>
-/// <param name="References">The labs whose reference solutions are used, and their hash.</param>
+/// <param name="References">The labs that models replace, those whose reference solutions are used, and the hash of these.</param>
 /// <param name="Limit">A trial's time limit in seconds; empty before release 1.1.0.</param>
 /// <param name="Code">The hash of the suite without its points; empty before release 1.2.0.</param>
 internal sealed partial record BatchSettings(
@@ -20,6 +20,11 @@ internal sealed partial record BatchSettings(
 
     // Release 1.0.0 wrote no hash after the names.
     private string ReferenceLabs => ReferenceHash().Replace(References, "").Trim(',');
+
+    private IEnumerable<string> Models => References.Split(',').Where(name => name.StartsWith(ModelOf(""), StringComparison.Ordinal));
+
+    /// <summary>Returns the word in <see cref="References"/> for a lab that a model replaces.</summary>
+    public static string ModelOf(string lab) => $"model:{lab}";
 
     /// <summary>Parses a line of any release; returns null if it has another form.</summary>
     public static BatchSettings? Parse(string line)
@@ -43,6 +48,7 @@ internal sealed partial record BatchSettings(
         Lab != earlier.Lab ? "another lab"
         : Seeds != earlier.Seeds ? "other seeds (--seed, --seed-secret)"
         : Trials != earlier.Trials ? "another number of trials (--trials)"
+        : !Models.SequenceEqual(earlier.Models) ? "other models (--with-model, or withModel in lab.json)"
         : ReferenceLabs != earlier.ReferenceLabs ? "other reference solutions (--with-reference)"
         : !HasSameGrader(earlier) ? null
         : References != earlier.References ? "other reference solutions (--with-reference)"

@@ -17,6 +17,7 @@ internal static class FailureDetails
             Handout = $"labs/{replay.Lab}/README.md",
             Violation = report.Violation.WithTexts(submission.FromHere),
             PathFor = submission.FromHere,
+            ModelAdvice = replay.ModelAdvice(report.Scenario),
             Commands = report.IsUnwritten ? [replay.Watch()]
                 : report.CanShrink ? [replay.Shrink(report.Scenario, report.Seed), again]
                 : [again],
@@ -48,7 +49,7 @@ internal static class FailureDetails
         if (traced is null or { Verdict: Verdict.Passed })
             traced = TrialResult.WithoutRun(report.Seed, new Failure(FailureKind.Worker, report.Reason, TimeSpan.Zero));
         string? picture = PictureFile.Write(catalog.Root, lab, scenario, traced, report.Commands, report.PathFor);
-        new ShownTrials(catalog.Root).Show(ShownTrial.Of(lab, scenario, traced) with { Picture = picture });
+        new ShownTrials(catalog.Root).Show(ShownTrial.Of(lab, scenario, traced) with { Picture = picture, Models = submission.Job.Models });
         if (submission.Replay.Submission is null && scenario.Plan is null && !report.IsUnwritten)
             new RememberedSeeds(catalog.Root).Update(lab, scenario.SeedName, failed: [report.Seed], passed: []);
         return picture is null ? report : report.WithEventsOf(traced) with { Picture = SourcePaths.FromHere(catalog, picture) };

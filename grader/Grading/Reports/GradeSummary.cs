@@ -17,7 +17,9 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
     private readonly int _inconclusive = result.Tests.Sum(test => test.Inconclusive);
     private readonly int _endedEarly = result.Tests.Sum(test => test.EndedEarly);
 
-    private string Points => $"{result.Lab}, {result.Submission}: " + (isMine
+    private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));
+
+    private string Points => $"{result.Lab}, {result.Submission}{Models}: " + (isMine
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
         : LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints));
 

@@ -64,6 +64,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
         new ShownTrials(catalog.Root).Show(ShownTrial.Of(replay.Lab, scenario, traced, shrinker.Best.Attempt) with
         {
             Picture = picture,
+            Models = replay.Models,
             ShrunkFrom = shrinker.Original!.Result.Run.TraceHash,
         });
         return given?.Shown ?? (picture is null ? null : SourcePaths.FromHere(catalog, picture));

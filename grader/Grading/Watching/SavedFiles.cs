@@ -27,7 +27,7 @@ internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
     {
         try
         {
-            var below = choice.Catalog.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
+            var below = choice.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
             _paths = [.. below.Append(choice.Read(lab)).SelectMany(PathsOf)];
         }
         catch (InputException)

@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 internal sealed class TrialExecutor(WorkerJob job)
 {
     private readonly Lazy<Suite> _suite = new(() => BuiltSuite.Load(job.Suite));
-    private Lazy<Subject> _subject = new(() => Subject.Load(job.Images));
+    private Lazy<Subject> _subject = new(() => Subject.Load(job.Images).WithModels(job.Models));
     private MyTests? _myTests = job.MyTests;
     private Suite? _mine;
 
@@ -17,7 +17,7 @@ internal sealed class TrialExecutor(WorkerJob job)
     public TrialReport Answer(TrialOrder order)
     {
         var meter = order.TimeLimit is { } limit ? new HostMeter(limit) : null;
-        if (order.Images is { } others) _subject = new(() => Subject.Load(others));
+        if (order.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(order.Models));
         if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
         Subject subject;
         try

@@ -13,6 +13,9 @@ namespace Labs.Grader.Grading;
 internal sealed record TrialOrder(
     string Scenario, int Trial, ulong Seed, bool KeepTrace = false, IReadOnlyList<SubmissionAssembly>? Images = null)
 {
+    /// <summary>The lower labs that the suite's models replace for <see cref="Images"/>.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
     /// <summary>The student's own tests to load first; null for the current ones.</summary>
     public MyTests? MyTests { get; init; }
 

@@ -40,6 +40,9 @@ internal sealed partial class WorkerJson : JsonSerializerContext;
 /// <param name="Images">The compiled submission: the lab's assembly, then those of the labs that it builds on.</param>
 internal sealed record WorkerJob(SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images)
 {
+    /// <summary>The lower labs that the suite's models replace.</summary>
+    public IReadOnlyList<string> Models { get; init; } = [];
+
     /// <summary>The student's own tests, which trials may name, too; null in every grade that gives points.</summary>
     public MyTests? MyTests { get; init; }
 

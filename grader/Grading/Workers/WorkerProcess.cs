@@ -87,6 +87,7 @@ internal sealed class WorkerProcess : IDisposable
         order = order with
         {
             Images = _loaded == job.Images ? null : job.Images,
+            Models = job.Models,
             MyTests = ReferenceEquals(_myTests, job.MyTests) ? null : job.MyTests,
             TimeLimit = limit,
         };

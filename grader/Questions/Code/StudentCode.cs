@@ -19,7 +19,7 @@ internal sealed class StudentCode
         _order = new CompileOrder(choice.ToAbsolute(), suite.Suite.Lab.Name, suite.Files.Contracts);
         _checked = compiler.Check(_order, cancel);
         if (_checked.Violations.Count > 0) throw BrokenRules.Refusal(_checked.Violations);
-        Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox };
+        Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox, Models = choice.ModelsOf(suite.Suite.Lab) };
         Own = new SourceIndex(_checked.Sources[0]);
         All = _checked.Sources.Count == 1 ? Own : new SourceIndex(Files);
     }

@@ -14,7 +14,7 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         var lab = choice.Catalog.LabOf(name);
         var sources = choice.Read(lab);
         List<LabSources> labs = [Submitted(choice.Catalog, lab, sources)];
-        foreach (var below in choice.Catalog.LabsBelow(lab))
+        foreach (var below in choice.LabsBelow(lab))
         {
             var (other, isSubmitted) = choice.ReadBelow(below, lab);
             labs.Add(isSubmitted

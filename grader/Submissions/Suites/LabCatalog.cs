@@ -62,8 +62,16 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public Lab LabOf(string name) => Lab.Load(Path.Combine(LabsFolder, name, Lab.FileName));
 
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
+    /// <param name="lab">The lab.</param>
+    /// <param name="except">The labs to leave out.</param>
     /// <exception cref="LabException">One of these labs is missing.</exception>
-    public IReadOnlyList<Lab> LabsBelow(Lab lab) => [.. lab.BuildsOn.Select(LabOf)];
+    public IReadOnlyList<Lab> LabsBelow(Lab lab, IEnumerable<string>? except = null) =>
+    [
+        .. lab.BuildsOn.Except(except ?? []).Select(name =>
+            lab.WithModel.Contains(name) && !File.Exists(Path.Combine(LabsFolder, name, Lab.FileName))
+                ? throw new LabException($"this course has no lab {name}, so {lab.Name} runs only on the model of it, in the simulation")
+                : LabOf(name)),
+    ];
 
     private static LabCatalog Locate(CommandContext context)
     {

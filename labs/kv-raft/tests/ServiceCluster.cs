@@ -11,12 +11,14 @@ public abstract class ServiceCluster : Cluster<Server>
     private const int UsualLag = 10;
 
     private readonly CommittedLog _committedLog = new();
+    private readonly ModelLog? _model;
 
     /// <summary>Starts the servers, in the first events after the scenario's first wait.</summary>
     private protected ServiceCluster(Trial trial)
         : base(trial)
     {
         Servers = [.. World.AddGroup("server", trial.Servers, Boot).Select(node => new Server(node))];
+        _model = Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         World.ShowState(node => Servers.FirstOrDefault(server => server.Node == node) is { Status: not null } server
             ? node.Inspect<object, List<StateValue>>(_ => ShownState.Of(server.RaftAdapter!.Raft))
             : null);
@@ -44,7 +46,9 @@ public abstract class ServiceCluster : Cluster<Server>
         var watch = World.AsEffects(handle, _committedLog.Watch(server));
         var adapter = OffersReads ? new ReadingAdapter(node, server, watch, UsesLeases) : new RaftAdapter(server, watch);
         server.RaftAdapter = adapter;
-        return Create(node, server, service => adapter.Start(service, host => Subject.Create<IRaft>(node, host)));
+        return Create(node, server, service => adapter.Start(service, StartRaft));
+
+        IRaft StartRaft(IRaftHost host) => _model is null ? Subject.Create<IRaft>(node, host) : new ReadingModelRaft(_model, node, host);
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------

@@ -1,20 +1,24 @@
 using Labs.KvRaftLab;
+using Labs.KvRaftLab.Tests;
 using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>A group of servers. Each runs the student's shard server on the student's replicated state machine and Raft.</summary>
-/// <remarks>In a search, a group may have a single server, which runs on <see cref="SoloRaft"/>.</remarks>
+/// <remarks>In a search, a group may have a single server, which always runs on the model of Raft. A student's Raft may take a heartbeat
+/// for each command of such a group, which would slow down all waits of a clerk.</remarks>
 public sealed class Group : Cluster<Server>
 {
     private readonly long _logLimit;
     private readonly TimeSpan _commandTime;
+    private readonly ModelLog? _model;
 
     internal Group(Trial trial, int id, int size, long logLimit, TimeSpan commandTime)
         : base(trial)
     {
         (Id, _logLimit, _commandTime) = (id, logLimit, commandTime);
         Servers = [.. World.AddGroup($"group-{id}", size, Boot).Select(node => new Server(node))];
+        _model = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         Contract = new ServerGroup(id, [.. Servers.Select(server => server.Node.Address)]);
     }
 
@@ -63,8 +67,8 @@ public sealed class Group : Cluster<Server>
     private object Boot(INode node, SimulatedNode handle)
     {
         var server = Servers[handle.Id];
-        Func<IRaftHost, IRaft> startRaft = host => server.Raft = Servers.Count == 1
-            ? new SoloRaft(node, new AppliedHost(host, server))
+        Func<IRaftHost, IRaft> startRaft = host => server.Raft = _model is not null
+            ? new ModelRaft(_model, node, new AppliedHost(host, server))
             : Subject.Create<IRaft>(node, new AppliedHost(host, server));
         return Subject.Create<IShardServer>(node, (Func<IStateMachine, IReplicatedStateMachine>)StartGroup);
 

@@ -37,8 +37,8 @@ public sealed class LabTests
         "\"name\": \"toy\"",
         "\"label\": \"toy\"",
         "line 3: label is not known; "
-            + "members are name, title, assembly, parts, scenarios, owns, buildsOn, trialMilliseconds, retiredNames, demands, searchesSince, "
-            + "releaseHidden.")]
+            + "members are name, title, assembly, parts, scenarios, owns, buildsOn, models, withModel, trialMilliseconds, retiredNames, "
+            + "demands, searchesSince, releaseHidden.")]
     [TestCase("[\"raft\"]", "\"raft\"", "line 3: buildsOn is a string; write a list.")]
     [TestCase("[\"raft\"]", "[\"raft\", null]", "line 3: buildsOn[1] is null; write a string that is not empty.")]
     [TestCase("{ \"name\": \"B\"", "{ \"name\": \"b\"", "line 4: parts[1].name is \"b\"; write one capital letter.")]

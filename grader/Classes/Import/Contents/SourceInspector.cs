@@ -19,11 +19,11 @@ internal sealed class SourceInspector
     /// <summary>Makes the inspector of a lab.</summary>
     /// <param name="catalog">The course.</param>
     /// <param name="lab">The lab.</param>
-    /// <param name="withReference">The lower labs for which the reference solution replaces the submission.</param>
+    /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
     public SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
     {
         (_catalog, _lab, _labs) = (catalog, lab, catalog.Labs());
-        _below = [.. catalog.LabsBelow(lab).Where(below => !withReference.Contains(below.Name))];
+        _below = [.. catalog.LabsBelow(lab, except: withReference)];
         var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
         _skeleton = [.. skeleton.Select(KeyOf)];
         _folders = new SourceFolders(lab.Name, _labs, [.. skeleton.Select(file => Path.GetFileName(file.Path))]);

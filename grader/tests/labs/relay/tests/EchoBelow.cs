@@ -11,6 +11,8 @@ public sealed class EchoBelow
     public EchoBelow(Trial trial)
     {
         ArgumentNullException.ThrowIfNull(trial);
+        if (trial.Subject.Models.Contains("echo"))
+            throw new InconclusiveException("this scenario tests your own echo, so it can't run on the model");
         _node = trial.World.AddGroup("echo", 1, (node, _) => trial.Subject.Create<IEcho>(node))[0];
     }
 

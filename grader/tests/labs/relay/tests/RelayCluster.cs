@@ -1,5 +1,3 @@
-using Labs.Echo;
-
 namespace Labs.Relay.Tests;
 
 /// <summary>A relay on an echo, both from the submission.</summary>
@@ -11,7 +9,7 @@ public sealed class RelayCluster
     public RelayCluster(Trial trial)
     {
         ArgumentNullException.ThrowIfNull(trial);
-        _node = trial.World.AddGroup("relay", 1, (node, _) => trial.Subject.Create<IRelay>(trial.Subject.Create<IEcho>(node)))[0];
+        _node = trial.World.AddGroup("relay", 1, (node, _) => trial.Subject.Create<IRelay>(ModelEcho.Start(trial, node)))[0];
     }
 
     /// <summary>Sends a text to the relay and returns its answer.</summary>

@@ -1,0 +1,20 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The advice to run a failed scenario on the suite's models, because the bug may be in a lower lab.</summary>
+/// <param name="Labs">The lower labs that have a model, but ran as the student has written them.</param>
+/// <param name="Command">The command that runs the scenario on the models.</param>
+public sealed record ModelAdvice(IReadOnlyList<string> Labs, string Command)
+{
+    /// <summary>Returns the line for a report; empty if the report asks for code that is missing in another lab.</summary>
+    internal string For(FailureReport report)
+    {
+        string labs = string.Join(" and ", Labs);
+        if (!report.IsUnwritten)
+            return $"the bug may be in your {labs}; to test without it: {Command}";
+        string file = $"/{CodePlace.In(report.Details)?.File.Replace('\\', '/')}";
+        bool isBelow = Labs.Any(lab => file.Contains($"/{lab}/src/", StringComparison.Ordinal));
+        return isBelow ? $"to go on without your {labs}: {Command}" : "";
+    }
+}
