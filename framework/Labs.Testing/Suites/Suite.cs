@@ -83,6 +83,8 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     {
         ArgumentNullException.ThrowIfNull(lab);
         ArgumentNullException.ThrowIfNull(part);
+        if (lab.WithModel.Contains(Lab.Name))
+            return [];
         bool isOwn = lab.Name == Lab.Name;
         return DroppedParts.Where(dropped => part.Needs?.Contains(isOwn ? dropped : $"{Lab.Name}/{dropped}")
             ?? (DroppedBasics.Contains(dropped) && (isOwn ? dropped[0] < part.Name[0] : lab.BuildsOn.Contains(Lab.Name))));

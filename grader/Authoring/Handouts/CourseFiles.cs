@@ -24,8 +24,9 @@ internal sealed class CourseFiles(LabCatalog catalog)
         return names.Count == 0 ? all : [.. all.Intersect(names.Select(catalog.Require))];
     }
 
-    /// <summary>Lists a lab, and the labs without which its projects can't be built.</summary>
-    public IReadOnlyList<string> WithNeeded(string lab) => [.. catalog.Labs().Intersect(SuiteInputs.FoldersOf(catalog.LabsFolder, lab))];
+    /// <summary>Lists a lab, and the labs that must be handed out with it. A lab that a model replaces is not among them.</summary>
+    public IReadOnlyList<string> WithNeeded(string lab) =>
+        [.. catalog.Labs().Intersect(FoldersOf(lab)).Except(SuiteInputs.ReplacedFor(catalog.LabsFolder, lab))];
 
     /// <summary>Lists the files of some labs.</summary>
     /// <param name="labs">The labs.</param>
@@ -39,9 +40,13 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .. Directory.GetDirectories(catalog.LabsFolder).Where(folder => File.Exists(Path.Combine(folder, Lab.FileName)))
                 .Select(folder => Path.GetFileName(folder)).Except(labs),
         ];
+        // A lab that is left out still lends its contract to a suite that has a model of it.
+        var lent = labs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab, withHidden: false))
+            .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
+        bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !lent.Contains(path);
         var sources = new FileTree(catalog.Course)
-            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !leftOut.Contains(path.Split('/')[1]))
-            .Select(file => PageLinks.Without(file, path => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab)))
+            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path))
+            .Select(file => PageLinks.Without(file, IsLeftOut))
             .ToList();
         foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
         SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
@@ -56,7 +61,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .. labs.Select(lab =>
                 SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
             .. labs.SelectMany(lab => suites[lab].Files()),
-            .. labs.Select(lab => SolutionFilter.Of(lab, WithNeeded(lab), paths)),
+            .. labs.Select(lab => SolutionFilter.Of(lab, FoldersOf(lab), paths)),
             SolutionFile.Of(paths),
         ];
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
@@ -104,7 +109,9 @@ internal sealed class CourseFiles(LabCatalog catalog)
         if (WithNeeded(lab).Except(labs).ToList() is [_, ..] needed)
         {
             string all = string.Join(',', needed.Concat(labs));
-            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}");
+            string instead = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>
+                $", or add \"withModel\": [\"{name}\"] to the {Lab.FileName} of each lab that builds on {name}"));
+            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}{instead}");
         }
 
         foreach (string part in (string[])["README.md", "api/*.csproj", "src/*.csproj", "tests/*.csproj"])
@@ -114,12 +121,14 @@ internal sealed class CourseFiles(LabCatalog catalog)
                 throw new InputException($"labs/{lab}/{part} is missing, so the handout would be incomplete; restore it, or leave the lab out with --labs");
         }
 
-        foreach (string folder in SuiteInputs.FoldersOf(catalog.LabsFolder, lab))
+        foreach (string folder in FoldersOf(lab))
         {
             if (!Path.Exists(Path.Combine(catalog.LabsFolder, folder)))
                 throw new InputException($"{lab} needs labs/{folder}, which is missing; restore it, or leave {lab} out with --labs");
         }
     }
+
+    private IReadOnlyList<string> FoldersOf(string lab) => SuiteInputs.FoldersOf(catalog.LabsFolder, lab);
 
     private static bool IsSource(string path) =>
         Extensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));

@@ -25,9 +25,10 @@ internal static partial class SuiteInputs
     /// <param name="lab">The lab's name.</param>
     /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
     public static IEnumerable<string> FilesOf(string labs, string lab, bool withHidden = true) =>
-        from folder in FoldersOf(labs, lab)
-        from path in FilesIn(Path.Combine(labs, folder))
-        where (withHidden && folder == lab) || !IsHidden(Path.GetRelativePath(Path.Combine(labs, folder), path))
+        from place in PlacesOf(labs, lab)
+        from path in File.Exists(place) ? [place] : Directory.Exists(place) ? Walk(place) : []
+        let names = Path.GetRelativePath(labs, path).Split(Path.DirectorySeparatorChar, 2)
+        where (withHidden && names[0] == lab) || !IsHidden(names[^1])
         select path;
 
     /// <summary>Whether a file is in the folder of the hidden scenarios.</summary>
@@ -36,8 +37,29 @@ internal static partial class SuiteInputs
         path.Replace(Path.DirectorySeparatorChar, '/').StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal);
 
     /// <summary>Lists the places that contain the files of <see cref="FilesOf"/>. They don't have to exist.</summary>
-    public static IEnumerable<string> PlacesOf(string labs, string lab) =>
-        FoldersOf(labs, lab).SelectMany(folder => PlacesIn(Path.Combine(labs, folder)));
+    /// <remarks>Of a lab that a model replaces, only the contract counts, and the files that projects name. A handout may lack the
+    /// rest.</remarks>
+    public static IEnumerable<string> PlacesOf(string labs, string lab)
+    {
+        var (folders, replaced) = (FoldersOf(labs, lab), ReplacedFor(labs, lab));
+        var named = folders.Except(replaced).SelectMany(folder => NamedBy(Path.Combine(labs, folder)))
+            .Select(path => path.Contains('*', StringComparison.Ordinal) ? Path.GetDirectoryName(path.Split('*')[0])! : path);
+        return folders.SelectMany(folder => !replaced.Contains(folder) ? PlacesIn(Path.Combine(labs, folder)) : Needed(folder));
+
+        IEnumerable<string> Needed(string folder)
+        {
+            string contract = Path.Combine(labs, folder, SuiteFolders[0]);
+            return named.Where(path => FolderOf(labs, path) == folder && FolderOf(contract, path) == "..").Distinct().Prepend(contract);
+        }
+    }
+
+    /// <summary>Lists the lower labs that models replace by default, in a lab and in all labs that it needs.</summary>
+    public static IReadOnlyList<string> ReplacedFor(string labs, string lab)
+    {
+        var files = FoldersOf(labs, lab).Select(folder => Path.Combine(labs, folder, Lab.FileName));
+        Lab[] all = [.. files.Where(File.Exists).Select(Lab.Load)];
+        return [.. all.SelectMany(one => one.WithModel).Except(all.SelectMany(one => one.BuildsOn.Except(one.WithModel)))];
+    }
 
     /// <summary>Hashes the files of <see cref="FilesOf"/>.</summary>
     public static string HashOf(string labs, string lab, bool withHidden = true) => SourceHash.Of(
@@ -47,14 +69,17 @@ internal static partial class SuiteInputs
     private static IEnumerable<string> UsedBy(string labs, string folder)
     {
         string labFile = Path.Combine(labs, folder, Lab.FileName);
-        var referenced =
-            from project in FilesIn(Path.Combine(labs, folder))
-            where project.EndsWith(".csproj", StringComparison.Ordinal)
-            from include in RelativeInclude().Matches(File.ReadAllText(project))
-            let target = Path.GetFullPath(include.Groups["path"].Value.Replace('\\', '/'), Path.GetDirectoryName(project)!)
-            select Path.GetRelativePath(labs, target).Split(Path.DirectorySeparatorChar)[0];
+        var referenced = NamedBy(Path.Combine(labs, folder)).Select(path => FolderOf(labs, path));
         return referenced.Where(name => name != "..").Concat(File.Exists(labFile) ? Lab.Load(labFile).BuildsOn : []);
     }
+
+    private static IEnumerable<string> NamedBy(string folder) =>
+        from project in FilesIn(folder)
+        where project.EndsWith(".csproj", StringComparison.Ordinal)
+        from include in RelativeInclude().Matches(File.ReadAllText(project))
+        select Path.GetFullPath(include.Groups["path"].Value.Replace('\\', '/'), Path.GetDirectoryName(project)!);
+
+    private static string FolderOf(string above, string path) => Path.GetRelativePath(above, path).Split(Path.DirectorySeparatorChar)[0];
 
     // A folder that is not a lab contains code that labs share.
     private static IEnumerable<string> PlacesIn(string folder) =>

@@ -27,6 +27,41 @@ public sealed class ModelTests
         Assert.That(failed, Is.Empty);
     }
 
+    [Test]
+    public void A_course_on_the_model_needs_only_the_contract_of_the_lower_lab()
+    {
+        using var course = new ScratchFolder();
+        string labs = Path.Combine(course.Path, "labs");
+        string[] names = ["raft", "kv-raft", "shard-kv"];
+        var labFiles = names.Select(lab => Path.Combine(Catalog.LabsFolder, lab, Lab.FileName));
+        foreach (string path in SuiteInputs.FilesOf(Catalog.LabsFolder, "shard-kv").Concat(labFiles))
+        {
+            string copy = Path.Combine(labs, Path.GetRelativePath(Catalog.LabsFolder, path));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(path, copy);
+        }
+
+        var files = new CourseFiles(new LabCatalog(course.Path));
+        UseModel("shard-kv");
+        Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names), "kv-raft still runs on the student's Raft");
+        UseModel("kv-raft");
+        Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names[1..]));
+
+        // The suite that comes with a handout is used only if the handout's files have the same hash.
+        string hash = SuiteInputs.HashOf(labs, "shard-kv");
+        var unused = Directory.GetFiles(Path.Combine(labs, "raft"), "*", SearchOption.AllDirectories)
+            .Except(SuiteInputs.FilesOf(labs, "shard-kv"));
+        unused.ToList().ForEach(File.Delete);
+        Assert.That(SuiteInputs.HashOf(labs, "shard-kv"), Is.EqualTo(hash));
+        Assert.That(Directory.GetFiles(Path.Combine(labs, "raft/tests")).Select(Path.GetFileName).Single(), Is.EqualTo("ShownState.cs"));
+
+        void UseModel(string lab)
+        {
+            string path = Path.Combine(labs, lab, Lab.FileName);
+            File.WriteAllText(path, "{ \"withModel\": [\"raft\"]," + File.ReadAllText(path)[1..]);
+        }
+    }
+
     [TestCase("leader-reads-its-own-copy", "A_deposed_leader_answers_no_get", TestName = "An old leader goes on believing that it leads")]
     [TestCase("answers-by-index-only", "An_answer_goes_to_the_caller_of_its_command", TestName = "Uncommitted entries are lost")]
     [TestCase("snapshot-restored-only-at-the-start", "A_server_that_lags_behind_gets_a_snapshot", TestName = "A server that lags gets a snapshot")]
