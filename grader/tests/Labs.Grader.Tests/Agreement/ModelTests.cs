@@ -62,9 +62,10 @@ public sealed class ModelTests
         }
     }
 
-    [TestCase("leader-reads-its-own-copy", "A_deposed_leader_answers_no_get", TestName = "An old leader goes on believing that it leads")]
-    [TestCase("answers-by-index-only", "An_answer_goes_to_the_caller_of_its_command", TestName = "Uncommitted entries are lost")]
-    [TestCase("snapshot-restored-only-at-the-start", "A_server_that_lags_behind_gets_a_snapshot", TestName = "A server that lags gets a snapshot")]
+    // An old leader goes on believing that it leads, uncommitted entries are lost, and a server that lags gets a snapshot.
+    [TestCase("leader-reads-its-own-copy", "A_deposed_leader_answers_no_get")]
+    [TestCase("answers-by-index-only", "An_answer_goes_to_the_caller_of_its_command")]
+    [TestCase("snapshot-restored-only-at-the-start", "A_server_that_lags_behind_gets_a_snapshot")]
     public void The_model_of_Raft_does_what_the_contract_allows(string mutant, string name)
     {
         var suite = Catalog.Open("kv-raft");
@@ -73,6 +74,7 @@ public sealed class ModelTests
 
         var results = Enumerable.Range(1, 20).Select(seed => TrialRunner.Run(suite.Suite.Find(name)!, subject, (ulong)seed));
 
-        Assert.That(results.FirstOrDefault(result => result.Verdict != Verdict.Passed)?.Run.Failure?.Kind, Is.EqualTo(Simulation.FailureKind.Safety));
+        var failure = results.FirstOrDefault(result => result.Verdict != Verdict.Passed)?.Run.Failure;
+        Assert.That(failure?.Kind, Is.EqualTo(Simulation.FailureKind.Safety));
     }
 }

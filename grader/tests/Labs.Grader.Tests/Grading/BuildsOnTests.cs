@@ -40,7 +40,8 @@ public sealed class BuildsOnTests
         var outcome = LabsProcess.RunIn(folder.Path, "grade", "relay", "--submission", "theirs");
 
         Assert.That(outcome.Status, Is.EqualTo(2));
-        Assert.That(outcome.Error, Does.StartWith("labs: relay builds on echo: ").And.Contain("--with-reference echo uses the reference solution instead"));
+        Assert.That(outcome.Error, Does.StartWith("labs: relay builds on echo: "));
+        Assert.That(outcome.Error, Does.Contain("--with-reference echo uses the reference solution instead"));
         Assert.That(outcome.Error, Does.EndWith("--with-model echo runs the scenarios without it\n"));
     }
 
