@@ -3,7 +3,7 @@ using Labs.RaftLab;
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The one log of a group that runs on the model of Raft. It names the leaders, and decides what is committed.</summary>
-/// <remarks>It sees all servers, disks and links at once, which no real server can. So it needs no protocol, and it is no guide to writing
+/// <remarks>It sees all servers, disks and links at once, which no real server can. So it needs no protocol, and doesn't show how to write
 /// one. Suites of other labs that run on Raft compile this folder, too.</remarks>
 /// <param name="nodes">The group's nodes.</param>
 internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
