@@ -44,13 +44,17 @@ internal sealed partial class BatchCommand
     private IEnumerable<UserPath> GradeFiles(ParseResult parsed) =>
         PathOf(parsed, _gradeFile) is { } file ? [file] : [];
 
-    private CourseRules Rules(ParseResult parsed, Suite suite, Authorship authorship)
+    private CourseRules Rules(ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship)
     {
-        var adjustments = PathOf(parsed, _out) is { } folder ? AdjustmentFile.In(folder) : AdjustmentFile.None;
+        var folder = PathOf(parsed, _out);
+        var adjustments = folder is null ? AdjustmentFile.None : AdjustmentFile.In(folder);
+        var rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments);
         var deadline = PathOf(parsed, _deadline) is { } rule ? Deadline.Read(rule) : null;
         return new CourseRules(authorship, deadline, adjustments)
         {
-            Rubric = new Rubric([.. suite.Scenarios.Select(scenario => (scenario.Names, scenario.Points))], adjustments),
+            Rubric = rubric,
+            MaxScore = scenarios.Sum(scenario => rubric.PointsOf(scenario.Name)),
+            KnownTimes = folder is null ? KnownTimes.None : KnownTimes.Read(folder),
             Attempts = parsed.GetValue(_attempts) switch
             {
                 "latest" => AttemptPolicy.Latest,
@@ -65,19 +69,20 @@ internal sealed partial class BatchCommand
         : hasQuestions || hasLostPoints ? ExitStatus.PointsLost
         : ExitStatus.Passed;
 
-    // Reports problems with the grade file now, not after hours of grading.
-    private GradeFile? ReadGradeFile(ParseResult parsed, BatchRequest request) =>
-        GradeFile.ReadIfGiven(
-            PathOf(parsed, _gradeFile), request.Suite.Suite.Lab.Name, parsed.GetValue(_gradeColumn));
+    private LabNames LabsOf(Lab lab) => new(lab.Name, Catalog.Labs());
 
-    private ClassFiles OpenResults(ParseResult parsed, BatchRequest request, ResultsFolder results)
+    // Reports problems with the grade file now, not after hours of grading.
+    private ClassFiles FilesOf(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
-        var files = new ClassFiles(request, results)
+        // A grade file is exported again before each upload, so that it changes says nothing.
+        var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline) }.OfType<UserPath>()
+            .Where(file => File.Exists(file))
+            .ExceptBy(GradeFiles(parsed).Select(file => Path.GetFullPath(file)), file => Path.GetFullPath(file));
+        return new ClassFiles(request, results)
         {
-            GradeFile = ReadGradeFile(parsed, request),
+            GradeFile = GradeFile.ReadIfGiven(PathOf(parsed, _gradeFile), LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn)),
             Feedback = PathOf(parsed, _feedback),
+            Inputs = BatchInputs.Of(results.Folder, inputs),
         };
-        new KeptResults(request, results).Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
-        return files;
     }
 }

@@ -65,19 +65,21 @@ internal sealed partial class BatchCommand(CommandContext context)
         var plan = Plan(request.Shard is null || parsed.GetValue(_dryRun) ? request.Submissions : request.Share, request, results);
         var matching = new ImportReport(import, request.Rules, plan);
         var report = new BatchReport(Screen.Open(Context), request, results.Folder.Shown, parsed.GetValue(_quiet));
+        var files = FilesOf(parsed, request, results);
         if (parsed.GetValue(_dryRun))
         {
-            ReadGradeFile(parsed, request);
             if (folder is not null) matching.Write(results);
-            report.PrintDryRun(matching, hasFolder: folder is not null);
+            report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
             return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
-        var files = OpenResults(parsed, request, results);
+        var kept = new KeptResults(request, results);
+        kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
+        results.WriteInputs(BatchInputs.Unfinished);
         // Without a deadline, the time zone doesn't matter.
         var facts = request.Rules.Deadline is null ? import.Facts() : matching.Facts;
-        foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown)).Concat(files.Notes()))
-            report.Print(line);
+        foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
+        if (kept.Plan() is { } note) report.Print(note);
         if (request.Shard is null) matching.Write(results);
         import.Listing.Unpacker.Write();
         return Grade(parsed, request, results, files, report, rows =>
@@ -107,14 +109,13 @@ internal sealed partial class BatchCommand(CommandContext context)
         var rows = run.Rows();
         if (request.Shard is null)
         {
-            foreach (string line in files.Write(rows, run.Replaced)) report.Print(line);
+            foreach (string line in files.Write(rows)) report.Print(line);
             ask(rows);
         }
 
-        foreach (string line in files.Warnings(rows)) report.Write(line);
+        foreach (string line in new KeptResults(request, results).Describe(rows)) report.Write(line);
         if (request.Suite.Suite.HiddenPointsBeside(request.Scenarios) is > 0 and var hidden)
             report.Write($"These grades are incomplete: a handout lacks the hidden scenarios, with {hidden} of the points. Grade in your own course.");
-        report.PrintOutdated(run.Outdated);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;
         var share = request.Share.Select(submission => submission.Name).ToHashSet();
@@ -154,7 +155,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         var course = ChoiceOf(parsed);
         // Otherwise, a wrong name would cost all students their points.
         course.CheckReferences(lab);
-        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed))
+        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed), LabsOf(lab), parsed.GetValue(_gradeColumn))
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var import = ClassImport.Read(
             Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
@@ -167,14 +168,15 @@ internal sealed partial class BatchCommand(CommandContext context)
         // An earlier release may have read the same file as another secret.
         if (PathOf(parsed, _out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;
+        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null);
         return new BatchRequest
         {
             Suite = suite,
             Catalog = Catalog,
-            Scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null),
+            Scenarios = scenarios,
             Submissions = import.Submissions,
             Only = Only(parsed, import),
-            Rules = Rules(parsed, suite.Suite, import.Authorship),
+            Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship),
             Regrade = parsed.GetValue(_regrade),
             WithReference = course.WithReference,
             Models = course.ModelsOf(suite.Suite.Lab),

@@ -40,27 +40,36 @@ internal sealed class ClassOptions
     /// <summary>The options, to add to a command.</summary>
     public IEnumerable<Option> All => [_roster, _columns, _sheet, _platform, _encoding, _teams];
 
+    /// <summary>Returns the roster's file; null if there is none.</summary>
+    public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
+
     /// <summary>Reads the options, and the roster.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="context">The command's context.</param>
     /// <param name="gradeFiles">The platforms' grade files, which add ids to the roster, or are the roster if there is no other.</param>
-    public ImportSettings Read(ParseResult parsed, CommandContext context, IEnumerable<UserPath> gradeFiles)
+    /// <param name="labs">The lab, and the others of the course.</param>
+    /// <param name="gradeColumn">The name or number of the lab's assignment in the grade files; null to look for the lab's name.</param>
+    public ImportSettings Read(
+        ParseResult parsed, CommandContext context, IEnumerable<UserPath> gradeFiles, LabNames labs, string? gradeColumn = null)
     {
         var options = new RosterOptions
         {
             Columns = RosterOptions.ColumnsOf(parsed.GetValue(_columns) ?? []),
             Encoding = parsed.GetValue(_encoding) is { } encoding ? Encodings.Named(encoding) : null,
             Sheet = parsed.GetValue(_sheet),
+            Labs = labs,
+            GradeColumn = gradeColumn,
         };
-        var file = context.PathOf(parsed.GetValue(_roster));
+        var file = RosterOf(parsed, context);
         if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && !gradeFiles.Any())))
             throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
         // The headings are the roster's. But if that has no extensions, an unknown column of a grade file has none either.
         var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        var roster = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).Aggregate(
-            file is null ? Roster.None : Roster.Read(file, options),
-            (known, other) => known.With(Roster.Read(other, options with { Columns = columns, Sheet = null })));
+        var others = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).ToList();
+        var roster = others.Aggregate(
+            file is null ? Roster.None : Roster.Read(file, options with { TakesScores = others.Count < gradeFiles.Count() }),
+            (known, other) => known.With(Roster.Read(other, options with { Columns = columns, Sheet = null, TakesScores = true })));
         return new ImportSettings
         {
             Roster = roster,

@@ -40,8 +40,12 @@ internal sealed class CourseCommand(CommandContext context)
         var (lateDays, export) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
-        var gradebook = new CourseGradebook(CourseLab.ReadAll(course), lateDays);
-        var filled = GradeFile.ReadIfGiven(export, "labs", parsed.GetValue(_gradeColumn))?.Fill(gradebook.Totals);
+        var labs = CourseLab.ReadAll(course);
+        string[] names = [.. labs.Select(lab => lab.Name)];
+        // The total of several labs must not overwrite the scores of one.
+        var gradeFile = GradeFile.ReadIfGiven(export, new LabNames("labs", names.Length > 1 ? names : []), parsed.GetValue(_gradeColumn));
+        var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(lab => lab.WithExcused(export, names))], lateDays);
+        var filled = gradeFile?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);
         Write(TotalsName, Encoding.UTF8.GetBytes(gradebook.Write()));
         if (filled is not null) Write(filled.Name, filled.Content);

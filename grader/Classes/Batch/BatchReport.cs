@@ -8,10 +8,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Prints the progress of a class, as a bar on a terminal or as one line per student, and a summary.</summary>
-/// <param name="console">The console to print on.</param>
-/// <param name="request">The class.</param>
-/// <param name="folder">The folder for the results.</param>
-/// <param name="isQuiet">Whether to print only the summary.</param>
 internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
 {
     // The time to compile a submission and start a worker for it.
@@ -26,10 +22,11 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <summary>Prints how the class is read, and which submission counts for whom.</summary>
     /// <param name="matching">The class.</param>
     /// <param name="hasFolder">Whether the table was written to the folder for the results.</param>
-    public void PrintDryRun(ImportReport matching, bool hasFolder)
+    /// <param name="checklist">What will change the points.</param>
+    public void PrintDryRun(ImportReport matching, bool hasFolder, Checklist checklist)
     {
         foreach (string line in matching.Facts.Append("").Concat(matching.Table.Lines()).Concat(matching.Warnings())) Print(line);
-        foreach (string line in matching.WithoutTime()) Print(line);
+        foreach (string line in checklist.Lines()) Print(line);
         foreach (string line in matching.Cases(hasFolder ? folder : null)) Write(line);
         string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
         Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
@@ -86,21 +83,16 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         }
     }
 
-    /// <summary>Lists the students with newer sources than their results.</summary>
-    public void PrintOutdated(IReadOnlyList<ClassSubmission> submissions)
-    {
-        if (submissions.Count == 0) return;
-        string names = NameList.Of(submissions.Select(submission => submission.Name), ", ");
-        Write($"Handed in again and not graded yet: {names}; --resume without --only grades them.");
-    }
-
     /// <summary>Prints the summary line.</summary>
     public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
     {
-        int full = rows.Count(row => row.Result is { } result && row.Hold is null && (row.FinalScore ?? row.Score) >= result.MaxScore);
+        int full = rows.Count(row =>
+            row.Result is { } result && row.Hold is null && (row.FinalScore ?? row.Lateness.ScoreOf(result.Score)) >= result.MaxScore);
         int refused = rows.Count(row => row.Result?.Refusal is not null);
-        int failed = rows.Count(row => row.Result is null);
+        int failed = rows.Count(row => row.Absence == GradeState.Failed);
+        int waiting = rows.Count(row => row.Absence == GradeState.NotGraded);
         string grader = failed == 0 ? "" : $"; the grader failed on {failed:N0}";
+        if (waiting > 0) Write($"{Count(waiting, "submission")} {(waiting == 1 ? "has" : "have")} no result yet; --resume without --only grades them.");
         Write(
             $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {full:N0} with all points, {refused:N0} not run{grader}; "
             + $"in {_watch.Elapsed.TotalSeconds:0.0} s.");
@@ -129,7 +121,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
 
     private string Outcome(GradedSubmission graded)
     {
-        string words = Standing.Of(graded, request.Rules);
+        string words = Standing.Of(graded);
         if (graded.Result is not { } result) return words;
         return new ReportTerms(request.Rules, graded, result).Heading + (words.Length == 0 ? "" : $"; {words}");
     }

@@ -20,7 +20,7 @@ internal sealed record BatchRequest
     public required IReadOnlyList<ClassSubmission> Submissions { get; init; }
 
     /// <summary>The course's rules about authors and deadlines.</summary>
-    public CourseRules Rules { get; init; } = new(new Authorship(Roster.None, []), deadline: null);
+    public CourseRules Rules { get; init; } = new(new Authorship(Roster.None, []), deadline: null) { MaxScore = 0 };
 
     /// <summary>Whether results of another release or an earlier suite are replaced.</summary>
     public bool Regrade { get; init; }

@@ -7,18 +7,13 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Grades the submissions of a class, several at a time.</summary>
 /// <remarks>A submission that fails doesn't affect the others.</remarks>
-/// <param name="request">The class.</param>
-/// <param name="results">The folder for the results.</param>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
+    // The submissions with newer sources that this run was not asked to grade.
+    private IReadOnlyList<ClassSubmission> _outdated = [];
+
     /// <summary>The students for whom the grader itself failed, with the error; they have no result.</summary>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
-
-    /// <summary>The results of older sources that this run replaced, by student.</summary>
-    public ConcurrentDictionary<string, LabResult> Replaced { get; } = new();
-
-    /// <summary>The students with newer sources that this run was not asked to grade.</summary>
-    public IReadOnlyList<ClassSubmission> Outdated { get; private set; } = [];
 
     /// <summary>Runs a few trials for each student to give early results.</summary>
     /// <remarks>The full grading reuses these trials.</remarks>
@@ -38,7 +33,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             cancel);
         // The full grading tries these students again.
         Failed.Clear();
-        return [.. request.Share.Select(submission => request.Rules.Apply(submission, previews[submission.Name]))];
+        return [.. request.Share.Select(one => request.Rules.Apply(one, previews[one.Name], absence: GradeState.Failed))];
     }
 
     /// <summary>Grades all students without a result for their current sources.</summary>
@@ -48,27 +43,21 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         (grading, submission, stop) =>
         {
             bool existed = false;
-            var result = Guard(submission, () =>
-            {
-                (var found, var replaced, existed) = grading.Run(submission, stop);
-                if (replaced is not null) Replaced[submission.Name] = replaced;
-                return found;
-            });
-            finished(request.Rules.Apply(submission, result, result is null ? null : results.Of(submission).Find), existed);
+            var result = Guard(submission, () => grading.Run(submission, out existed, stop));
+            finished(
+                request.Rules.Apply(submission, result, result is null ? null : results.Of(submission).Find, GradeState.Failed), existed);
         },
         cancel);
 
-    /// <summary>Lists the graded students with their results, including results of earlier runs.</summary>
-    /// <remarks>A result is null if the grader failed, even if there is an older one.</remarks>
+    /// <summary>Lists the submissions with their results, including results of earlier runs.</summary>
+    /// <remarks>An older result doesn't count if the grader failed, or if the sources have changed.</remarks>
     public IReadOnlyList<GradedSubmission> Rows() =>
     [
         .. from submission in request.Only is null ? request.Share : request.Submissions
            let folder = results.Of(submission)
-           let row = Failed.ContainsKey(submission.Name)
-               ? request.Rules.Apply(submission, null)
-               : request.Rules.Apply(submission, folder.Find(), folder.Find)
-           where row.Result is not null || request.Share.Contains(submission)
-           select row,
+           select Failed.ContainsKey(submission.Name)
+               ? request.Rules.Apply(submission, null, absence: GradeState.Failed)
+               : request.Rules.Apply(submission, _outdated.Contains(submission) ? null : folder.Find(), folder.Find, GradeState.NotGraded),
     ];
 
     // One thread grades a student from start to end, so that the worker starts only once.
@@ -77,7 +66,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         using var compiler = new Compiler(CompilerLimits.Default);
         var grading = new SubmissionGrading(request, results, compiler);
         if (request.Only is { } only)
-            Outdated = [.. request.Submissions.Except(only).Where(submission => grading.IsOutdated(submission))];
+            _outdated = [.. request.Submissions.Except(only).Where(submission => grading.IsOutdated(submission))];
         Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }
 

@@ -4,8 +4,6 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Writes the files about a whole class.</summary>
 /// <remarks>They depend only on the students' results, so interrupting and resuming the batch doesn't change them.</remarks>
-/// <param name="request">The class.</param>
-/// <param name="results">The folder for the results.</param>
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
     private const string PageName = "index.html";
@@ -18,11 +16,11 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>The folder for the students' reports; null for none.</summary>
     public UserPath? Feedback { get; init; }
 
-    /// <summary>Lists what the instructor should know before the first trial, one sentence each.</summary>
-    public IEnumerable<string> Notes() => _kept.Plan() is { } plan ? [plan] : [];
+    /// <summary>The record of the files that the scores are computed from, as they were read; see <see cref="BatchInputs"/>.</summary>
+    public required string Inputs { get; init; }
 
-    /// <summary>Lists what the instructor must not miss: results of other releases.</summary>
-    public IEnumerable<string> Warnings(IReadOnlyList<GradedSubmission> rows) => _kept.Describe(rows);
+    /// <summary>Lists what a dry run knows of the scores to check.</summary>
+    public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
 
     /// <summary>Writes the preliminary page of a class after a few trials.</summary>
     public void WritePreview(int trials, IReadOnlyList<GradedSubmission> rows)
@@ -34,26 +32,23 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             Write(row, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
         }
 
-        results.Write(PageName, Overview(rows, Others(rows), [notice], problems: []));
+        results.Write(PageName, Overview(rows, Others(rows), [notice], filled: null));
     }
 
-    /// <summary>Writes the final files of a class.</summary>
-    /// <param name="rows">The submissions with their results.</param>
-    /// <param name="replaced">The results that this run replaced, by student.</param>
-    /// <returns>Messages for the instructor, one sentence each.</returns>
-    public IEnumerable<string> Write(IReadOnlyList<GradedSubmission> rows, IReadOnlyDictionary<string, LabResult> replaced)
+    /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
+    public IEnumerable<string> Write(IReadOnlyList<GradedSubmission> rows)
     {
         results.Tidy();
         var others = Others(rows);
-        var notes = ClassChanges.Since(results.LastGradebook(), replaced, rows).ToList();
-        string[] notices = [.. request.Rules.WithoutTime([.. rows.Where(row => row.Result is not null)])];
         var filled = GradeFile?.Fill(
         [
             .. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)
                 .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
         ]);
-        notes.AddRange([.. Zeros(rows), .. notices, .. filled?.Notes ?? [], .. filled?.Problems ?? []]);
-        results.Write(PageName, Overview(rows, others, notices, filled?.Problems ?? []));
+        var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
+        string gradebook = Gradebook.Write(rows, others);
+        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook));
+        results.Write(PageName, Overview(rows, others, notices: [], filled));
         foreach (var row in rows.Where(row => row.Result is not null))
             Write(row, request.Report(row), results.Of(row.Submission).PicturesOf(row.Result!));
 
@@ -61,28 +56,30 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         notes.AddRange(GradeSheet.FileNames.Where(name => name != filled?.Name && File.Exists(Path.Combine(results.Folder, name)))
             .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points."));
         if (Feedback is not null) notes.Add(WriteFeedback(Feedback, rows));
-        if (!File.Exists(Path.Combine(results.Folder, AdjustmentFile.Name))) results.Write(AdjustmentFile.Name, AdjustmentFile.Empty);
         // The gradebook is written last. If this is interrupted, the next run can still find all changes.
-        results.Write(ResultsLayout.GradebookName, Gradebook.Write(rows, others, request.Rules));
+        results.Write(ResultsLayout.GradebookName, gradebook);
+        results.WriteInputs(Inputs);
         return notes;
     }
 
-    private static IEnumerable<string> Zeros(IReadOnlyList<GradedSubmission> rows) => rows
-        .SelectMany(row => row.Grades, (row, grade) => (Cause: Standing.CauseOf(grade, row), grade.Recipient.Name))
-        .Where(one => one.Cause is not null)
-        .GroupBy(one => one.Cause!, one => one.Name)
-        .OrderBy(same => same.Key, StringComparer.Ordinal)
-        .Select(same => $"{same.Key}: {NameList.Of(same)}.");
+    private string[] Checks(FilledGradeFile? filled) =>
+    [
+        .. filled?.Notes ?? [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."],
+        request.Rules.Deadline is null
+            ? "There is no --deadline, so late work loses no points."
+            : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
+                + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.",
+    ];
 
-    private IReadOnlyList<Grade> Others(IReadOnlyList<GradedSubmission> rows) => request.Rules.Others(
-        rows.Max(row => row.Result?.MaxScore) ?? request.Scenarios.Sum(scenario => request.Rules.Rubric.PointsOf(scenario.Name)));
+    private IReadOnlyList<Grade> Others(IReadOnlyList<GradedSubmission> rows) =>
+        request.Rules.Others(rows.Max(row => row.Result?.MaxScore));
 
-    private string Overview(
-        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, IReadOnlyList<string> problems) =>
+    private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
         {
             Notices = [.. notices, .. _kept.Describe(rows)],
-            Problems = problems,
+            Checks = Checks(filled),
+            Problems = filled?.Problems ?? [],
         }.Write();
 
     private void Write(GradedSubmission row, StudentReport report, IReadOnlyDictionary<string, string> pictures)

@@ -1,11 +1,9 @@
+using Labs.Reporting;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Shows the instructor how a class was read and what will cost points, and asks for the decisions that are needed.</summary>
-/// <param name="import">The class.</param>
-/// <param name="rules">The course's rules.</param>
-/// <param name="rows">The submissions, with or without results.</param>
+/// <summary>Shows the instructor how a class was read, and asks for the decisions that are needed.</summary>
 internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadOnlyList<GradedSubmission> rows)
 {
     private const int CasesMax = 20;
@@ -27,21 +25,11 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         .. rows.Where(row => row.Counted.Git?.Value.Note is not null)
             .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name)
             .Select(same => $"{NameList.Of(same)}: {same.Key}"),
-        .. NameList.Note(
-            "These source files are not graded",
-            rows.Where(row => row.Hold is null).SelectMany(row => row.Counted.Ignored, (row, file) => $"{row.Submission.Name}/{file}")),
-        .. NameList.Note(
-            "Extensions",
-            from row in rules.Deadline is null ? [] : rows
-            from author in row.Authors
-            where author.Extensions.Count > 0
-            select $"{author.Name} has one {string.Join(" and one ", author.Extensions)}"),
-        .. NameList.Note("Late", rows.Where(row => row.DaysLate > 0).Select(row =>
-            $"{NamesOf(row)} by {Count(row.DaysLate, "day")}{(row.Submission.Candidates.Any(one => one.Age > row.Counted.Age) ? ", with an earlier attempt" : "")}")),
+        .. from decision in import.Settings.Decisions.All
+           let fault = FaultOf(decision)
+           where fault is not null
+           select $"{decision.Place} {fault}.",
     ];
-
-    /// <summary>Names the submissions that will count as on time because their time is unknown, in at most one sentence.</summary>
-    public IEnumerable<string> WithoutTime() => rules.WithoutTime(rows);
 
     /// <summary>Lists the unresolved cases, and what to do about them.</summary>
     /// <param name="folder">The folder for the results; null if there is none.</param>
@@ -54,14 +42,13 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
             .. Questions.Take(CasesMax).GroupBy(one => one.Fix)
                 .SelectMany(same => same.Select(one => $"  {one.Problem}.").Append($"    To decide, {same.Key}.")),
             .. Questions.Skip(CasesMax).Take(1).Select(_ => $"  And {Questions.Count - CasesMax:N0} more."),
-            .. rules.PossibleAuthors(rows),
             folder is null
-                ? $"With --out DIR, that folder gets the file {Decisions.FileName}, with a row for each decision."
-                : $"Decisions go into the column 'student' of {Path.Combine(folder, Decisions.FileName)}. Then repeat the command, with --resume if it has graded.",
+                ? $"With --out DIR, that folder gets the files {Decisions.FileName} and {AdjustmentFile.Name}, for your answers."
+                : $"{Decisions.FileName} and {AdjustmentFile.Name} are in {folder}. After you have answered, repeat the command, with --resume if it has graded.",
         ];
     }
 
-    /// <summary>Writes the table, and adds the open questions to the file of decisions.</summary>
+    /// <summary>Writes the table and the record of the times, and adds the open questions to the file of decisions.</summary>
     public void Write(ResultsFolder results)
     {
         OutputFile.CreateFolder(results.Folder);
@@ -69,11 +56,32 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (!results.HasBatch && files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name)))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
         results.Write(MatchingTable.FileName, Table.Write(Facts));
+        if (rules.KnownTimes.With(rows) is { } times) results.Write(KnownTimes.FileName, times);
+        if (!File.Exists(results.Folder.Combine(AdjustmentFile.Name))) results.Write(AdjustmentFile.Name, AdjustmentFile.Empty);
         // The instructor may have edited the file during the grading.
         if (Decisions.Read(results.Folder).With(Questions.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
             results.Write(Decisions.FileName, decisions);
     }
 
-    private static string NamesOf(GradedSubmission row) =>
-        string.Join(" and ", row.Authors.Select(author => author.Name).DefaultIfEmpty(row.Submission.Name));
+    // Null if the decision does what it says.
+    private string? FaultOf(Decision decision)
+    {
+        string name = decision.Submission, shown = PlainText.Line(name);
+        if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open) return $"doesn't answer the question about {shown}; {open.Fix}";
+        if (rows.FirstOrDefault(one => one.Submission.Names.Any(Is)) is not { } row)
+        {
+            // Another share may grade it.
+            if (import.Submissions.Any(one => one.Names.Any(Is))) return null;
+            bool isKnown = import.Listing.Submissions.SelectMany(one => one.Names.Concat(one.Labels))
+                .Concat(import.Listing.LeftOut.Select(one => one.Name)).Concat(import.Listing.IgnoredNames).Any(Is);
+            return !isKnown ? $"has no effect: the download has no '{shown}'" : decision.Ignores ? null : $"has no effect: {shown} is not graded";
+        }
+
+        if (decision.Ignores) return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {row.Submission.Name}";
+        bool isOverruled = (decision.At is not null && decision.At != row.Counted.DecidedAt)
+            || (decision.NamesStudents && import.Settings.Decisions.Of(row.Submission)?.Students != decision.Students);
+        return isOverruled ? "has no effect: another line or another version counts" : null;
+
+        bool Is(string other) => other.Trim() == name;
+    }
 }

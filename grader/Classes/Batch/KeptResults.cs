@@ -5,8 +5,6 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides which stored results a batch keeps, and says so if another release or suite graded them.</summary>
-/// <param name="request">The class.</param>
-/// <param name="results">The folder for the results.</param>
 internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
 {
     private readonly BatchSettings _now = request.Settings();

@@ -6,16 +6,13 @@ using Labs.Simulation;
 namespace Labs.Grader.Classes;
 
 /// <summary>Grades one submission of a class, and writes the files.</summary>
-/// <param name="request">The class.</param>
-/// <param name="results">The folder for the results.</param>
-/// <param name="compiler">The compiler for all submissions.</param>
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, Compiler compiler)
 {
     private readonly KeptResults _kept = new(request, results);
 
     /// <summary>Grades the versions of a submission that may count, unless they have results for their current sources.</summary>
-    /// <returns>The result that counts, the older one that it replaced, and whether the result already existed.</returns>
-    public (LabResult Result, LabResult? Replaced, bool Existed) Run(ClassSubmission submission, CancellationToken cancel)
+    /// <returns>The result that counts.</returns>
+    public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
     {
         var folder = results.Of(submission);
         string journal = folder.Journal();
@@ -23,11 +20,11 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var graded = new Dictionary<string, Graded>();
         var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
         var own = Of(counted);
-        bool existed = ReferenceEquals(own.Result, known);
+        existed = ReferenceEquals(own.Result, known);
         if (existed) folder.Write(ReportOn(own.Result));
         else Write(own);
         File.Delete(journal);
-        return (own.Result, existed ? null : known, existed);
+        return own.Result;
 
         Graded Of(Candidate candidate)
         {
@@ -71,7 +68,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <summary>Whether a submission's result is for older sources.</summary>
     public bool IsOutdated(ClassSubmission submission) =>
         results.Of(submission).Find() is { } known
-        && !(_kept.Keeps(known) && HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted));
+        && !HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted);
 
     // This release tries again to read a submission that it couldn't read.
     private bool IsOf(LabResult known, Candidate candidate) =>
@@ -86,11 +83,11 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     private SubmissionChoice ChoiceOf(Candidate candidate) =>
         new(request.Catalog, candidate.Path, request.WithReference) { WithModel = request.Models };
 
-    // A time without a zone is not stored, because the deadline's zone may still change.
+    // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
     private static LabResult WithTime(LabResult result, Candidate candidate) => result with
     {
         Commit = candidate.Git?.Value.Commit,
-        HandedInAt = (candidate.DecidedAt ?? candidate.At) is { } at ? at.Zone is { } zone ? at.In(zone) : null : candidate.Git?.Value.At,
+        HandedInAt = candidate.At is { } at ? at.Zone is { } zone ? at.In(zone) : null : candidate.Git?.Value.At,
         Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 

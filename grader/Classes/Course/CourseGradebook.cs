@@ -22,22 +22,23 @@ internal sealed class CourseGradebook
 
     /// <summary>The totals that are settled.</summary>
     public IReadOnlyList<FinalScore> Totals =>
-        [.. _lines.Where(line => line.Total is not null).Select(line => new FinalScore(line.Member.Person, line.Total!.Value, MaxTotal))];
-
-    private decimal MaxTotal => _labs.Sum(lab => lab.Weight);
+        [.. _lines.Where(one => one.Total is not null).Select(one => new FinalScore(one.Member.Person, one.Total!.Value, one.MaxTotal))];
 
     /// <summary>Lists what the instructor should know, one sentence each.</summary>
     public IEnumerable<string> Notes() =>
     [
-        $"{Count(_lines.Length, "student")} can have {PointsText.Write(MaxTotal)} points: "
+        $"{Count(_lines.Length, "student")} can have {PointsText.Write(_labs.Sum(lab => lab.Weight))} points: "
             + $"{string.Join(", ", _labs.Select(lab => $"{PointsText.Write(lab.Weight)} for {lab.Name}"))}. "
             + $"Each has {Count(_lateDays, "shared late day")}.",
         .. _labs.Where(lab => lab.Releases.Count > 1).Select(lab => $"The results of {lab.Name} are mixed from the releases {string.Join(" and ", lab.Releases)}."),
         .. _labs.SelectMany(lab => NameList.Note($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
-        .. _labs.Index().SelectMany(lab => NameList.Note(
-            $"Not in the gradebook of {lab.Item.Name}",
-            _lines.Where(line => line.Labs[lab.Index].Score is null).Select(line => line.Name))),
-        .. NameList.Note("No total, because a lab has no final score", _lines.Where(line => line.Total is null).Select(line => line.Name)),
+        .. _labs.Index().SelectMany(lab =>
+            NameList.Note($"Not in the gradebook of {lab.Item.Name}", NamesOf(line => line.Labs[lab.Index].Score is null))),
+        .. NameList.Note("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
+        .. NameList.Note("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
+        .. NameList.Note(
+            "An earlier release wrote the gradebooks of these labs, so they show neither later changes nor excused students; 'labs batch --resume' renews them",
+            _labs.Where(lab => !lab.IsChecked).Select(lab => lab.Name)),
     ];
 
     /// <summary>Writes the table, with one line for each student.</summary>
@@ -46,7 +47,7 @@ internal sealed class CourseGradebook
         string[] head =
         [
             "id", "login", "name", "email", "section", "total", "max_total", "percent", "late_days_left", "note",
-            .. _labs.SelectMany(lab => (string[])[lab.Name, $"{lab.Name}_late_days"]),
+            .. _labs.SelectMany(lab => (string[])[lab.Name, $"{lab.Name}_late_days"]), "arithmetic",
         ];
         return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.Plain)));
     }
@@ -55,11 +56,17 @@ internal sealed class CourseGradebook
     [
         line.Member.Numbers.Count > 0 ? line.Member.Numbers[0] : "",
         line.Member.Login, line.Member.Name, line.Member.Email, line.Member.Section,
-        Text(line.Total), Text(MaxTotal), Text(line.Total * 100 / MaxTotal), Text(_lateDays - line.Labs.Sum(lab => lab.LateDays)),
+        Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Labs.Sum(lab => lab.LateDays)),
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}")),
         .. line.Labs.SelectMany(lab => (string[])[Text(lab.Points), Text(lab.LateDays)]),
+        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", line.Labs.Zip(_labs, Term).OfType<string>())}",
     ];
+
+    private static string? Term(Entry entry, CourseLab lab) => entry.IsExcused ? null
+        : $"{(entry.Score is { MaxScore: > 0 } own ? $"{Text(entry.Points)}/{Text(own.MaxScore)}" : "0")} x {Text(lab.Weight)} ({lab.Name})";
+
+    private IEnumerable<string> NamesOf(Func<Line, bool> fits) => _lines.Where(fits).Select(line => line.Name);
 
     private static string Text(decimal? number) => number is { } known ? PointsText.Write(PointsText.Round(known)) : "";
 
@@ -100,27 +107,33 @@ internal sealed class CourseGradebook
     {
         IReadOnlyList<decimal>[] values =
         [
-            .. scores.Zip(_labs, (score, lab) =>
-                score is { MaxScore: > 0 } ? [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)] : new decimal[1]),
+            .. scores.Zip(_labs, (score, lab) => score is { MaxScore: > 0, IsExcused: false }
+                ? [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)]
+                : new decimal[1]),
         ];
         var days = LateDays.Spend(values, _lateDays);
         Entry[] labs = [.. scores.Select((score, i) => new Entry(score, days[i], MayHaveWork: _labs[i].Unresolved.Count > 0))];
-        decimal? total = labs.All(lab => lab.Points is not null) ? values.Index().Sum(lab => lab.Item[days[lab.Index]]) : null;
+        decimal max = _labs.Where((_, i) => !labs[i].IsExcused).Sum(lab => lab.Weight);
+        bool isSettled = max > 0 && labs.All(lab => lab.IsExcused || lab.Points is not null);
+        decimal? total = isSettled ? values.Index().Sum(lab => lab.Item[days[lab.Index]]) : null;
         var members = scores.OfType<LabScore>().Select(score => score.Member).Reverse();
-        return new Line(members.MaxBy(member => member.Person.Ids.Count)!, labs, total);
+        return new Line(members.MaxBy(member => member.Person.Ids.Count)!, labs, total, max);
     }
 
     // A student who is missing in a lab's gradebook may be the author of an unresolved submission.
     private sealed record Entry(LabScore? Score, int LateDays, bool MayHaveWork)
     {
-        public decimal? Points => Score is null ? MayHaveWork ? null : 0 : Score.Scores.Count == 0 ? null : Score.Scores[LateDays];
+        public bool IsExcused => Score?.IsExcused == true;
+
+        public decimal? Points => Score is null ? MayHaveWork ? null : 0
+            : IsExcused || Score.Scores.Count == 0 ? null : Score.Scores[LateDays];
 
         public string Note => Score is null ? "not in the gradebook"
-            : Points is null ? "no final score"
+            : Points is null ? IsExcused ? GradeState.Excused : "no final score"
             : Score.MaxScore == 0 ? GradeState.NoSubmission : "";
     }
 
-    private sealed record Line(RosterStudent Member, Entry[] Labs, decimal? Total)
+    private sealed record Line(RosterStudent Member, Entry[] Labs, decimal? Total, decimal MaxTotal)
     {
         public string Name =>
             new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");

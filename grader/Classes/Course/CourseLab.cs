@@ -18,6 +18,18 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The releases that graded the lab.</summary>
     public IReadOnlyList<string> Releases { get; init; } = [];
 
+    /// <summary>Whether it is known that nothing has changed since the gradebook was written.</summary>
+    public bool IsChecked { get; init; }
+
+    /// <summary>Excuses the students whom a platform's grade file excuses from this lab.</summary>
+    public CourseLab WithExcused(UserPath gradeFile, IReadOnlyList<string> labs)
+    {
+        var roster = Roster.Read(gradeFile, new RosterOptions { Labs = new(Name, labs) });
+        return this with { Scores = [.. Scores.Select(score => score with { IsExcused = score.IsExcused || IsExcused(score) })] };
+
+        bool IsExcused(LabScore score) => roster.Index.Find(score.Member.Person) is { IsCertain: true, Rows: [{ IsExcused: true }] };
+    }
+
     /// <summary>Reads a course file: a table with the columns <c>results</c> and, optionally, <c>weight</c> and <c>name</c>.</summary>
     /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
     public static IReadOnlyList<CourseLab> ReadAll(UserPath path)
@@ -58,11 +70,14 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         var path = results.Folder.Combine(ResultsLayout.GradebookName);
         var columns = (File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null)
             ?? throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
+        if (BatchInputs.ChangeIn(results.Folder) is { } change)
+            throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
         string lab = results.Batches[0].Lab;
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
         LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, lab, columns, row))];
         return new CourseLab(lab, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {
+            IsChecked = File.Exists(results.Folder.Combine(ResultsLayout.Inputs)),
             Unresolved = [.. rows[false].Where(row => LabScore.StateOf(columns, row) == GradeState.Unresolved)
                 .Select(row => PlainText.Line(columns.Cell(row, "student")))],
             Releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework")))

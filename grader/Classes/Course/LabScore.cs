@@ -11,6 +11,9 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
 {
     private static readonly string[] Ids = ["login", "email", "id"];
 
+    /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
+    public bool IsExcused { get; init; }
+
     /// <summary>Reads why a line has a final score, or none.</summary>
     public static string StateOf(NamedColumns columns, TableRow row) =>
         columns.IndexOf("state") is null ? StateInRelease120(columns.Cell(row, "note")) : columns.Cell(row, "state");
@@ -32,7 +35,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             Numbers = Cell("id").Length == 0 ? [] : [Cell("id")],
         };
         if (Cell("final_score").Length == 0)
-            return new LabScore(member, StateOf(columns, row) == GradeState.NoSubmission ? [0] : [], MaxScore: 0);
+            return new LabScore(member, StateOf(columns, row) == GradeState.NoSubmission ? [0] : [], MaxScore: 0) { IsExcused = Cell("state") == GradeState.Excused };
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")));
 

@@ -1,31 +1,36 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Labs.Reporting;
 using Labs.Simulation;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the current commit of a student's clone.</summary>
+/// <summary>Finds the current commit of a student's clone, and the time at which its sources first existed.</summary>
 /// <remarks>Git doesn't use the clone's settings, because they could start programs.</remarks>
 internal static class Clone
 {
     private const int BranchesMax = 200;
     private const int CommitsMax = 200;
+    private const int IdLength = 7;
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
 
     /// <summary>Finds the current commit.</summary>
     /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
-    /// <param name="paths">The folders in it that are graded; an empty path stands for all C# files.</param>
-    public static CloneState HeadOf(string folder, IReadOnlyList<string> paths)
+    /// <param name="paths">The folders in it whose C# files are graded; an empty path stands for the whole clone.</param>
+    /// <param name="files">The files that are graded, which have a time only if they are committed.</param>
+    public static CloneState HeadOf(string folder, IReadOnlyList<string> paths, IReadOnlyList<SourceFile> files)
     {
         var scratch = Folders.CreateTemporary("labs-");
         try
         {
             string objects = CopyReferences(folder, scratch.FullName);
-            string[] patterns = [.. paths.Select(path => path.Length == 0 ? "*.cs" : $":(literal){path}")];
-            return StateOf(patterns, arguments => Git(arguments, scratch.FullName, objects));
+            string[] patterns = [.. paths.Select(path => $":(icase){string.Concat(path.Select(Escaped))}{(path.Length == 0 ? "" : "/")}*.cs")];
+            bool isShallow = File.Exists(Path.Combine(scratch.FullName, "shallow"));
+            return StateOf(patterns, files, isShallow, (arguments, input) => Git(arguments, input, scratch.FullName, objects));
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -76,22 +81,45 @@ internal static class Clone
         File.WriteAllBytes(to, File.ReadAllBytes(from));
     }
 
-    private static CloneState StateOf(string[] paths, Func<string[], string[][]> git)
+    private static string Escaped(char letter) => letter is '*' or '?' or '[' or '\\' ? $"\\{letter}" : $"{letter}";
+
+    // Git may change the line ends when it stores a file.
+    private static bool IsAmong(SourceFile file, HashSet<string> blobs, HashAlgorithmName hash) =>
+        new[] { file.Content, [.. file.Content.Where((one, i) => one != '\r' || file.Content.ElementAtOrDefault(i + 1) != '\n')] }
+            .Select(content => CryptographicOperations.HashData(hash, [.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content]))
+            .Any(id => blobs.Contains(Convert.ToHexStringLower(id)));
+
+    private static CloneState StateOf(
+        string[] paths, IReadOnlyList<SourceFile> files, bool isShallow, Func<string[], string, string[][]> git)
     {
-        string[][] references = git(["show-ref", "--head"]);
+        string[][] references = git(["show-ref", "--head"], "");
         if (references is not [[var commit, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
+        var blobs = git(["ls-tree", "-r", commit], "").Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
+        if (!files.All(file => IsAmong(file, blobs, commit.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1)))
+            return new CloneState(commit, null) { Note = "The clone has sources that are not committed, so its time is unknown." };
 
-        // The repository has all labs, so the latest commit may be work on the next one.
+        // The repository has all labs, so the latest commit may be work on the next one. And a late change may have been undone.
         var changes = Log(CommitsMax, [commit, "--", .. paths]);
-        var at = (changes.Count > 0 ? changes : Log(1, ["--no-walk", commit])) is [var last, ..] ? last.At : throw new IOException();
-        var state = new CloneState(commit, at) { Earlier = [.. changes.Skip(1).Select(change => (change.Commit, change.At))] };
+        var different = git(["diff-tree", "--stdin", "-r", "-s", "--", .. paths], string.Concat(changes.Skip(1).Select(one => $"{one.Id} {commit}\n")))
+            .Select(line => line[0]).ToHashSet();
+        var first = (changes.Count > 0 ? changes : Log(1, ["--no-walk", commit]))
+            .Where(one => !different.Contains(one.Id)).MinBy(one => one.At)
+            ?? throw new IOException();
+        var state = new CloneState(commit, first.At)
+        {
+            FirstCommit = first.Id[..IdLength],
+            Doubt = isShallow && !first.HasParent ? (DateTimeOffset.UnixEpoch, "the clone is shallow, so its sources may be older; run 'git fetch --unshallow' in it")
+                : first.WrittenAt < first.At ? (first.WrittenAt, $"that commit was first made {Moment.Write(first.WrittenAt)}, and then amended or rebased")
+                : null,
+            Earlier = [.. changes.Where(one => different.Contains(one.Id)).Select(one => (one.Id[..IdLength], one.At))],
+        };
         var others = references.Where(branch => branch.Length == 2 && branch[0] != commit).DistinctBy(branch => branch[0]).Take(BranchesMax)
             .ToList();
         string[] work = changes.Count == 0 ? [.. paths, "*.cs"] : paths;
         var newest = others.Count == 0 ? [] : Log(1, ["--ignore-missing", .. others.Select(one => one[0]), $"^{commit}", "--", .. work]);
         // An older branch is usually one that was abandoned, or merged as a single commit.
-        if (newest is not [var (tip, _, time)] || (changes.Count > 0 && time < at)) return state;
+        if (newest is not [{ Tip: var tip, At: var time }] || (changes.Count > 0 && time < first.At)) return state;
         string name = PlainText.Line(others.Find(branch => branch[0] == tip)?[1].Split('/', 3)[^1] ?? tip, most: 100);
         return state with
         {
@@ -99,20 +127,24 @@ internal static class Clone
             Note = $"The branch {name} has later work on this lab, from {Moment.Write(time)}, which is not graded.",
         };
 
-        // Returns the newest commits, each with the argument from which git reached it.
-        List<(string Tip, string Commit, DateTimeOffset At)> Log(int count, string[] arguments) =>
+        List<Change> Log(int count, string[] arguments) =>
         [
-            .. git(["log", $"-{count}", "--no-show-signature", "--abbrev=12", "--format=%S %h %cI", .. arguments])
-                .TakeWhile(line => line is [_, _, var date] && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out _))
-                .Select(line => (line[0], line[1], DateTimeOffset.Parse(line[2], CultureInfo.InvariantCulture))),
+            .. git(["log", $"-{count}", "--no-show-signature", "--format=%S %H %cI %aI %P", .. arguments], "")
+                .TakeWhile(line => line.Length >= 4 && TimeOf(line[2]) is not null)
+                .Select(line => new Change(
+                    line[0], line[1], TimeOf(line[2])!.Value, TimeOf(line[3]) ?? DateTimeOffset.MaxValue, line.Length > 4)),
         ];
     }
 
+    private static DateTimeOffset? TimeOf(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var at) ? at : null;
+
     // Returns the words of each line.
-    private static string[][] Git(string[] arguments, string scratch, string objects)
+    private static string[][] Git(string[] arguments, string input, string scratch, string objects)
     {
         var start = new ProcessStartInfo("git", arguments)
         {
+            RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
@@ -122,19 +154,32 @@ internal static class Clone
         start.Environment["GIT_NO_LAZY_FETCH"] = "1";
         using var process = Process.Start(start)!;
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        if (!process.WaitForExit(TimeLimits.Git)) process.Kill();
+        using (process.StandardInput) process.StandardInput.Write(input);
+        bool hasEnded = process.WaitForExit(TimeLimits.Git);
+        if (!hasEnded) process.Kill();
         Task.WaitAll(output, error);
+        // Commits that were not compared would seem to be equal.
+        if (!hasEnded || (input.Length > 0 && process.ExitCode != 0)) throw new IOException();
         return [.. output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Select(line => line.Split(' '))];
+            .Select(line => line.Split(' ', '\t'))];
     }
+
+    // A commit, with the argument from which Git reached it, and the committer's and the author's dates.
+    private sealed record Change(string Tip, string Id, DateTimeOffset At, DateTimeOffset WrittenAt, bool HasParent);
 }
 
 /// <summary>The commit that a clone has checked out.</summary>
 /// <param name="Commit">The commit; null if it is unknown.</param>
-/// <param name="At">The date of the last change to the labs; null if it is unknown.</param>
+/// <param name="At">The date of the first commit that has the graded sources; null if it is unknown.</param>
 internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 {
-    /// <summary>The earlier changes to the labs, the latest first.</summary>
+    /// <summary>The start of that commit's id.</summary>
+    public string FirstCommit { get; init; } = "";
+
+    /// <summary>An earlier time that the sources may have, with the reason; null if the history leaves no doubt.</summary>
+    public (DateTimeOffset At, string Reason)? Doubt { get; init; }
+
+    /// <summary>The commits that have other sources, the latest first.</summary>
     public IReadOnlyList<(string Commit, DateTimeOffset At)> Earlier { get; init; } = [];
 
     /// <summary>The branch that has later work on the labs; null for most clones.</summary>

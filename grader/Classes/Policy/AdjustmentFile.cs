@@ -4,8 +4,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>The table in a results folder in which the instructor changes scores and the points of scenarios.</summary>
-/// <param name="Path">The file, for messages.</param>
-/// <param name="Rows">The adjustments.</param>
 internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Rows)
 {
     /// <summary>The file's name.</summary>
@@ -56,12 +54,14 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         if (row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
             throw Wrong(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
         if (add.Length > 0 == set.Length > 0) throw Wrong(row.Line, "write a number in either 'add' or 'set'");
-        if (PointsText.Read(add + set) is not ({ } points and > -PointsMax and < PointsMax) || (set.Length > 0 && points < 0))
-            throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5" : "3 or -1.5")}");
+        bool excuses = student.Length > 0 && set.ToUpperInvariant() is "EXCUSED" or "EX";
+        if ((excuses ? 0 : PointsText.Read(add + set)) is not ({ } points and > -PointsMax and < PointsMax)
+            || (set.Length > 0 && points < 0))
+            throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))
             throw Wrong(row.Line, "write a scenario's new points in 'set', as a whole number; 0 drops it");
         if (reason.Length == 0) throw Wrong(row.Line, "the reason is missing; write one sentence, which the report will show");
-        return new Adjustment(row.Line, student, scenario, points, IsOverride: set.Length > 0, reason);
+        return new Adjustment(row.Line, student, scenario, points, IsOverride: set.Length > 0, reason) { Excuses = excuses };
     }
 }
 
@@ -74,18 +74,16 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 /// <param name="Reason">The reason, which students see.</param>
 internal sealed record Adjustment(int Line, string Student, string Scenario, decimal Points, bool IsOverride, string Reason)
 {
-    /// <summary>Applies a student's adjustments: first the override, then the others.</summary>
-    /// <param name="score">The score after the penalty for being late; null if it is not known.</param>
-    /// <param name="adjustments">The adjustments.</param>
-    public static decimal? Apply(decimal? score, IReadOnlyList<Adjustment> adjustments) =>
-        (adjustments.FirstOrDefault(one => one.IsOverride)?.Points ?? score) is { } before
-            ? Math.Max(0, before + adjustments.Where(one => !one.IsOverride).Sum(one => one.Points))
-            : null;
+    /// <summary>Whether the student needn't do the lab, and so has no score in it.</summary>
+    public bool Excuses { get; init; }
+
+    /// <summary>The change with its reason and its source, as a clause.</summary>
+    public string Fact => $"{ToString().TrimEnd('.')} ({AdjustmentFile.Name}, line {Line})";
 
     /// <summary>Describes the change of a score, with its reason.</summary>
     public override string ToString()
     {
         string points = $"{PointsText.Write(Math.Abs(Points))} point{(Math.Abs(Points) == 1 ? "" : "s")}";
-        return $"{(IsOverride ? $"set to {points}" : Points < 0 ? $"{points} taken off" : $"{points} added")}: {Reason}";
+        return $"{(Excuses ? "excused" : IsOverride ? $"set to {points}" : Points < 0 ? $"{points} taken off" : $"{points} added")}: {Reason}";
     }
 }

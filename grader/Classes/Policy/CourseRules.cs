@@ -1,5 +1,4 @@
 using Labs.Reporting;
-using NodaTime;
 
 namespace Labs.Grader.Classes;
 
@@ -7,8 +6,9 @@ namespace Labs.Grader.Classes;
 /// the instructor's adjustments, in this order.</summary>
 internal sealed class CourseRules
 {
-    private const int LateDaysMax = 60;
-    private const string Replace = $"replace its files in the download, or set its score in {AdjustmentFile.Name}";
+    private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
+        + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {AdjustmentFile.Name}";
+
     private const string CheckOut = $"check out the branch that counts, or set its score in {AdjustmentFile.Name}";
 
     private readonly bool _haveTimes;
@@ -31,19 +31,22 @@ internal sealed class CourseRules
     /// <summary>The deadline; null if there is none.</summary>
     public Deadline? Deadline { get; }
 
+    /// <summary>The lab's maximum points, which stand in for a result that is not known.</summary>
+    public required int MaxScore { get; init; }
+
+    /// <summary>The sources that the times of the roster and the decisions are for.</summary>
+    public KnownTimes KnownTimes { get; init; } = KnownTimes.None;
+
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new();
 
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
 
-    /// <summary>The zone of all times that have none.</summary>
-    public DateTimeZone Zone => Deadline?.Zone ?? Zones.OfMachine;
-
     /// <summary>Names the zone of all times that have none, and where it comes from.</summary>
     public string ZoneInWords => Deadline?.Due.Zone is { } zone
         ? $"{zone.Id}, from the deadline"
-        : $"{Zone.Id}, from this machine; a zone in --deadline gives the same points on all machines";
+        : $"{Zones.OfMachine.Id}, from this machine; a zone in --deadline gives the same points on all machines";
 
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="submission">The submission.</param>
@@ -51,88 +54,102 @@ internal sealed class CourseRules
     public (Candidate Counted, OpenQuestion? Question) Choose(ClassSubmission submission, Func<Candidate, LabResult?> resultOf) =>
         new VersionChoice(
             Attempts,
-            candidate => new Lateness(candidate, Authorship.Of(submission), Deadline),
+            MaxScore,
+            candidate => LatenessOf(submission, candidate),
             candidate => resultOf(candidate) is { } stored ? Rubric.Apply(stored) : null).Of(submission);
 
     /// <summary>Applies the rules to a submission.</summary>
     /// <param name="submission">The submission.</param>
     /// <param name="stored">The result that counts; null before the grading, or if the grader failed.</param>
     /// <param name="resultOf">Returns the stored result of one of several versions, or null.</param>
-    public GradedSubmission Apply(ClassSubmission submission, LabResult? stored, Func<Candidate, LabResult?>? resultOf = null)
+    /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
+    public GradedSubmission Apply(
+        ClassSubmission submission, LabResult? stored, Func<Candidate, LabResult?>? resultOf = null, string? absence = null)
     {
         var (counted, question) = Choose(submission, one => resultOf?.Invoke(one) ?? (one.Hash == stored?.SubmissionHash ? stored : null));
         var result = stored is null ? null : Rubric.Apply(stored);
-        var authors = Authorship.Of(submission);
-        var lateness = new Lateness(counted, authors, Deadline, result?.HandedInAt);
+        int score = counted.IsUnchanged && result is null ? 0 : result?.Score ?? MaxScore;
+        var lateness = LatenessOf(submission, counted, submission.Labels.Count < 2 ? result?.HandedInAt : null);
         question ??= counted.Refusal is { } refusal
             ? new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Replace, [])
-            : result is { Score: 0 } || counted.IsUnchanged ? WorkElsewhere(submission, counted)
-            : lateness.Question(submission.Name, _haveTimes) ?? EarlierCommit(submission, counted, lateness);
+            : score == 0 || counted.IsUnchanged ? WorkElsewhere(submission, counted)
+            : lateness.Question(score, KnownTimes, _haveTimes) ?? EarlierCommit(submission, counted, lateness, score);
         var recipients = _recipients[submission.Name].ToList();
         bool isSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
-        return new GradedSubmission(submission, result)
+        var row = new GradedSubmission(submission, result)
         {
             Counted = counted,
-            Authors = authors,
-            HandedInAt = lateness.At,
-            Time = lateness.Time,
-            DaysLate = lateness.Days,
-            Score = lateness.ScoreOf(result?.Score ?? 0),
-            Grades = [.. recipients.Select(GradeOf)],
+            Authors = Authorship.Of(submission),
+            Lateness = lateness,
+            Absence = result is null ? absence : null,
+            Facts = question is null && Authorship.CaseOf(submission) is null ? [.. FactsOf(submission, counted, lateness, score)] : [],
             Hold = Authorship.CaseOf(submission) is { } open ? OpenQuestion.Of(open) : isSet ? null : question,
         };
-
-        Grade GradeOf(Recipient recipient)
+        string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
+        int? points = question is null ? result?.Score : null;
+        return row with
         {
-            if (result is null) return new Grade(recipient, null, 0, GradeState.Failed);
-            decimal?[] scores =
-            [
-                .. Enumerable.Range(0, Math.Min(lateness.Days, LateDaysMax) + 1)
-                    .Select(lateDays =>
-                        Adjustment.Apply(question is null ? lateness.ScoreOf(result.Score, lateDays) : null, recipient.Adjustments)),
-            ];
-            return new Grade(recipient, scores[0], result.MaxScore, scores[0] is null ? GradeState.Unresolved : GradeState.Graded)
-            {
-                WithLateDays = [.. scores.Take(Array.IndexOf(scores, scores[^1]) + 1).Skip(1).OfType<decimal>()],
-            };
-        }
+            Grades = [.. recipients.Select(one => Grade.Of(one, points, result?.MaxScore ?? MaxScore, lateness, FactsOf(row, one), state))],
+        };
     }
 
     /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
-    /// <param name="maxScore">The lab's maximum points.</param>
-    public IReadOnlyList<Grade> Others(int maxScore) =>
+    /// <param name="maxScore">The maximum points of the others' results; null for those of the lab.</param>
+    public IReadOnlyList<Grade> Others(int? maxScore = null) =>
     [
         .. from one in _recipients[null]
            let isOpen = one.Case is not null || Authorship.MayHaveWork
-           let score = Adjustment.Apply(!isOpen && one.Adjustments.Count > 0 ? 0 : null, one.Adjustments)
-           select new Grade(
-               one, score, maxScore, score is not null ? GradeState.Graded : isOpen ? GradeState.Unresolved : GradeState.NoSubmission),
+           let state = isOpen ? GradeState.Unresolved : GradeState.NoSubmission
+           let text = isOpen && one.Case is null ? "unresolved: a submission whose author is unknown may be theirs" : state
+           let fact = new Fact(text, isOpen ? Reasons.Open : Reasons.NoPoints)
+           select Grade.Of(one, !isOpen && one.Adjustments.Count > 0 ? 0 : null, maxScore ?? MaxScore, lateness: null, [fact], state),
     ];
 
     /// <summary>Lists all that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
         .. Authorship.Unresolved.Where(one => !IsSettled(one)).Select(OpenQuestion.Of),
-        .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author),
+        .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
+            .DistinctBy(question => question.Problem),
     ];
 
-    /// <summary>Names the students who may be the unknown author of a submission, in at most one sentence.</summary>
-    public IEnumerable<string> PossibleAuthors(IEnumerable<GradedSubmission> rows) => NameList.Note(
-        "These students have no points, but an unresolved submission may be theirs",
-        rows.Where(row => row.Hold?.Kind == QuestionKind.Author).SelectMany(row => row.Authors)
-            .Concat(Authorship.MayHaveWork ? Authorship.WithoutSubmission : []).Select(member => member.Label));
+    // A team has one score. If several members hand in its sources, they count from the earliest time, and with all extensions.
+    private Lateness LatenessOf(ClassSubmission submission, Candidate candidate, DateTimeOffset? gradedAt = null)
+    {
+        ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
+        RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
+        if (copies.Length == 1) return new(submission.Name, candidate, team, team, Deadline) { GradedAt = gradedAt };
+        return copies.Select(copy => (copy.First.IsLate, Time: new Lateness(copy.Name, copy.First, Authorship.Of(copy), team, Deadline)))
+            .MinBy(one => one.Time.At ?? (one.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue)).Time;
+    }
 
-    /// <summary>Lists the submissions whose time is unknown, so that the deadline can't be applied; in at most one sentence.</summary>
-    public IEnumerable<string> WithoutTime(IReadOnlyList<GradedSubmission> graded) =>
-        NameList.Of(graded.Where(HasNoTime).Select(row => row.Names)) is { Length: > 0 } names
-            ? [$"The deadline is not applied to submissions without a known time: {names}. "
-                + "Write the times in a column 'submitted' of the roster, and run the command again with --resume."]
-            : [];
+    private static IEnumerable<Fact> FactsOf(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
+    {
+        if (score > 0 && lateness.Describe(score) is { } time) yield return time;
+        if (submission.Labels.Count > 1)
+            yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
+        if (counted.Ignored.Count > 0) yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
+        if (counted.Git?.Value.LaterBranch is { } branch) yield return new($"the branch {branch} has later work", Reasons.Version);
+    }
 
-    /// <summary>Whether a submission counts as on time only because nothing is known about its time.</summary>
-    public bool HasNoTime(GradedSubmission row) =>
-        Deadline is not null && row is { Result: null or { Score: > 0 }, HandedInAt: null, Counted: { IsLate: null, Refusal: null } }
-        && row.Hold?.Kind != QuestionKind.Time;
+    private List<Fact> FactsOf(GradedSubmission row, Recipient recipient)
+    {
+        string name = row.Submission.Name;
+        if (row.Hold is not null || row.Absence is not null) return [new(row.Absence ?? GradeState.Unresolved, Reasons.Open)];
+        var facts = row.Facts.ToList();
+        if (row is { Result.Score: 0 } or { Result: null, Counted.IsUnchanged: true })
+            facts.Insert(0, new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints));
+        if (recipient.Member is not { } member) return facts;
+        var kind = Authorship.ClaimsOf(row.Submission).First(claim => claim.Member.Login == member.Login).Kind;
+        if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
+            facts.Add(new($"the points of {name}{(kind == ClaimKind.Decided ? $" ({Decisions.FileName})" : member.Group.Length > 0 ? $" (team: {member.Group})" : "")}", Reasons.Team));
+        else if (Authorship.CopiesOf(row.Submission).Skip(1).Any())
+            facts.Add(new($"the team handed in the same sources several times, and the earliest time counts", Reasons.Team));
+        facts.AddRange(Authorship.ReplacedOf(member).Select(other => new Fact($"{name} counts, and {other} doesn't", Reasons.Version)));
+        facts.AddRange(member.Rows().Where(one => one.IsUnsent)
+            .Select(one => new Fact($"it is only a draft in Moodle ({one.Place})", Reasons.Version)));
+        return facts;
+    }
 
     // A case that holds back no submission is only about the scores of its students.
     private bool IsSettled(UnresolvedCase open) =>
@@ -144,20 +161,20 @@ internal sealed class CourseRules
     {
         string zero = $"{submission.Name} gets no points, but";
         if (counted.Git?.Value.LaterBranch is { } branch)
-            return new(QuestionKind.Version, $"{zero} its branch {branch} has later work", CheckOut, []);
+            return new(QuestionKind.Score, $"{zero} its branch {branch} has later work", CheckOut, []);
         if (Authorship.OtherWorkOf(submission) is not { } other) return null;
         string problem = $"{zero} {other.Name} may be from the same student";
         return Authorship.CaseOf(other) is { } open
             ? new(QuestionKind.Author, problem, open.Fix, [])
-            : new(QuestionKind.Version, problem, Authorship.Choose, [submission.Name, other.Name]);
+            : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);
     }
 
     // A clone's commits are its attempts.
-    private OpenQuestion? EarlierCommit(ClassSubmission submission, Candidate counted, Lateness lateness) =>
-        Attempts != AttemptPolicy.Latest && lateness.Left == 0 && counted is { DecidedAt: null, Git: { } git }
-        && git.Value.Earlier.FirstOrDefault(one => lateness.LeavesPoints(one.At)) is ({ } commit, var at)
+    private OpenQuestion? EarlierCommit(ClassSubmission submission, Candidate counted, Lateness lateness, int score) =>
+        Attempts != AttemptPolicy.Latest && lateness.ScoreOf(score) == 0 && counted is { DecidedAt: null, Git: { } git }
+        && git.Value.Earlier.FirstOrDefault(one => lateness.ScoreAt(score, one.At) > 0) is ({ } commit, var at)
             ? new(
-                QuestionKind.Version,
+                QuestionKind.Score,
                 $"{submission.Name} is too late for any points, but its commit {commit} of {Moment.Write(at)} is not",
                 "check out the commit that counts; or add --attempts latest",
                 [])

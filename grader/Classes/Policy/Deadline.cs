@@ -31,6 +31,9 @@ internal sealed partial record Deadline(Moment Due)
     /// <summary>The course's time zone, which also applies to all other times that have none.</summary>
     public DateTimeZone Zone => Due.Zone ?? Zones.OfMachine;
 
+    /// <summary>The last minute that is on time, after any extension.</summary>
+    public DateTimeOffset End => EndOfDay(ExtraDays);
+
     /// <summary>Whether a late submission can lose points.</summary>
     public bool HasPenalty => Cost.Amount > 0 || DaysMax is not null;
 
@@ -40,7 +43,7 @@ internal sealed partial record Deadline(Moment Due)
             : extension.Duration == TimeSpan.FromDays(extension.Duration.Days) ? this with { ExtraDays = extension.Duration.Days }
             : this with { Due = Moment.Of(Due.In(Zone) + extension.Duration, Zone) })
         .Prepend(this)
-        .MaxBy(deadline => deadline.EndOfDay(deadline.ExtraDays))!;
+        .MaxBy(deadline => deadline.End)!;
 
     /// <summary>Counts the late days of a submission, including the day that has begun.</summary>
     public int DaysLate(DateTimeOffset handedIn)
@@ -52,8 +55,6 @@ internal sealed partial record Deadline(Moment Due)
     }
 
     /// <summary>Subtracts the penalty from a score. A penalty in percent is rounded down to whole points.</summary>
-    /// <param name="score">The points of the scenarios.</param>
-    /// <param name="handedIn">The time of the submission.</param>
     public decimal ScoreOf(int score, DateTimeOffset handedIn)
     {
         int days = DaysLate(handedIn);

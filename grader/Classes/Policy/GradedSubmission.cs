@@ -13,17 +13,14 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The students of the roster who get the points.</summary>
     public IReadOnlyList<RosterStudent> Authors { get; init; } = [];
 
-    /// <summary>The time of the submission; null if unknown.</summary>
-    public DateTimeOffset? HandedInAt { get; init; }
+    /// <summary>The time of that version.</summary>
+    public required Lateness Lateness { get; init; }
 
-    /// <inheritdoc cref="Lateness.Time"/>
-    public Moment? Time { get; init; }
+    /// <summary>Why there is no result, as one of <see cref="GradeState"/>; null if there is one, or if no grading has begun.</summary>
+    public string? Absence { get; init; }
 
-    /// <summary>The number of late days.</summary>
-    public int DaysLate { get; init; }
-
-    /// <summary>The score after the penalty for late submission, before adjustments.</summary>
-    public decimal Score { get; init; }
+    /// <summary>The facts that decide the score of all authors: the time, and the choice of the version.</summary>
+    public IReadOnlyList<Fact> Facts { get; init; } = [];
 
     /// <summary>The final score of each author; none if it is not settled who they are.</summary>
     public IReadOnlyList<Grade> Grades { get; init; } = [];
@@ -36,26 +33,6 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
 
     /// <summary>The names of the authors, for display.</summary>
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
-}
-
-/// <summary>The points that count for one student.</summary>
-/// <param name="Recipient">The student.</param>
-/// <param name="Score">The points after the penalty and the adjustments; null if none can be entered.</param>
-/// <param name="MaxScore">The maximum points.</param>
-/// <param name="State">Why there is a score or none; one of <see cref="GradeState"/>.</param>
-internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, string State)
-{
-    /// <summary>The scores that the student would have with one more free late day, with two, and so on while they help.</summary>
-    public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
-}
-
-/// <summary>The values of the gradebook's column <c>state</c>. Programs read them, so they never change.</summary>
-internal static class GradeState
-{
-    public const string Graded = "graded";
-    public const string NoSubmission = "no submission";
-    public const string Unresolved = "unresolved";
-    public const string Failed = "grader failed";
 }
 
 /// <summary>Something that the instructor must decide before points can count.</summary>
@@ -76,12 +53,9 @@ internal enum QuestionKind
     /// <summary>The author.</summary>
     Author,
 
-    /// <summary>The attempt or folder that counts.</summary>
-    Version,
-
     /// <summary>The content, because the submission can't be opened.</summary>
     Content,
 
-    /// <summary>The time, or an extension.</summary>
-    Time,
+    /// <summary>The score: which version counts, or how late it is.</summary>
+    Score,
 }

@@ -1,47 +1,56 @@
+using System.Globalization;
 using NodaTime;
+using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>All that is known about the time of one version of a submission, and what that costs.</summary>
-internal sealed class Lateness
+/// <param name="name">The submission's name.</param>
+/// <param name="candidate">The version.</param>
+/// <param name="authors">The students who have handed it in.</param>
+/// <param name="team">The students who share its score, and so their extensions.</param>
+/// <param name="ofClass">The class's deadline; null if there is none.</param>
+internal sealed partial class Lateness(
+    string name, Candidate candidate, IReadOnlyList<RosterStudent> authors, IReadOnlyList<RosterStudent> team, Deadline? ofClass)
 {
-    // Any penalty takes something off this score, and leaves something of it unless it leaves nothing of any.
-    private const int AnyScore = 1_000_000;
-    private const string WriteTime = $"write its time in the column 'submitted' of {Decisions.FileName}";
+    private readonly RosterStudent[] _rows = [.. authors.SelectMany(author => author.Rows())];
+    private readonly RosterStudent[] _team = [.. team.SelectMany(member => member.Rows())];
+    private readonly Deadline? _deadline = ofClass?.With(team.SelectMany(member => member.Extensions));
 
-    private readonly Candidate _candidate;
-    private readonly RosterStudent[] _rows;
-    private readonly Deadline? _ofClass;
-    private readonly Deadline? _deadline;
-    private readonly List<(Moment At, string Source)> _times;
-
-    /// <summary>Collects the times.</summary>
-    /// <param name="candidate">The version.</param>
-    /// <param name="authors">The students who get its points.</param>
-    /// <param name="deadline">The class's deadline; null if there is none.</param>
-    /// <param name="committed">The commit's date when these sources were graded; null if there is none.</param>
-    public Lateness(Candidate candidate, IReadOnlyList<RosterStudent> authors, Deadline? deadline, DateTimeOffset? committed = null)
-    {
-        (_candidate, _rows, _ofClass) = (candidate, [.. authors.SelectMany(author => author.Rows())], deadline);
-        _deadline = deadline?.With(authors.SelectMany(author => author.Extensions));
-        _times = candidate.DecidedAt is { } decided ? [(decided, Decisions.FileName)] : Times(committed);
-        At = Time?.In(Zone);
-        Days = At is { } at ? _deadline?.DaysLate(at) ?? 0 : 0;
-    }
+    /// <summary>The time that these sources had when they were graded; null if it is unknown.</summary>
+    public DateTimeOffset? GradedAt { get; init; }
 
     /// <summary>The time as it was written, with or without a zone; null if it is unknown.</summary>
-    public Moment? Time => _times.Count > 0 ? _times[0].At : null;
+    public Moment? Time => Times is [var first, ..] ? first.At : null;
 
     /// <summary>The time; null if it is unknown.</summary>
-    public DateTimeOffset? At { get; }
+    public DateTimeOffset? At => Time?.In(Zone);
 
     /// <summary>The number of late days, after any extension.</summary>
-    public int Days { get; }
+    public int Days => At is { } at ? _deadline?.DaysLate(at) ?? 0 : 0;
 
-    /// <summary>A value that orders versions by their penalty: it is lower for a higher one, and 0 if no points are left.</summary>
-    public decimal Left => ScoreOf(AnyScore);
+    /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
+    public IEnumerable<WrittenTime> Written => candidate.DecidedAt is { } decided
+        ? [new(name, decided, "decision")]
+        : Listed.Select(time => new WrittenTime(name, time.At, "roster"));
 
-    private DateTimeZone Zone => _deadline?.Zone ?? Zones.OfMachine;
+    private DateTimeZone Zone => ofClass?.Zone ?? Zones.OfMachine;
+
+    private bool IsExtended => _deadline?.End > ofClass?.End;
+
+    // A roster has only the time of the latest attempt. A date adds nothing to the download's time on that day.
+    private IEnumerable<(Moment At, string Source)> Listed => _rows
+        .Where(row => row.HandedInAt is { } at && (candidate is { Age: 0 } or { At: null, IsLate: null })
+            && !(at.IsDateOnly && at.Clock.Date == candidate.At?.Clock.Date))
+        .Select(row => (At: row.HandedInAt!, Source: row.Place)).OrderByDescending(time => time.At.In(Zone));
+
+    // Work is committed before it is handed in, so only a later commit contradicts the roster.
+    private CloneState? Commit => candidate is { At: null, IsLate: null, DecidedAt: null, Git.Value: { At: { } at } clone }
+        && Listed.All(time => time.At.In(Zone) < at) ? clone : null;
+
+    // The first time counts, unless another has a different penalty.
+    private List<(Moment At, string Source)> Times =>
+        field ??= candidate.DecidedAt is { } decided ? [(decided, Decisions.FileName)] : Found();
 
     /// <summary>Subtracts the penalty from a score.</summary>
     /// <param name="score">The points of the scenarios.</param>
@@ -49,70 +58,46 @@ internal sealed class Lateness
     public decimal ScoreOf(int score, int freeDays = 0) =>
         At is { } at && _deadline is not null ? (_deadline with { FreeDays = _deadline.FreeDays + freeDays }).ScoreOf(score, at) : score;
 
-    /// <summary>Whether work of another time would keep some of its points.</summary>
-    public bool LeavesPoints(DateTimeOffset at) => _deadline is null || _deadline.ScoreOf(AnyScore, at) > 0;
+    /// <summary>Returns what work of another time would keep of a score.</summary>
+    public decimal ScoreAt(int score, DateTimeOffset at) => _deadline?.ScoreOf(score, at) ?? score;
 
-    /// <summary>Returns the question if some evidence leads to another penalty; null if none does.</summary>
-    /// <param name="name">The submission's name.</param>
-    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    public OpenQuestion? Question(string name, bool othersHaveTimes)
+    /// <summary>Says how late the work is, with the source of each fact; null if that can't matter.</summary>
+    public Fact? Describe(int score)
     {
-        if (_deadline is not { HasPenalty: true }) return null;
-        if (At is not { } at) return WithoutTime(name, othersHaveTimes);
-        if (Contradiction(at) is { } problem) return new(QuestionKind.Time, $"{name} {problem}", WriteTime, [name]);
-        // An extension that was read answers the question about a cell that can't be.
-        bool hasExtension = _rows.Any(row => row.Extensions.Count > 0);
-        var unread = _rows.SelectMany(row => row.UnreadExtensions).FirstOrDefault(cell => cell.Value is { } extension
-            ? _ofClass!.With([extension]).ScoreOf(AnyScore, at) > Left
-            : Left < AnyScore && !hasExtension);
-        return unread is null ? null : new(QuestionKind.Time, $"{name} is late, but {unread.Problem}", unread.Fix, []);
+        if (ofClass is null || (candidate.IsLate == true && At is null))
+            return candidate.IsLate == true ? new("marked as late by Canvas, but no penalty applies", Reasons.Waived) : null;
+        if (At is not { } at)
+        {
+            return candidate.IsLate == false
+                ? new("on time: Canvas doesn't mark it as late")
+                : new("the time is unknown, so it counts as on time", Reasons.NoTime);
+        }
+
+        string text = $"{(Days == 0 ? "on time" : $"{Count(Days, "day")} late")}: the sources are of {Write(at)} ({Times[0].Source}); due {Write(ofClass.End)}"
+            + (ofClass.GraceMinutes > 0 ? $", with {Count(ofClass.GraceMinutes, "minute")} of grace" : "")
+            + (ofClass.FreeDays > 0 ? $", with {Count(ofClass.FreeDays, "free day")}" : "");
+        var (extension, place) = Extensions().LastOrDefault(one => ofClass.With([one.Extension]).End == _deadline!.End);
+        string? reason = ScoreOf(score) < score ? Reasons.Penalty
+            : (ofClass with { GraceMinutes = 0 }).DaysLate(at) > 0 ? Reasons.Waived
+            : candidate.DecidedAt is null ? null : Reasons.DecidedTime;
+        return new(text + (IsExtended ? $"; an extension {extension} ({place})" : "; no extension"), reason);
     }
 
-    // The first time counts, unless another has a different penalty.
-    private List<(Moment At, string Source)> Times(DateTimeOffset? committed)
-    {
-        // A roster has only the time of the latest attempt. A date adds nothing to the download's time on that day.
-        var times = _rows.Where(row => row.HandedInAt is { } at && (_candidate is { Age: 0 } or { At: null, IsLate: null })
-                && !(at.IsDateOnly && at.Clock.Date == _candidate.At?.Clock.Date))
-            .Select(row => (At: row.HandedInAt!, Source: row.Place)).OrderByDescending(time => time.At.In(Zone)).ToList();
-        if (_candidate.At is { } own) times.Add((own, "the download"));
-        if (_candidate.ReceiptAt is { } receipt) times.Add((receipt, "its receipt"));
-        // Work is committed before it is handed in, so only a later commit contradicts the roster.
-        return _candidate is { At: null, IsLate: null } && (committed ?? _candidate.Git?.Value.At) is { } commit
-            && times.TrueForAll(time => time.At.In(Zone) < commit)
-            ? [.. times, (Moment.Of(commit), "its last commit")]
-            : times;
-    }
+    private IEnumerable<(Extension Extension, string Place)> Extensions() =>
+        _team.SelectMany(row => row.Extensions, (row, extension) => (extension, row.Place));
 
-    private string? Contradiction(DateTimeOffset at)
-    {
-        var (time, source) = _times[0];
-        if (_times.Find(one => Differs(one.At)) is ({ } other, var otherSource))
-            return $"has two times: {time} ({source}) and {other} ({otherSource})";
-        if (time.IsDateOnly && Differs(time with { Clock = time.Clock.Date.AtMidnight() }))
-            return $"has only a date ({source}), but the penalty depends on the time of day";
-        if (_candidate.DecidedAt is not null) return null;
-        // A platform knows no grace, and counts the seconds of the deadline's minute.
-        bool isEarly = (_ofClass! with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
-        string? mark = _candidate.IsLate == false ? Left < AnyScore ? "Canvas doesn't mark it as late" : null
-            : !isEarly || _candidate.Age > 0 ? null
-            : _candidate.IsLate == true ? "Canvas marks it as late"
-            : _rows.Where(row => row.LateMark is not null).Select(row => $"Moodle says '{row.LateMark}'").FirstOrDefault();
-        return mark is null ? null : $"has the time {time} ({source}), but {mark}";
-    }
+    private string Write(DateTimeOffset time) => Moment.Of(time, Zone).Clock is var clock && clock.Year == ofClass!.Due.Clock.Year
+        ? clock.ToString("d MMM HH:mm", CultureInfo.InvariantCulture)
+        : clock.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);
 
-    private bool Differs(Moment time) => _deadline!.ScoreOf(AnyScore, time.In(Zone)) != Left;
-
-    private OpenQuestion? WithoutTime(string name, bool othersHaveTimes)
+    private List<(Moment At, string Source)> Found()
     {
-        var unread = _rows.SelectMany(row => row.UnreadTimes).FirstOrDefault(cell => cell.Value is null || Differs(cell.Value));
-        string? problem = _candidate.IsLate is { } isLate ? isLate ? "is marked as late, but the time is unknown" : null
-            : _candidate.UnreadTime is { } text ? $"has the time '{text}', which can't be read"
-            : unread is not null ? $"has no known time, but {unread.Problem}"
-            : _candidate.Git is not null ? "has no known time, because Git can't read its clone"
-            : othersHaveTimes ? "has no known time, although most submissions have one"
-            : null;
-        string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
-        return problem is null ? null : new(QuestionKind.Time, $"{name} {problem}", fix, [name]);
+        var times = Listed.ToList();
+        if (candidate.At is { } own) times.Add((own, "the download"));
+        if (candidate.ReceiptAt is { } receipt) times.Add((receipt, "its receipt"));
+        if (Commit is { At: { } committed } clone) times.Add((Moment.Of(committed), $"commit {clone.FirstCommit}"));
+        // The same sources were handed in again, or the history was rewritten.
+        if (GradedAt < (candidate.At?.In(Zone) ?? Commit?.At)) times.Add((Moment.Of(GradedAt.Value), "when these sources were graded"));
+        return times;
     }
 }

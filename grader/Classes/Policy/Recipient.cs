@@ -12,8 +12,13 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
     /// <summary>The instructor's changes of the student's score.</summary>
     public IReadOnlyList<Adjustment> Adjustments { get; init; } = [];
 
-    /// <summary>Whether the instructor has set the score, so that no question matters for it.</summary>
-    public bool IsSet => Adjustments.Any(one => one.IsOverride);
+    /// <summary>The words that excuse the student from the lab, with their source; null for most. An adjustment comes first.</summary>
+    public string? Excuse => Adjustments.FirstOrDefault(one => one.IsOverride) is { } set
+        ? set.Excuses ? set.Fact : null
+        : Member?.Rows().Where(row => row.IsExcused).Select(row => $"excused ({row.Place})").FirstOrDefault();
+
+    /// <summary>Whether the instructor has set the score or excused the student, so that no question matters.</summary>
+    public bool IsSet => Adjustments.Any(one => one.IsOverride) || Excuse is not null;
 
     /// <summary>The name, for display.</summary>
     public string Name => Member?.Name ?? (Person.Name.Length > 0 ? Person.Name : Submission?.Name ?? "");
@@ -44,10 +49,20 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
 
         IReadOnlyList<Recipient> Find(Adjustment row)
         {
-            if (index.Find(new Person("", [new(IdKind.Any, row.Student)])) is { IsCertain: true } byId) return byId.Rows;
-            if (all.Where(one => Is(one.Submission?.Name, row)).ToArray() is [_, ..] authors) return authors;
-            if (all.Where(one => Is(one.Member?.Group, row)).ToArray() is [_, ..] group) return group;
-            if (index.Find(new Person(row.Student, [])) is { IsCertain: true } byName) return byName.Rows;
+            var byId = index.Find(new Person("", [new(IdKind.Any, row.Student)])) is { IsCertain: true } match ? match.Rows : [];
+            var byName = index.Find(new Person(row.Student, [])) is { IsCertain: true } named
+                && (byId.Count == 0 || Is(named.Rows[0].Name, row)) ? named.Rows : [];
+            Recipient[] authors = [.. all.Where(one => Is(one.Submission?.Name, row))];
+            var teams = authorship.Roster.TeamsCalled(row.Student)
+                .Select(team => Array.FindAll(all, one => team.Any(member => member.Login == one.Member?.Login))).ToList();
+            // A submission that is named after a student or a group is not a second meaning of that name.
+            bool isNamesake = byId.Concat(byName).Concat(teams.SelectMany(team => team)).Intersect(authors).Any();
+            (string, IReadOnlyList<Recipient>)[] meanings =
+            [
+                ("an id of", byId), ("the name of", byName), .. teams.Select(team => ("the group of", team)),
+                ("the submission of", isNamesake ? [] : authors),
+            ];
+            if (Meaning.Only($"{adjustments.Path}, line {row.Line}", row.Student, one => one.Name, meanings) is [_, ..] found) return found;
             if (submissions.Any(submission => Is(submission.Name, row)))
                 throw adjustments.Wrong(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
             var known = all.Select(one => one.Member?.Login ?? one.Submission?.Name).OfType<string>().Distinct();

@@ -1,6 +1,5 @@
 using Labs.Grader.Grading;
 using Labs.Reporting;
-using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
@@ -8,32 +7,29 @@ namespace Labs.Grader.Classes;
 internal static class Standing
 {
     /// <summary>Describes everything unusual about a submission, including its time; empty for most.</summary>
-    public static string Of(GradedSubmission graded, CourseRules rules) =>
-        Joined(HoldOf(graded), graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words, NotesOn(graded, rules));
+    public static string Of(GradedSubmission graded) => Joined(
+        [HoldOf(graded), graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words, NotesOn(graded),
+            .. graded.Facts.Where(fact => fact.Reason is not null).Select(fact => fact.Text)]);
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
-    public static string Of(Recipient recipient) => recipient.Case is { } open ? $"unresolved: {open.Problem}" : "no submission";
+    public static string Of(Grade grade) => grade is { State: GradeState.Unresolved, Recipient.Case: { } open } ? $"unresolved: {open.Problem}"
+        : grade.State == GradeState.Excused ? grade.State : GradeState.NoSubmission;
 
     /// <summary>Says why a submission's points don't count yet; empty if they do.</summary>
     public static string HoldOf(GradedSubmission graded) => graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}";
 
-    /// <summary>Describes how a submission was read, and whether it was late; empty for most.</summary>
-    public static string NotesOn(GradedSubmission graded, CourseRules rules) => Joined(
-        PlainText.Line(string.Join(' ', graded.Result?.Notes ?? [])),
-        graded.Counted.Ignored.Count == 0 || graded.Hold?.Kind == QuestionKind.Version ? "" : $"not graded: {NameList.Of(graded.Counted.Ignored, ", ")}",
-        graded switch
-        {
-            { DaysLate: > 0, Result: { } result } => $"{Count(graded.DaysLate, "day")} late, {result.Score} points before",
-            { HandedInAt: null, Hold: null, Counted.IsLate: true } => "marked as late by Canvas",
-            { Result: not null } when rules.HasNoTime(graded) => "time unknown, so counted as on time",
-            _ => "",
-        });
+    /// <summary>Describes how a submission was read; empty for most.</summary>
+    public static string NotesOn(GradedSubmission graded) => PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
+
+    /// <summary>Joins the texts that are not empty.</summary>
+    public static string Joined(IEnumerable<string> texts) => string.Join("; ", texts.Where(text => text.Length > 0));
 
     /// <summary>Explains the result as a whole, for example that the student has not started.</summary>
     /// <returns>A name that all submissions in this state share, and the explanation; both are empty for most.</returns>
     public static (string Name, string Words) StateOf(GradedSubmission graded) => graded.Result switch
     {
-        null => ("the grader failed", "the grader failed"),
+        null when graded.Absence == GradeState.Failed => ("the grader failed", "the grader failed"),
+        null => graded.Counted.IsUnchanged ? ("not started", "not started: the files are unchanged") : ("not graded", "not graded yet"),
         // If the first line is only a heading, the next one has the reason.
         { Refusal: { } refusal } => (
             graded.Counted.Refusal is null ? "doesn't compile, or breaks a rule" : "can't be opened",
@@ -46,17 +42,7 @@ internal static class Standing
         _ => ("", ""),
     };
 
-    /// <summary>Names the cause of a final score that is 0 or missing; null for any other.</summary>
-    public static string? CauseOf(Grade grade, GradedSubmission? graded) => grade.Score > 0 ? null
-        : grade.Score is not null && grade.Recipient.Adjustments.Count > 0 ? "0 points, after an adjustment"
-        : graded is null ? grade.State == GradeState.NoSubmission ? "No submission" : "No final score, unresolved"
-        : grade.Score is null ? $"No final score, {(graded.Hold is { Kind: not QuestionKind.Content } ? "unresolved" : StateOf(graded).Name)}"
-        : graded.Result?.Score > 0 ? "0 points, too late"
-        : $"0 points, {(StateOf(graded).Name is { Length: > 0 } name ? name : "fails in every scenario")}";
-
     private static bool IsUnwritten(TestResult test) => test.Failures.Count > 0 && test.Failures.All(failure => failure.IsUnwritten);
-
-    private static string Joined(params string[] texts) => string.Join("; ", texts.Where(text => text.Length > 0));
 
     private static TrialFailure[] Causes(LabResult result) =>
         [.. result.Tests.Select(test => test.Failures[0]).DistinctBy(FailureCause.Of)];

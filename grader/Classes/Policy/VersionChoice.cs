@@ -6,9 +6,11 @@ namespace Labs.Grader.Classes;
 /// <summary>Chooses the version that counts, among the attempts and the folders of a submission.</summary>
 /// <remarks>It asks for the result of a version only if that can change the choice, so most submissions are graded once.</remarks>
 /// <param name="policy">What the instructor says about attempts.</param>
+/// <param name="maxScore">The lab's maximum points.</param>
 /// <param name="latenessOf">Returns the time of a version.</param>
 /// <param name="resultOf">Returns the result of a version; null if it is not graded yet.</param>
-internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Lateness> latenessOf, Func<Candidate, LabResult?> resultOf)
+internal sealed class VersionChoice(
+    AttemptPolicy policy, int maxScore, Func<Candidate, Lateness> latenessOf, Func<Candidate, LabResult?> resultOf)
 {
     /// <summary>Chooses a version.</summary>
     /// <returns>The version, and the question if another one should perhaps count.</returns>
@@ -22,9 +24,10 @@ internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Latene
         if (rivals.Length == 0) return (first, null);
         Candidate[] all = [first, .. rivals];
         string fix = $"in {Decisions.FileName}, write 'counts' beside one of them; or add --attempts "
-            + (rivals.Any(other => other.Age == first.Age) ? "best" : "latest or --attempts best");
+            + (rivals.Any(other => other.Age == first.Age) ? "best" : "latest or --attempts best")
+            + (rivals.Any(other => Completes(other, first)) ? "; or, if they belong together, copy the missing files into the latest attempt" : "");
         string problem = $"it is not clear which version of {submission.Name} counts: {NameList.Of(all.Select(Describe))}";
-        return (first, new OpenQuestion(QuestionKind.Version, problem, fix, [.. all.Select(one => one.Label)]));
+        return (first, new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Select(one => one.Label)]));
     }
 
     private Candidate Best(IReadOnlyList<Candidate> candidates)
@@ -41,22 +44,33 @@ internal sealed class VersionChoice(AttemptPolicy policy, Func<Candidate, Latene
     private bool Competes(Candidate other, Candidate first)
     {
         if (first.IsTied && other.IsTied) return Points(first) is null || Points(other) != Points(first);
-        if (first.Refusal is not null || Points(first) == 0)
-            return other.Refusal is not null ? latenessOf(other).Left > 0 : Points(other) != 0;
+        if (Completes(other, first)) return true;
+        if (first.Refusal is not null || Points(first) == 0) return other.Refusal is not null ? Most(other) > 0 : Points(other) != 0;
         // The same sources can only lose by being handed in again.
         if (other.Age != first.Age && other.Hash == first.Hash)
-            return other.Hash.Length > 0 && latenessOf(other).Left > latenessOf(first).Left;
-        // A later attempt that has only some of the files may be meant to correct them, and not to replace all.
-        bool isRival = other.Age == first.Age || first.FileNames.IsProperSubsetOf(other.FileNames);
-        return isRival && other.Refusal is null && MayBeat(other, first) && Points(other) > Points(first);
+        {
+            int score = resultOf(first)?.Score ?? maxScore;
+            return other.Hash.Length > 0 && latenessOf(other).ScoreOf(score) > latenessOf(first).ScoreOf(score);
+        }
+
+        return (other.Age == first.Age || Lacks(first, other)) && other.Refusal is null
+            && MayBeat(other, first) && Points(other) > Points(first);
     }
 
-    private bool MayBeat(Candidate other, Candidate best) => Points(best) is { } points
-        && (resultOf(best) is { } result ? latenessOf(other).ScoreOf(result.MaxScore) : latenessOf(other).Left) > points;
+    // A later attempt may be meant to add or correct some files, and not to replace all. That matters only if it loses points.
+    private bool Completes(Candidate other, Candidate first) =>
+        other.Age > first.Age && first.Refusal is null && Lacks(first, other)
+            && (resultOf(first) is not { } result || result.Score < result.MaxScore);
+
+    private static bool Lacks(Candidate first, Candidate other) => !other.FileNames.IsSubsetOf(first.FileNames);
+
+    private bool MayBeat(Candidate other, Candidate best) => Most(other) > Points(best);
+
+    private decimal Most(Candidate candidate) => latenessOf(candidate).ScoreOf(maxScore);
 
     // Null if they are not known yet.
     private decimal? Points(Candidate candidate) => candidate.Refusal is not null ? null
-        : candidate.IsUnchanged || latenessOf(candidate).Left == 0 ? 0
+        : candidate.IsUnchanged || Most(candidate) == 0 ? 0
         : resultOf(candidate) is { } result ? latenessOf(candidate).ScoreOf(result.Score)
         : null;
 

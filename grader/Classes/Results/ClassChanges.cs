@@ -1,100 +1,55 @@
-using System.Globalization;
+using System.Text;
+using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Lists changes of students' points since the gradebook was last written.</summary>
+/// <summary>Lists the students whose sources or final scores differ between two gradebooks.</summary>
 internal static class ClassChanges
 {
-    /// <summary>Describes the changes, one sentence for each student.</summary>
-    /// <param name="gradebook">The last gradebook; null if there is none yet.</param>
-    /// <param name="replaced">The results that this run replaced, by student.</param>
-    /// <param name="rows">The students with their results; null if the grader failed.</param>
-    public static IEnumerable<string> Since(
-        string? gradebook, IReadOnlyDictionary<string, LabResult> replaced, IReadOnlyList<GradedSubmission> rows)
+    /// <summary>Describes the changes, one sentence for each student. Before the first gradebook, there are none.</summary>
+    public static IEnumerable<string> Between(string? before, string now)
     {
-        var before = gradebook is null ? null : Read(gradebook);
-        if (gradebook is not null && before is null)
-            yield return $"{ResultsLayout.GradebookName} was changed by another program, so the changes since the last run are unknown.";
-        foreach (var row in rows)
+        if (before is null) yield break;
+        var old = Read(before).DistinctBy(line => line.Name).ToDictionary(line => line.Name);
+        foreach (var line in Read(now).DistinctBy(line => line.Name))
         {
-            var (submission, result) = row;
-            Entry? last = null;
-            var old = replaced.GetValueOrDefault(submission.Name);
-            if (before?.Remove(CsvFile.Plain(submission.Name), out last) != true && old is not null)
-                last = new Entry(old.Score, old.SubmissionHash, Release: old.Framework);
-            if (last is not null && Change(last, result) is { } change) yield return $"{submission.Name} {change}{Losses(old, result)}{Late(row)}.";
-            else if (last is null && before is not null) yield return $"{submission.Name} is new: {Points(result)}.";
-            else if (last?.FinalScore is { } final && result is not null && !row.Grades.Any(grade => grade.Score == final))
-                yield return $"{submission.Name} has {Final(row)} instead of {PointsText.Write(final)}, because the deadline, the roster or an adjustment has changed.";
+            string? change = !old.Remove(line.Name, out var last) ? "is new"
+                : last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0 ? $"handed in again, and had {last.Points}"
+                : last.Points != line.Points ? $"had {last.Points}"
+                : null;
+            if (change is not null) yield return $"{line.Name} {change}. Now: {line.Arithmetic}.";
         }
 
-        foreach (var (name, last) in before ?? [])
-            if (last.Score is { } score) yield return $"{name} no longer has a submission (it had {score} points).";
+        foreach (var gone in old.Values.Where(line => line.Score.Length > 0))
+            yield return $"{gone.Name} had {gone.Points}, and is no longer in the gradebook.";
     }
 
-    private static string? Change(Entry last, LabResult? result)
+    // A submission whose author is unknown has a line, too, but no student.
+    private static IEnumerable<Line> Read(string gradebook)
     {
-        if (last.Score is not { } before) return result is null ? null : $"could not be graded before: {Points(result)}";
-        if (result is null) return $"could not be graded; {before} points before";
-        bool isSame = result.SubmissionHash == last.Sources;
-        if (result.Score == before) return isSame ? null : $"handed in again: still {Points(result)}";
-        string difference = (result.Score - before).ToString("+0;-0", CultureInfo.InvariantCulture);
-        string cause = !isSame ? "handed in again"
-            : last.Release is { } release && release != result.Framework ? $"was graded again with release {result.Framework}"
-            : "has the same sources";
-        return $"{cause}: {before} -> {Points(result)} ({difference})";
-    }
-
-    private static string Final(GradedSubmission row) => row.FinalScore is { } score ? $"the final score {PointsText.Write(score)}" : "no final score";
-
-    // Only lost points need a reason: a student who gained some won't ask.
-    private static string Losses(LabResult? old, LabResult? result)
-    {
-        if (old is null || result is null || result.Score >= old.Score) return "";
-        if (result.Refusal is { } refusal) return $"; {PlainText.Line(refusal.Split('\n')[0].TrimEnd(':'))}";
-        var passed = old.Tests.Where(test => test.Verdict == TestVerdict.Passed).Select(test => test.Name).ToHashSet();
-        string[] lost =
-            [.. result.Tests.Where(test => test.Verdict != TestVerdict.Passed).Select(test => test.Name).Where(passed.Contains)];
-        string more = lost.Length > 1 ? $" and {lost.Length - 1} more" : "";
-        return lost.Length == 0 ? "" : $"; now fails '{lost[0].Replace('_', ' ')}'{more}";
-    }
-
-    // A late submission may replace one that was on time.
-    private static string Late(GradedSubmission row) =>
-        row is { DaysLate: > 0, Hold: null, Result: { } result } && row.Score < result.Score ? $"; it is late, so the final score is {PointsText.Write(row.FinalScore ?? row.Score)}" : "";
-
-    private static string Points(LabResult? result) => result is null ? "could not be graded" : $"{result.Score} of {result.MaxScore} points";
-
-    // Null if a spreadsheet has saved the file in another form.
-    private static Dictionary<string, Entry>? Read(string gradebook)
-    {
+        NamedColumns? columns = null;
         try
         {
-            var table = CsvTable.Read(gradebook);
-            var head = table.Row(0).ToList();
-            var (score, sources, final) = (head.IndexOf("score"), head.IndexOf("submission_hash"), head.IndexOf("final_score"));
-            int release = head.IndexOf("framework");
-            if (score < 0 || sources < 0) return null;
-            // A group has one line for each member.
-            return Enumerable.Range(1, table.Count - 1)
-                .Where(row => table[row, 0].Length > 0)
-                .DistinctBy(row => table[row, 0])
-                .ToDictionary(
-                    row => table[row, 0],
-                    row => new Entry(
-                        Number(table[row, score]),
-                        table[row, sources],
-                        final < 0 ? null : PointsText.Read(table[row, final]),
-                        release < 0 ? null : table[row, release]));
+            columns = NamedColumns.Find(
+                Table.Parse("", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf("final_score") is not null);
         }
-        catch (Exception error) when (error is FormatException or ArgumentException)
+        catch (InputException)
         {
-            return null;
+            // Another program has damaged the file, which is about to be replaced. Then all students are new.
+        }
+
+        if (columns is null) yield break;
+        foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, "final_score").Length > 0))
+        {
+            string name = columns.Text(row, columns.Cell(row, "login").Length > 0 ? "login" : "student");
+            yield return new(
+                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, "final_score"), columns.Text(row, "arithmetic"));
         }
     }
 
-    private static int? Number(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
-
-    private sealed record Entry(int? Score, string Sources, decimal? FinalScore = null, string? Release = null);
+    private sealed record Line(string Name, string Sources, string Score, string Arithmetic)
+    {
+        public string Points => PointsText.Read(Score) is { } score ? $"{PointsText.Write(score)} point{(score == 1 ? "" : "s")}" : "no final score";
+    }
 }

@@ -17,7 +17,7 @@ internal sealed partial class GradeFile
 
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
-        (_sheet, _people, _column) = (sheet, RosterColumns.Of(sheet), column);
+        (_sheet, _people, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
         _possible = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
         {
             null => throw new InputException(
@@ -36,26 +36,31 @@ internal sealed partial class GradeFile
         if (_students.Length == 0) throw new InputException($"{path} has no students; export it again with all students");
     }
 
+    /// <summary>Says where the scores will go, as a sentence.</summary>
+    public string Plan => $"{Name} will get the scores in its column '{Heading}'; --grade-column chooses another.";
+
+    private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
+
     private string Heading => PlainText.Line(_column.Heading);
 
     /// <summary>Reads a grade file of any platform.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="lab">The lab whose column to find; if there is only one assignment, its name doesn't matter.</param>
+    /// <param name="labs">The lab whose column to find, and the others.</param>
     /// <param name="column">The assignment's name or number; null to look for the lab's.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
-    public static GradeFile Read(UserPath path, string lab, string? column)
+    public static GradeFile Read(UserPath path, LabNames labs, string? column)
     {
         var table = Table.Read(path);
         var sheet = GradeSheet.Of(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, lab, column);
+        var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, labs, column);
         sheet.Check(path.Shown, chosen);
         return new GradeFile(path.Shown, sheet, chosen);
     }
 
     /// <summary>Reads a grade file like <see cref="Read"/>, if the instructor named one.</summary>
-    public static GradeFile? ReadIfGiven(UserPath? path, string lab, string? column) => path is not null ? Read(path, lab, column)
+    public static GradeFile? ReadIfGiven(UserPath? path, LabNames labs, string? column) => path is not null ? Read(path, labs, column)
         : column is null ? null
         : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
 
@@ -70,10 +75,9 @@ internal sealed partial class GradeFile
             .ToDictionary(student => student, student => Scaled(owned[student].Single()));
         var capped = entered.Keys.Where(student => _sheet.IsCapped && entered[student] > _possible).ToList();
         foreach (var student in capped) entered[student] = _possible!.Value;
-        string name = $"{_sheet.Platform.ToLowerInvariant()}.csv";
         string[] notes =
         [
-            $"{name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
+            $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
             .. NameList.Note(
                 $"Scores in {_sheet.Platform} that were replaced",
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
@@ -91,16 +95,16 @@ internal sealed partial class GradeFile
         string[] problems =
         [
             .. NameList.Note(
-                $"Several submissions fit each of these students, so {name} has no score for them; add a roster with their ids",
+                $"Several submissions fit each of these students, so {Name} has no score for them; add a roster with their ids",
                 owned.Where(own => own.Count() > 1).Select(own => own.Key.Name)),
             .. NameList.Note(
-                $"It is not certain which row of {name} these students have, so their scores were not entered; add a roster with their ids",
+                $"It is not certain which row of {Name} these students have, so their scores were not entered; add a roster with their ids",
                 found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Name)),
             .. NameList.Note(
                 $"Not found in the file from {_sheet.Platform}, so their scores were not entered",
                 found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Name)),
         ];
-        return new FilledGradeFile(name, Write(entered), notes, problems);
+        return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
 
     private string OldScore(Enrolled student) => student.Rows[0][_column.Index].Trim();
@@ -155,9 +159,6 @@ internal sealed partial class GradeFile
 }
 
 /// <summary>A student's points, to enter in a grade file.</summary>
-/// <param name="Person">The student.</param>
-/// <param name="Score">The points that count.</param>
-/// <param name="MaxScore">The maximum points.</param>
 internal sealed record FinalScore(Person Person, decimal Score, decimal MaxScore)
 {
     /// <summary>The student's name, or else an id.</summary>

@@ -6,10 +6,7 @@ namespace Labs.Grader.Classes;
 internal static class Gradebook
 {
     /// <summary>Writes the table.</summary>
-    /// <param name="graded">The submissions with their results.</param>
-    /// <param name="others">The students for whom no submission counts.</param>
-    /// <param name="rules">The course's rules.</param>
-    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<Grade> others, CourseRules rules)
+    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<Grade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
         // Scripts depend on the names and the order, so a new column goes to the end.
@@ -22,14 +19,14 @@ internal static class Gradebook
                 line.Result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)))),
             ("trials", line => line.Result?.Tests.Sum(test => test.Trials)),
             ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.IsOpen) : null),
-            ("note", line => line.Row is null ? Standing.Of(line.Grade!.Recipient) : Standing.Of(line.Row, rules)),
+            ("note", line => line.Row is null ? Standing.Of(line.Grade!) : Standing.Of(line.Row)),
             ("submission_hash", line => line.Result?.SubmissionHash),
             ("seed_set", line => line.Result is null ? null : Hex.Format(line.Result.BaseSeed)),
             ("suite_hash", line => line.Result?.SuiteHash),
             ("framework", line => line.Result?.Framework),
             ("final_score", line => line.Grade?.Score is { } score ? PointsText.Write(score) : null),
-            ("days_late", line => line.Row?.HandedInAt is null ? null : line.Row.DaysLate),
-            ("handed_in", line => line.Row?.HandedInAt is { } at ? Moment.Write(at) : null),
+            ("days_late", line => line.Row?.Lateness.At is null ? null : line.Row.Lateness.Days),
+            ("handed_in", line => line.Row?.Lateness.At is { } at ? Moment.Write(at) : null),
             ("commit", line => line.Result?.Commit),
             ("id", line => line.Member is { Numbers: [var number, ..] }
                 ? number
@@ -43,6 +40,7 @@ internal static class Gradebook
             ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Write) ?? [])),
             ("course_release", line => line.Result?.CourseRelease),
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
+            ("arithmetic", line => line.Grade?.Arithmetic),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));

@@ -1,5 +1,6 @@
 using System.Text;
 using Labs.Reporting;
+using Spectre.Console;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
@@ -19,8 +20,6 @@ internal sealed class MatchingTable
     private const int PaddingMax = 60;
 
     /// <summary>Makes the table.</summary>
-    /// <param name="import">The class.</param>
-    /// <param name="rows">The submissions, with or without results.</param>
     public MatchingTable(ClassImport import, IReadOnlyList<GradedSubmission> rows)
     {
         var authorship = import.Authorship;
@@ -45,6 +44,7 @@ internal sealed class MatchingTable
         MatchingRow FateOf(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim) ? submissions[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
             : waiting.TryGetValue(member.Login, out var open) ? new("", "", Outcome.Unresolved) { Note = open.Problem }
+            : member.Rows().Any(row => row.IsExcused) ? new("", "", Outcome.Ignored) { Note = GradeState.Excused }
             : member.IsEnrolled ? new("", "", Outcome.Missing)
             : new("", "", Outcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
     }
@@ -74,21 +74,17 @@ internal sealed class MatchingTable
                select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
         ];
         int[] widths =
-            [.. lines[0].Select((_, column) => lines.Select(line => WidthOf(line[column])).Where(width => width <= PaddingMax).Max())];
+            [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= PaddingMax).Max())];
         var sums = Rows.GroupBy(row => row.Source).Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {Sums(rows)}.");
         return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', sums));
     }
 
     private static string Plain(string cell) => PlainText.Line(cell);
 
-    private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - WidthOf(cell)));
+    private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - cell.GetCellWidth()));
 
     private static string Sums(IEnumerable<MatchingRow> rows) => string.Join(
         ", ", rows.OrderBy(row => row.Outcome).CountBy(row => row.OutcomeInWords).Select(sum => $"{sum.Value:N0} {sum.Key}"));
-
-    // A Chinese, Japanese or Korean letter takes two columns of a terminal.
-    private static int WidthOf(string text) =>
-        text.Sum(letter => letter is (>= '\u2E80' and <= '\uD7AF') or (>= '\uFF01' and <= '\uFF60') ? 2 : 1);
 
     private static MatchingRow RowOf(string source, LeftOut item) =>
         new(source, item.Name, item.Outcome) { Note = item.Reason, IsRoutine = item is { IsRoutine: true, Outcome: Outcome.Ignored } };
@@ -112,7 +108,7 @@ internal sealed class MatchingTable
             graded.Hold?.Problem,
             graded.Hold?.Kind == QuestionKind.Content ? null : counted.Refusal,
             counted.IsUnchanged && graded.Hold is null ? "the files are unchanged" : null,
-            graded.DaysLate > 0 ? $"{Count(graded.DaysLate, "day")} late" : null,
+            graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
             counted.Git?.Value.Note,
         ];
         return new MatchingRow(OfDownload, "", graded.Hold is null ? Outcome.Graded : Outcome.Unresolved)
@@ -122,7 +118,7 @@ internal sealed class MatchingTable
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
             By = claims.MinBy(claim => claim.Kind)?.By ?? "",
-            Time = graded.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
+            Time = graded.Lateness.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
             Note = string.Join("; ", notes.OfType<string>()),
         };
     }

@@ -4,7 +4,6 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The folder with the results of a class.</summary>
 /// <remarks>Each file is written atomically, even if the grader is killed.</remarks>
-/// <param name="path">The folder.</param>
 internal sealed class ResultsFolder(UserPath path)
 {
     private const string SettingsFile = ResultsLayout.SettingsFile;
@@ -43,6 +42,9 @@ internal sealed class ResultsFolder(UserPath path)
 
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
     public void Add(BatchSettings settings) => WriteSettings($"{string.Join('\n', Batches.Append(settings))}\n");
+
+    /// <summary>Records what the gradebook was computed from; see <see cref="BatchInputs"/>. Shares may do so at the same time.</summary>
+    public void WriteInputs(string record) => Write(ResultsLayout.Inputs, Encoding.UTF8.GetBytes(record), ending: null);
 
     /// <summary>Returns the folder of a submission.</summary>
     public SubmissionFolder Of(ClassSubmission submission) => new(this, submission.Name);

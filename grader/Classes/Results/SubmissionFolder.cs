@@ -5,8 +5,6 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>The folder of one submission in the results: its result, report and pictures.</summary>
-/// <param name="results">The folder for the results.</param>
-/// <param name="name">The submission's name.</param>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
     private const string ResultName = ResultsLayout.ResultName;

@@ -1,7 +1,6 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The students of a course.</summary>
-/// <param name="members">The students, in the order of the file.</param>
 internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 {
     /// <summary>The roster of a course without one: each submission counts separately.</summary>
@@ -34,6 +33,15 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public IReadOnlyList<RosterStudent> Group(string name) =>
         _groups.Count == 0 ? [] : _groups.GetValueOrDefault(Names.Slug(name)) ?? _groups.GetValueOrDefault(Names.Letters(name)) ?? [];
 
+    /// <summary>Whether teams are mostly formed within sections, so that teams of several sections may have one name.</summary>
+    public bool HasTeamsBySection { get; } = members.Where(member => member is { Group.Length: > 0, Section.Length: > 0 })
+        .CountBy(member => (member.Section, Names.Slug(member.Group))).Sum(part => part.Value > 1 ? 1 : -1) >= 0;
+
+    /// <summary>Lists the teams that a group's name may stand for: one for each section, if several sections have such a team.</summary>
+    public IReadOnlyList<IReadOnlyList<RosterStudent>> TeamsCalled(string name) =>
+        Group(name).GroupBy(member => member.Section).Select(part => part.ToArray()).ToArray() is var parts
+        && HasTeamsBySection && parts.Count(part => part is [{ Section.Length: > 0 }, _, ..]) > 1 ? parts : [Group(name)];
+
     /// <summary>Whether a text is the id or the name of a student, or the name of a group.</summary>
     public bool Knows(string text) => members.Count > 0 && (Index.Find(Person.Called(text)).Rows.Count > 0 || Group(text).Count > 0);
 
@@ -42,10 +50,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
         ? RosterWords.IsNoTeam(first.Group)
         : Names.Slug(name) is { Length: > 0 } slug && members.Any(member => Names.Slug(member.Section) == slug);
 
-    /// <summary>Whether a number is a student's number or login, and not one that a platform made up.</summary>
-    public bool HasNumber(string number) =>
-        Index.Find(Person.Called(number)).Rows.Any(member =>
-            member.Person.Ids.Any(id => id.Kind is IdKind.Number or IdKind.Login && id.Value == number));
+    /// <summary>Whether a text is a student's number or login, and not an id that a platform made up.</summary>
+    public bool HasOwnId(string text) => Index.Find(Person.Called(text)).Rows
+        .Any(member => member.Person.Ids.Any(id => id.Kind is IdKind.Number or IdKind.Login && id.Value == text));
 
     /// <summary>Adds the ids, times and students of a platform's grade file.</summary>
     public Roster With(Roster other)
@@ -81,7 +88,7 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
             : twins.Contains(member.Login) ? member with { Twin = twins[member.Login].First() }
             : member);
         var used = same.Select(one => new LeftOut(one.Value.Place, $"it adds ids to {one.Key}") { IsRoutine = true });
-        var note = NameList.Note("In the grade file, but not on the roster", added.Select(row => row.Label));
+        var note = NameList.Note("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
         return new Roster([.. merged, .. added])
         {
             ListsAllGroups = _groups.Count == 0 ? other.ListsAllGroups : ListsAllGroups,

@@ -19,19 +19,22 @@ internal sealed partial class RosterColumns
     private readonly int[] _spare;
     private readonly IReadOnlyDictionary<RosterField, string> _named;
 
-    private RosterColumns(TableRow header, TableRow? below, IReadOnlyDictionary<RosterField, string> named, GradeSheet? sheet = null)
+    private RosterColumns(TableRow header, TableRow? below, RosterOptions options, GradeSheet? sheet = null)
     {
+        var named = options.Columns;
         (Header, Sheet, _named) = (header, sheet, named);
         _headings = [.. header.Cells.Select(Names.Letters)];
-        int[] taken = [.. named.Values.SelectMany(Named)];
+        int[] others = [.. Where(column => options.Labs.NamesOther(header[column]))];
+        var readings = Where(column => true).Except(others).Except(named.Values.SelectMany(Named))
+            .SelectMany(column => ReadingsOf(column, options.Labs)).ToLookup(reading => reading.Heading);
         foreach (var (field, headings) in RosterWords.Headings)
         {
-            // A remark may follow a heading, as in 'E-mail (university)'.
-            var found = headings.SelectMany(heading => Where(column => _headings[column] == heading)).ToArray() is [_, ..] exact ? exact
-                : [.. headings.SelectMany(heading => Where(column => Names.Letters(header[column].Split('(', '（')[0]) == heading))];
-            found = named.TryGetValue(field, out string? own) ? [.. Named(own)] : [.. found.Except(taken)];
+            var found = headings.SelectMany(heading => readings[heading]).Where(one => one.Fits(field))
+                .GroupBy(one => one.Rank).MinBy(same => same.Key)?.ToList();
             // All of a student's ids and names are used, but only one kind of group, time or role.
-            _columns[field] = field <= RosterField.Id ? found : [.. found.Where(column => _headings[column] == _headings[found[0]])];
+            _columns[field] = named.TryGetValue(field, out string? own) ? [.. Named(own)]
+                : [.. found?.Where(one => field <= RosterField.Id || one.Heading == found[0].Heading)
+                    .Select(one => one.Column).Distinct() ?? []];
         }
 
         // A platform's file has its columns in the same places in all languages.
@@ -48,7 +51,9 @@ internal sealed partial class RosterColumns
         if (Has(RosterField.FirstName) && !Has(RosterField.LastName) && !named.ContainsKey(RosterField.Name))
             (_columns[RosterField.LastName], _columns[RosterField.Name]) = (this[RosterField.Name], []);
         Used = UsedNow();
-        _spare = [.. Where(column => true).Except(Used).Except(sheet?.Assignments.Select(one => one.Index) ?? [])];
+        _spare = [.. Where(column => true).Except(Used).Except(others).Except(sheet?.Assignments.Select(one => one.Index) ?? [])];
+        Assignment = GradeColumn.Fitting(sheet?.Assignments ?? [], options.Labs, options.GradeColumn) is [var only]
+            && (options.TakesScores || options.Labs.NamesOwn(only.Name)) ? only.Index : null;
     }
 
     /// <summary>The row with the headings.</summary>
@@ -60,32 +65,32 @@ internal sealed partial class RosterColumns
     /// <summary>The columns that have a meaning, from left to right.</summary>
     public IReadOnlyList<int> Used { get; }
 
+    /// <summary>The column with the lab's scores in a platform's grade file; null if there is none.</summary>
+    public int? Assignment { get; }
+
     /// <summary>The columns of a field, the preferred one first.</summary>
     public int[] this[RosterField field] => _columns[field];
 
     /// <summary>Finds the columns of a platform's grade file.</summary>
-    public static RosterColumns Of(GradeSheet sheet, IReadOnlyDictionary<RosterField, string>? named = null) =>
-        new(sheet.Columns.Head, below: null, named ?? new Dictionary<RosterField, string>(), sheet);
+    public static RosterColumns Of(GradeSheet sheet, RosterOptions options) => new(sheet.Columns.Head, below: null, options, sheet);
 
     /// <summary>Finds the header: the first of the rows at the top that has the most known headings.</summary>
     /// <exception cref="InputException">No column identifies the students, or a named column is missing.</exception>
-    public static RosterColumns Find(
-        string path, IReadOnlyList<TableRow> rows, IReadOnlyDictionary<RosterField, string> named, GradeSheet? sheet)
+    public static RosterColumns Find(string path, IReadOnlyList<TableRow> rows, RosterOptions options, GradeSheet? sheet)
     {
         if (rows.Count == 0) throw new InputException($"{path} is empty; write login,name,email in its first line, and a line for each student");
-        var best = sheet is not null ? Of(sheet, named) : rows.Take(TitleRowsMax)
-            .Select((row, i) => new RosterColumns(row, rows.ElementAtOrDefault(i + 1), named))
+        var best = sheet is not null ? Of(sheet, options) : rows.Take(TitleRowsMax)
+            .Select((row, i) => new RosterColumns(row, rows.ElementAtOrDefault(i + 1), options))
             .MaxBy(columns => (Ids.Any(columns.Has), columns._columns.Count(field => field.Value.Length > 0)))!;
         string found = $"line {best.Header.Line} has {NameList.Of(best.Header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";
-        if (named.FirstOrDefault(one => one.Value.Length > 0 && !best.Has(one.Key)).Value is { } missing)
+        if (options.Columns.FirstOrDefault(one => one.Value.Length > 0 && !best.Has(one.Key)).Value is { } missing)
             throw new InputException($"{path} has no column '{missing}'; {found}");
         return Ids.Any(best.Has) ? best : throw new InputException(
             $"{path} has no column with logins, e-mail addresses or student numbers; {found}. Name the column, as in --roster-column login=HEADING");
     }
 
     /// <summary>Whether a row has the heading of a column that identifies students.</summary>
-    public static bool HasIds(TableRow row, IReadOnlyDictionary<RosterField, string> named) =>
-        Ids.Any(new RosterColumns(row, below: null, named).Has);
+    public static bool HasIds(TableRow row, RosterOptions options) => Ids.Any(new RosterColumns(row, below: null, options).Has);
 
     /// <summary>Returns the name of a field as the user writes it, such as "extra days".</summary>
     public static string NameOf(RosterField field) =>
@@ -106,11 +111,13 @@ internal sealed partial class RosterColumns
     /// <summary>Lists the columns without a meaning that may still have a field; none if the instructor has named its column.</summary>
     public int[] Spare(RosterField field) => _named.ContainsKey(field) ? [] : _spare;
 
+    /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
+    public string ZoneOf(int column) => ZoneName().Match(Header[column]).Value;
+
     /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
+    /// <exception cref="FormatException">The zone is unknown or ambiguous.</exception>
     public Moment InZoneOf(int column, Moment time) =>
-        time.Zone is null && ZoneName().Match(Header[column]) is { Success: true } name && Moment.TryParse($"{time} {name}") is { } zoned
-            ? time with { Zone = zoned.Zone }
-            : time;
+        time.Zone is null && ZoneOf(column) is { Length: > 0 } name ? time with { Zone = Zones.Find(name, time.Clock) } : time;
 
     /// <summary>Whether a row repeats the header.</summary>
     public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headings[column]);
@@ -121,7 +128,9 @@ internal sealed partial class RosterColumns
         var used = Used.Select(column =>
             (Heading: Heading(column), Field: NameOf(_columns.First(field => field.Value.Contains(column)).Key)))
             .Select(one => Names.Letters(one.Heading) == Names.Letters(one.Field) ? one.Heading : $"{one.Heading} as {one.Field}");
-        string ignored = NameList.Of(Where(column => Header[column].Trim().Length > 0).Except(Used).Select(Heading), ", ");
+        if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
+        string ignored =
+            NameList.Of(Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(Used).Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
 
@@ -133,6 +142,19 @@ internal sealed partial class RosterColumns
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex ZoneName();
+
+    // A heading may also name the lab, a zone or a unit, or end in a remark, as in 'E-mail (university)'. The lab's own column has the
+    // lowest rank. A remark may change the meaning of a time, so such a column is not used for one, and raises questions instead.
+    private IEnumerable<(string Heading, int Column, int Rank, Func<RosterField, bool> Fits)> ReadingsOf(int column, LabNames labs)
+    {
+        string[] words = labs.WordsBesideOwn(ZoneName().Replace(Header[column], " "));
+        string withoutUnit = string.Concat(words.Where(word => !Extension.IsUnit(word) && word is not ("in" or "for")));
+        int rank = labs.NamesOwn(Header[column]) ? 0 : 2;
+        yield return (_headings[column], column, 1, _ => true);
+        yield return (string.Concat(words), column, rank, field => field >= RosterField.Group);
+        yield return (withoutUnit, column, rank, field => field == RosterField.ExtraDays);
+        yield return (Names.Letters(Header[column].Split('(', '（')[0]), column, rank, field => field < RosterField.ExtraDays);
+    }
 
     private int[] UsedNow() => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
 

@@ -11,8 +11,6 @@ internal static class RosterFile
     private const int SheetsMax = 10;
 
     /// <summary>Reads a table with a header, and a row for each student.</summary>
-    /// <param name="file">The text file or workbook.</param>
-    /// <param name="options">What the instructor says about the file.</param>
     /// <exception cref="InputException">The file is not such a table, its ids are damaged, or two rows contradict each other.</exception>
     public static Roster Read(UserPath file, RosterOptions options)
     {
@@ -22,7 +20,7 @@ internal static class RosterFile
         if (options.Sheet is null && table.OtherSheets.Count is > 0 and <= SheetsMax && !HasIds(table))
             table = table.OtherSheets.Select(sheet => Table.Read(file, sheet: sheet)).Where(HasIds).ToArray() is [var only] ? only : table;
         TableRow[] filled = [.. table.Rows.Where(row => !row.IsBlank)];
-        var columns = RosterColumns.Find(path, filled, options.Columns, GradeSheet.Of(table) is { IsCertain: true } known ? known : null);
+        var columns = RosterColumns.Find(path, filled, options, GradeSheet.Of(table) is { IsCertain: true } known ? known : null);
         RosterRow[] all = [.. filled.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
         CheckIds(path, all.Where(row => row.Line > columns.Header.Line));
         var reasons = all.Select(row => row.WhyNot()).ToList();
@@ -43,7 +41,7 @@ internal static class RosterFile
                 .. reasons.OfType<LeftOut>(),
                 .. students.SelectMany(same => same.Skip(1), (same, one) => new LeftOut(one.Member.Place, $"it is combined with line {same.First().Line}") { IsRoutine = true }),
             ],
-            Facts = [$"{PlainText.Line(path)} ({table.Form}) has {Count(merged.Count, "student")}. {columns.Describe()}"],
+            Facts = [$"{PlainText.Line(path)} ({table.Form}) has {Count(merged.Count(one => !one.Member.IsTest), "student")}. {columns.Describe()}"],
             Notes =
             [
                 .. NameList.Note(
@@ -52,7 +50,7 @@ internal static class RosterFile
             ],
         };
 
-        bool HasIds(Table sheet) => sheet.Rows.Take(RosterColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options.Columns));
+        bool HasIds(Table sheet) => sheet.Rows.Take(RosterColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options));
     }
 
     // Only a few students have an extension. A gradebook's other columns have points.
@@ -142,6 +140,15 @@ internal sealed record RosterOptions
 
     /// <summary>The name of a workbook's sheet; null for the first.</summary>
     public string? Sheet { get; init; }
+
+    /// <summary>The labs, each of which may have its own columns.</summary>
+    public LabNames Labs { get; init; } = new("", []);
+
+    /// <summary>Whether the file gets the lab's scores, so that its only assignment is the lab's under any name.</summary>
+    public bool TakesScores { get; init; }
+
+    /// <summary>The name or number of the lab's assignment; null to look for the lab's name.</summary>
+    public string? GradeColumn { get; init; }
 
     /// <summary>Parses assignments such as <c>login=Account</c>.</summary>
     /// <exception cref="InputException">One has another form, or names an unknown field.</exception>

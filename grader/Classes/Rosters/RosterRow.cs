@@ -6,9 +6,6 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>A row of a roster, below its header.</summary>
-/// <param name="path">The file.</param>
-/// <param name="row">The cells.</param>
-/// <param name="columns">Their meanings.</param>
 internal sealed partial class RosterRow(string path, TableRow row, RosterColumns columns)
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
@@ -64,6 +61,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         // Many students have no name on GitHub, and the instructor's identifier for them is often a name.
         string shown = name.Length > 0 ? name : Array.Find(All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
         var time = Time(login, order);
+        bool isTest = columns.Sheet is CanvasSheet && Names.Letters(name) is "studenttest" or "teststudent";
         return new RosterStudent(login, shown, this[RosterField.Email], this[RosterField.Section], Group())
         {
             Numbers = [.. All(RosterField.Number), .. All(RosterField.Id)],
@@ -72,7 +70,13 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
             HandedInAt = time,
             UnreadTimes = time is null ? [.. UnreadTimes()] : [],
             // In any language, a remark in Moodle's status with a number but no year says how late the work is.
-            LateMark = Statuses(skipped: 1).FirstOrDefault(part => !HasYear(part) && part.Any(char.IsAsciiDigit)),
+            LateMark = Statuses().Any() && time is not null
+                ? Statuses(skipped: 1).FirstOrDefault(part => !HasYear(part) && part.Any(char.IsAsciiDigit), "")
+                : null,
+            IsUnsent = Statuses().Any(RosterWords.IsUnsent),
+            IsExcused = columns.Assignment is { } score && GradeSheet.IsExcused(row[score]),
+            IsTest = isTest,
+            IsEnrolled = !isTest,
             Place = Place,
             Person = new Person(name.Length > 0 || (shown.Contains(' ') && !shown.Any(char.IsDigit)) ? shown : "", IdsOf()),
         };
@@ -114,9 +118,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         // A gradebook's other columns have the times of other things.
         return from column in columns.Sheet is null && !columns.Has(RosterField.Submitted) ? columns.Spare(RosterField.Submitted) : []
                where HasYear(row[column])
-               let at = Moment.TryParse(row[column])
-               where at is not null || Clock().IsMatch(row[column])
-               select new UnreadCell<Moment>(at is null ? null : columns.InZoneOf(column, at), Describe(column), Fix);
+               where Moment.TryParse(row[column]) is not null || Clock().IsMatch(row[column])
+               select new UnreadCell<Moment>(Moment.TryParse($"{row[column]} {columns.ZoneOf(column)}"), Describe(column), Fix);
     }
 
     private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse)
@@ -125,12 +128,10 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
             + "to read the column, or --roster-column 'extra days=' to ignore it";
         foreach (int column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? []))
         {
-            bool isNamed = RosterWords.SuggestsExtension(columns.Header[column]) || RosterWords.MentionsExtension(row[column]);
-            if ((isNamed || sparse.Contains(column)) && HasValue(column) && Extension.TryParse(row[column]) is var read
-                && (isNamed || read is not null))
-            {
+            if (!HasValue(column)) continue;
+            var read = Extension.TryParse(row[column], columns.Header[column]);
+            if (RosterWords.SuggestsExtension(columns.Header[column], row[column]) || (read is not null && sparse.Contains(column)))
                 yield return new(read, Describe(column), Fix);
-            }
         }
 
         foreach (string part in Statuses().Where(part => HasYear(part) && DateIn(part) is null))
@@ -205,11 +206,13 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     private Extension[] Extensions(string login, DateOrder order)
     {
         string text = this[RosterField.ExtraDays];
-        var granted = Statuses().Where(HasYear).Select(DateIn).OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
+        var granted = Statuses().Where(HasYear).Select(DateIn)
+            .Append(columns.Sheet is MoodleSheet { DueColumn: { } due } ? Moment.TryParse(row[due]) : null)
+            .OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
         try
         {
             if (!columns[RosterField.ExtraDays].Any(HasValue)) return [.. granted];
-            int column = columns[RosterField.ExtraDays][0];
+            int column = columns[RosterField.ExtraDays].First(HasValue);
             var own = Extension.Parse(text, columns.Header[column], order);
             if (own.Until is { } until) own = own with { Until = columns.InZoneOf(column, until) };
             return own == new Extension(TimeSpan.Zero) ? [.. granted] : [.. granted, own];
@@ -227,7 +230,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         try
         {
             return this[RosterField.Submitted] is { Length: > 0 } time
-                ? columns.InZoneOf(columns[RosterField.Submitted][0], Moment.Parse(time, order))
+                ? columns.InZoneOf(columns[RosterField.Submitted].First(HasValue), Moment.Parse(time, order))
                 : null;
         }
         catch (FormatException error)

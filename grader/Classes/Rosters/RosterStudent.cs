@@ -20,8 +20,17 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The cells that may have the time of the submission, but were not read as that.</summary>
     public IReadOnlyList<UnreadCell<Moment>> UnreadTimes { get; init; } = [];
 
-    /// <summary>The platform's words for how late the submission is; null if the row has none.</summary>
+    /// <summary>Moodle's words for how late the submission is; empty if it is on time, and null if the row is not Moodle's.</summary>
     public string? LateMark { get; init; }
+
+    /// <summary>Whether Moodle has the student's files only as a draft.</summary>
+    public bool IsUnsent { get; init; }
+
+    /// <summary>Whether the platform's file says that the student needn't do the lab.</summary>
+    public bool IsExcused { get; init; }
+
+    /// <summary>Whether this is the account with which instructors try out a course in Canvas.</summary>
+    public bool IsTest { get; init; }
 
     /// <summary>The other rows about the same student, such as that of a grade file.</summary>
     public IReadOnlyList<RosterStudent> OtherRows { get; init; } = [];

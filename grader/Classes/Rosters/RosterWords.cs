@@ -26,9 +26,17 @@ internal static class RosterWords
     private static readonly string[] OfPoints = Split("credit score point");
 
     private static readonly string[] NoGroup = Split(
-        "none na no nogroup nogroups defaultgroup unassigned ungrouped individual solo tbd keine keinegruppe keinegruppen ohnegruppe "
+        "none na no nogroup nogroups noteam defaultgroup unassigned ungrouped individual solo alone tbd keine keinegruppe keinegruppen ohnegruppe "
         + "notinagroup notinanygroup inkeinergruppe aucungroupe sansgroupe groupepardéfaut singrupo grupopordefecto nessungruppo "
         + "standardgruppe 无 無 未分组 未分組 无小组 没有小组 默认小组 默认组");
+
+    private static readonly string[] Denials = Split(
+        "no not none without alone solo single self individual individually independent unassigned pending tba unknown dropped withdrawn "
+        + "kein keine keins ohne allein einzeln sans seul aucun aucune sin 个人 单人");
+
+    private static readonly string[] Remarks = Split("note notes remark remarks comment comments bemerkung bemerkungen anmerkung 备注 備註");
+
+    private static readonly string[] Drafts = Split("draft entwurf brouillon borrador bozza rascunho concept 草稿");
 
     /// <summary>The headings of each field. If a roster has several, the first is preferred.</summary>
     public static IReadOnlyDictionary<RosterField, string[]> Headings { get; } = new Dictionary<RosterField, string[]>
@@ -50,7 +58,7 @@ internal static class RosterWords
         // The university's own numbers come first, because the gradebook has only one.
         [RosterField.Number] = Split(
             "sisuserid sid studentid studentnumber studentno orgdefinedid idnumber matriculationnumber matrikelnummer matrikelnr matrikel "
-            + "matrnr idnummer studentnummer numéroétudiant numérodétudiant matricule matricola matrícula 学号 学生学号 学生编号 学工号 學號"),
+            + "matrnr idnummer studentnummer numéroétudiant numérodétudiant matricule matricola matrícula 学号 学生学号 学生编号 学工号 学号工号 學號"),
         [RosterField.Id] = Split("identifier rosteridentifier integrationid id userid canvasid canvasuserid"),
         [RosterField.Section] = Split("section sections sectionname class übungsgruppe tutorium klasse 班级 教学班 行政班 班級"),
         // Beside a column of teams, the groups are tutorials.
@@ -89,12 +97,17 @@ internal static class RosterWords
     public static bool IsNoTeam(string group) => group == "0" || group.Contains('班')
         || (!group.Contains("team", StringComparison.OrdinalIgnoreCase) && Names.Words(group).Any(word => NoTeam.Contains(word.TrimEnd([.. "0123456789"]))));
 
-    /// <summary>Whether an unknown heading may be that of extensions.</summary>
-    public static bool SuggestsExtension(string heading) =>
-        MentionsExtension(heading) || (HasAny(heading, MoreTime) && !HasAny(heading, OfPoints));
+    /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
+    public static bool DeniesTeam(string group) => Names.Words(group).Any(Denials.Contains);
 
-    /// <summary>Whether a text, such as a remark about a student, has a word for an extension.</summary>
-    public static bool MentionsExtension(string text) => HasAny(text, Extension);
+    /// <summary>Whether a cell in an unknown column may grant an extension, judging by its heading or its words.</summary>
+    public static bool SuggestsExtension(string heading, string cell) =>
+        HasAny($"{heading} {cell}", Extension) || (HasAny(heading, MoreTime) && !HasAny(heading, OfPoints))
+        || Remarks.Contains(Names.Letters(heading))
+        || Names.Words(cell).Any(word => word is "day" or "days" or "week" or "weeks" or "until");
+
+    /// <summary>Whether Moodle's status says that the student has not submitted the files.</summary>
+    public static bool IsUnsent(string status) => HasAny(status, Drafts);
 
     private static bool HasAny(string text, string[] words) =>
         Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));

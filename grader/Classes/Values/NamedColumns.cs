@@ -3,8 +3,6 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Classes;
 
 /// <summary>The header of a table, in which columns are found by name, whatever their order, case, spaces and punctuation.</summary>
-/// <param name="Table">The table.</param>
-/// <param name="Head">The row with the names.</param>
 internal sealed record NamedColumns(Table Table, TableRow Head)
 {
     private const int TitleRowsMax = 50;

@@ -84,7 +84,8 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             : uploads.All(upload => upload.Entry.IsLink) ? LinkRefusal
             : null;
         var files = refusal is not null || IsOnDisk(uploads) ? null : Unpacker.FilesOf(uploads);
-        if ((refusal ?? Unpacker.RefusalOf(name, files ?? [])) is { } reason) return [new("") { Refusal = reason }];
+        if ((refusal ?? Unpacker.RefusalOf(name, files ?? [])) is { } reason)
+            return [new("") { Refusal = reason, IsEmpty = uploads.All(upload => upload.Aside is not null) }];
         if (settings.Inspector is not { } inspector)
             return [new("") { IsUsual = true, IsEmpty = files?.Any(file => ClassEntry.IsCode(file.Entry.Path)) == false }];
         return inspector.Inspect(
@@ -101,7 +102,6 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             : IsOnDisk(uploads) ? uploads[0].Entry.Path
             : unpacker.Plan(copy, uploads, IsOneArchive(uploads));
         var folder = uploads[0].Entry;
-        string place = version.Place;
         return new Candidate(label, path, version)
         {
             Age = age,
@@ -114,7 +114,8 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
             Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))
-                ? new(() => Clone.HeadOf(folder.Path, [SourcesIn(folder.Path, place), .. settings.Labs.Select(lab => $"labs/{lab}/src")]))
+                ? new(() => Clone.HeadOf(
+                    folder.Path, [SourcesIn(folder.Path, version.Place), .. settings.Labs.Select(lab => $"labs/{lab}/src")], version.Files))
                 : null,
         };
     }

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Classes;
 
 /// <summary>The names in a folder of results. A download's reader needs them to tell results from submissions.</summary>
-/// <param name="path">The folder.</param>
 internal sealed partial class ResultsLayout(UserPath path)
 {
     /// <summary>The name of the file with the instructor's adjustments.</summary>
@@ -18,14 +17,21 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the result in a submission's folder.</summary>
     public const string ResultName = "result.json";
 
+    /// <summary>The name of the file that says which sources each written time is for.</summary>
+    public const string Times = "times.csv";
+
+    /// <summary>The name of the file that says what the gradebook was computed from.</summary>
+    public const string Inputs = "inputs.csv";
+
     private const int DepthMax = 4;
     private const int SettingsBytesMax = 10_000;
     private const string CopiesName = "submissions";
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
-    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Adjustments, "adjustments.xlsx"];
+    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Adjustments, "adjustments.xlsx"];
 
-    private static readonly string[] Reserved = [SettingsFile, "index.html", GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
+    private static readonly string[] Reserved =
+        [SettingsFile, Inputs, "index.html", GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
 
     /// <summary>The folder for copies of submissions that have no separate folder.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);

@@ -10,8 +10,6 @@ internal static class SubmissionNames
     private const int LengthMax = 80;
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
-    /// <param name="submissions">The attempts of each submission.</param>
-    /// <param name="results">The folder for the results.</param>
     public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Of(
         IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {

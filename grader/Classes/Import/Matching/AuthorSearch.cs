@@ -26,10 +26,11 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     {
         if (decisions.Of(submission) is { } decision)
             return [.. Decided(decision).Select(member => new Claim(submission, member, ClaimKind.Decided, Decisions.FileName))];
-        var claims = submission.Authors.SelectMany(author => ClaimsOf(submission, author));
-        return submission.Doubt is { } doubt
-            ? [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, By = $"{submission.Name} {doubt}" })]
-            : [.. claims];
+        Claim[] claims = [.. submission.Authors.SelectMany(author => ClaimsOf(submission, author))];
+        if (submission.Doubt is { } doubt) return [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, By = $"{submission.Name} {doubt}" })];
+        return decisions.Counts(submission) && (claims.Length == 1 || claims.All(claim => claim.Kind != ClaimKind.Guess))
+            ? [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, By = Decisions.FileName, IsChosen = true })]
+            : claims;
     }
 
     private IEnumerable<Claim> ClaimsOf(ClassSubmission submission, Person author)
@@ -62,7 +63,8 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         return members.Select(member => new Claim(submission, member, ClaimKind.Guess, problem) { Author = author });
     }
 
-    // A name such as '4006831_Ana Rivera_final' identifies a student by a long number, or by two parts that agree.
+    // A name such as '4006831_Ana Rivera_final' identifies a student by a long number, by two parts that agree, or by an
+    // address at its start.
     private PersonMatch<RosterStudent> InParts(Person author)
     {
         string name = author.Label;
@@ -78,16 +80,18 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         RosterStudent[] named = [.. parts.SelectMany(part => part.Rows).Distinct()];
         RosterStudent[] inAll =
             [.. named.Where(member => parts.TrueForAll(part => part.Rows.Contains(member) || part.Group.Contains(member)))];
-        bool isEnough = parts.Exists(part => part.Text.All(char.IsAsciiDigit) || parts.Exists(part.Confirms));
+        bool isAddress = parts is [{ Place.Start.Value: 0, Rows: [var owner] } first, ..] && first.Text.Contains('@')
+            && first.Text.Equals(owner.Email, StringComparison.OrdinalIgnoreCase);
+        bool isEnough = isAddress || parts.Exists(part => part.Text.All(char.IsAsciiDigit) || parts.Exists(part.Confirms));
         // Students add words to a folder's name, but a platform adds none.
         isEnough &= author.IdOf(IdKind.Any) is not null
             || string.Concat(parts.Select(part => Names.Letters(part.Text))) == Names.Letters(name);
         // If the roster has the platform's ids, they would have matched.
         if (inAll is [var only] && isEnough && !author.Ids.Any(id => id.IsOfPlatform && only.Person.IdOf(id.Kind) is not null))
         {
-            return new PersonMatch<RosterStudent>(inAll, parts.Count > 1 ? "id and name" : "student number")
+            return new PersonMatch<RosterStudent>(inAll, isAddress ? "e-mail address" : parts.Count > 1 ? "id and name" : "student number")
             {
-                Doubt = !parts.Exists(part => part.IsName) && HasOtherName(name, only)
+                Doubt = !isAddress && !parts.Exists(part => part.IsName) && HasOtherName(name, only)
                     ? "the student number fits, but the name differs"
                     : null,
             };
@@ -127,15 +131,19 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     private IReadOnlyList<RosterStudent> Decided(Decision decision, string name)
     {
         if (roster.Members.Count == 0) return [new RosterStudent(name, name, "", "", "")];
-        if (roster.Index.Find(new Person("", [new(IdKind.Any, name)])).Rows is [_] byId) return byId;
-        if (roster.Members.FirstOrDefault(member => member.Login == name) is { } byLogin) return [byLogin];
-        var found = roster.Index.Find(Person.Called(name)).Rows;
-        if (found.Count == 1) return found;
-        if (found.Count == 0 && roster.Group(name) is { Count: > 0 } group) return group;
-        string problem = found.Count > 1
-            ? $"fits {NameList.Of(found.Select(member => member.Label), " and ")}; write the login"
-            : $"is not on the roster; {Nearest.Hint(name, roster.Members.Select(member => member.Login), "add the student to it, or write 'ignore'")}";
-        throw new InputException($"{decision.Place}: '{PlainText.Line(name)}' {problem}");
+        var byId = roster.Members.Where(member => member.Login == name).ToArray() is [_] byLogin ? byLogin
+            : roster.Index.Find(new Person("", [new(IdKind.Any, name)])).Rows;
+        (string, IReadOnlyList<RosterStudent>)[] meanings =
+        [
+            .. byId.Select(member => ("an id of", new[] { member })),
+            // A login is often made of a name that other students have, too.
+            .. roster.Index.Find(new Person(name, [])).Rows.Where(member => byId.Count == 0 || member.Name == name)
+                .Select(member => ("the name of", new[] { member })),
+            .. roster.TeamsCalled(name).Select(team => ("the group of", team)),
+        ];
+        if (Meaning.Only(decision.Place, name, member => member.Label, meanings) is [_, ..] found) return found;
+        string hint = Nearest.Hint(name, roster.Members.Select(member => member.Login), "add the student to it, or write 'ignore'");
+        throw new InputException($"{decision.Place}: '{PlainText.Line(name)}' is not on the roster; {hint}");
     }
 
     // Some words of a name, and the students and the group that they fit.
@@ -155,6 +163,12 @@ internal sealed record Claim(ClassSubmission Submission, RosterStudent Member, C
 {
     /// <summary>The student's name and ids in the download; null if it doesn't name the student.</summary>
     public Person? Author { get; init; }
+
+    /// <summary>Whether the instructor says that the submission counts, which then holds for the student's team, too.</summary>
+    public bool IsChosen { get; init; }
+
+    /// <summary>Whether the student and the author must have one score, so that the student's own work doesn't come first.</summary>
+    public bool HasOneScore { get; init; }
 }
 
 /// <summary>The reasons why a submission may count for a student, the strongest first.</summary>

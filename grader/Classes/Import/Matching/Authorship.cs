@@ -5,12 +5,12 @@ namespace Labs.Grader.Classes;
 internal sealed class Authorship
 {
     /// <summary>The advice about a student with several submissions.</summary>
-    public const string Choose = $"in {Decisions.FileName}, write the logins or the group beside the one that counts";
+    public const string Choose = $"in {Decisions.FileName}, write 'counts' beside the one that counts, or the logins of its authors beside each";
 
     private const string Confirm = $"in {Decisions.FileName}, write the student's login or 'ignore' beside it";
 
-    private readonly Roster _roster;
     private readonly ILookup<string, Claim> _claims;
+    private readonly ILookup<string, string> _replacedOf;
     private readonly ILookup<string, Claim> _counted;
     private readonly ClassSubmission? _stranger;
     private readonly Dictionary<string, UnresolvedCase> _cases = [];
@@ -23,26 +23,34 @@ internal sealed class Authorship
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public Authorship(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions? decisions = null, bool? hasTeams = null)
     {
-        _roster = roster;
+        Roster = roster;
         var search = new AuthorSearch(roster, submissions, decisions ?? Decisions.None);
         var named = submissions.SelectMany(search.ClaimsOf).ToLookup(claim => claim.Submission.Name);
-        Replaced = ReplacedByDecisions(named).Concat(ReplacedByTeams(named, hasTeams)).DistinctBy(one => one.Name).ToDictionary();
-        Submissions = [.. submissions.Where(submission => !Replaced.ContainsKey(submission.Name))];
-        var direct = Submissions.SelectMany(submission => named[submission.Name]).OrderBy(claim => claim.Member.ListedTime()?.SortKey)
-            .ToList();
-        var teams = new Teams(roster, direct, hasTeams);
-        _claims = direct.SelectMany(teams.WithTeammates).ToLookup(claim => claim.Member.Login);
+        var teams = new Teams(roster, [.. named.SelectMany(claims => claims)], hasTeams);
+        // A decision that names several students names all authors.
+        var all = named.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey)
+            .SelectMany(claims => claims.SelectMany(teams.WithTeammates)
+                .Where(claim => claim.Kind != ClaimKind.Classmate || claims.Count(one => one.Kind == ClaimKind.Decided) < 2)).ToList();
+        var replaced = Dismissed(named, all).ToDictionary();
+        _claims = all.Where(claim => !replaced.ContainsKey(claim.Submission.Name)).ToLookup(claim => claim.Member.Login);
         var members = roster.Members.Count > 0 ? roster.Members : [.. _claims.Select(own => own.First().Member)];
         var rivals = members.Select(member => (Member: member, Claims: Strongest([.. _claims[member.Login]]))).ToList();
         _counted = rivals.Where(one => Counts(one.Claims)).Select(one => one.Claims[0]).ToLookup(claim => claim.Submission.Name);
         var cases = rivals.Where(one => one.Claims.Count > 0 && !Counts(one.Claims))
-            .GroupBy(one => string.Join('/', one.Claims.Select(claim => claim.Submission.Name)))
-            .Select(same => CaseOf(same.First().Claims, [.. same.Select(one => one.Member)]))
+            .GroupBy(one => string.Join('/', one.Claims.Select(claim => claim.Submission.Name).Order(StringComparer.Ordinal)))
+            .Select(same => CaseOf(same.First().Claims, [.. same.Select(one => one.Member)], teams))
             .ToList();
         var open = cases.SelectMany(one => one.Submissions).Select(submission => submission.Name).ToHashSet();
-        cases.AddRange(Submissions.Where(submission => !_counted.Contains(submission.Name) && !open.Contains(submission.Name))
-            .Where(submission => roster.Members.Count > 0 || submission.Doubt is not null)
-            .Select(submission => CaseOf(submission, [.. named[submission.Name]])));
+        foreach (var left in submissions.ExceptBy([.. _counted.Select(same => same.Key), .. open, .. replaced.Keys], one => one.Name))
+        {
+            if (!left.MayHaveWork && named[left.Name].Any(claim => claim.Kind != ClaimKind.Guess))
+                replaced[left.Name] = "it has no work, and the student or the team has handed in another";
+            else if (roster.Members.Count > 0 || left.Doubt is not null)
+                cases.Add(CaseOf(left, [.. named[left.Name]]));
+        }
+
+        (Replaced, Submissions) = (replaced, [.. submissions.Where(submission => !replaced.ContainsKey(submission.Name))]);
+        _replacedOf = replaced.Keys.SelectMany(name => named[name]).ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
         foreach (var one in cases)
             foreach (var submission in one.Submissions.Where(submission => !_counted.Contains(submission.Name)))
                 _cases.TryAdd(submission.Name, one);
@@ -56,6 +64,9 @@ internal sealed class Authorship
         WithoutSubmission = [.. absent.ExceptBy(Waiting.Select(one => one.Member.Login), member => member.Login)];
         Notes = [.. NotesOn(named), .. teams.Notes()];
     }
+
+    /// <summary>The students.</summary>
+    public Roster Roster { get; }
 
     /// <summary>The submissions to grade.</summary>
     public IReadOnlyList<ClassSubmission> Submissions { get; }
@@ -91,6 +102,16 @@ internal sealed class Authorship
             .Select(claim => claim.Submission).Append(_stranger))
         .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
+    /// <summary>Returns the names of a student's submissions that are not graded, because another one counts.</summary>
+    public IEnumerable<string> ReplacedOf(RosterStudent member) => _replacedOf[member.Login];
+
+    /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources.</summary>
+    public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission) => _counted[submission.Name]
+        .Where(own => own.Kind != ClaimKind.Decided).Select(own => _claims[own.Member.Login])
+        .Where(claims => claims.Any(claim => claim.HasOneScore)).SelectMany(claims => claims)
+        .Where(claim => claim.Kind <= ClaimKind.Teammate && Teams.WorkOf(claim.Submission) == Teams.WorkOf(submission))
+        .Select(claim => claim.Submission).Prepend(submission).DistinctBy(one => one.Name);
+
     /// <summary>Returns the reasons why a submission counts for its students.</summary>
     public IEnumerable<Claim> ClaimsOf(ClassSubmission submission) => _counted[submission.Name];
 
@@ -110,45 +131,43 @@ internal sealed class Authorship
         $"{Names.Slug(one.Name)}-" is var first && $"{Names.Slug(other.Name)}-" is var second
         && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal));
 
-    // A weaker claim competes if it looks like a second copy, or if the stronger submission is only the skeleton.
+    // A weaker claim competes if it is a teammate's, if it looks like a second copy, or if the stronger submission is only the skeleton.
     private static List<Claim> Strongest(List<Claim> claims)
     {
         if (claims.Count < 2) return claims;
-        // Members who hand in the same work leave the others no choice. The earliest has it first.
+        bool hasOneScore = claims.Exists(claim => claim.HasOneScore);
+        claims = [.. claims.OrderBy(claim => claim.Kind).DistinctBy(claim => claim.Submission.Name)];
+        if (claims[0].Kind == ClaimKind.Decided) return claims.FindAll(claim => claim.Kind == ClaimKind.Decided);
+        // A member of a team may hand in only a report, and the instructor may add the files of a student who handed in a link.
+        if (claims.Exists(claim => claim is { Kind: <= ClaimKind.Teammate, Submission.MayHaveWork: true }))
+            claims.RemoveAll(claim => !claim.Submission.MayHaveWork);
+        // Members who hand in the same work leave no choice. The earliest has it first.
         claims =
         [
-            .. claims.OrderBy(claim => claim.Kind).DistinctBy(claim => claim.Submission.Name)
-                .GroupBy(claim =>
-                    claim.Kind is ClaimKind.Teammate or ClaimKind.Classmate ? Teams.WorkOf(claim.Submission) : claim.Submission.Name)
-                .Select(same => same.MinBy(claim => (claim.Submission.First.IsLate, claim.Submission.First.At?.SortKey))!),
+            .. claims.GroupBy(claim => IsOfTeam(claim) || claim.Kind is ClaimKind.Teammate or ClaimKind.Classmate
+                    ? Teams.WorkOf(claim.Submission)
+                    : claim.Submission.Name)
+                .Select(same => same.MinBy(claim => (claim.Kind, claim.Submission.First.IsLate, claim.Submission.First.At?.SortKey))!),
         ];
         var best = claims[0];
-        bool isEmpty = best.Kind != ClaimKind.Decided && best.Submission.IsUnchanged;
-        return claims.FindAll(claim => claim.Kind == best.Kind
-            || (best.Kind != ClaimKind.Decided && claim.Kind == ClaimKind.Guess && AreCopies(claim.Submission, best.Submission))
-            || (isEmpty && !claim.Submission.IsUnchanged));
+        return claims.FindAll(claim => claim.Kind == best.Kind || (IsOfTeam(claim) && claim.Submission.MayHaveWork)
+            || (claim.Kind == ClaimKind.Guess && AreCopies(claim.Submission, best.Submission))
+            || (best.Submission.IsUnchanged && !claim.Submission.IsUnchanged));
+
+        bool IsOfTeam(Claim claim) => claim.HasOneScore || (hasOneScore && claim.Kind <= ClaimKind.Teammate);
     }
 
-    private static IEnumerable<(string Name, string Reason)> ReplacedByDecisions(ILookup<string, Claim> named)
+    private static IEnumerable<(string Name, string Reason)> Dismissed(ILookup<string, Claim> named, List<Claim> all)
     {
-        var decided = named.SelectMany(claims => claims).Where(claim => claim.Kind == ClaimKind.Decided)
-            .ToLookup(claim => claim.Member.Login, claim => claim.Submission);
-        return named.Where(claims => claims.All(claim => claim.Kind != ClaimKind.Decided
-                && decided[claim.Member.Login].Any(chosen => claim.Kind != ClaimKind.Guess || AreCopies(chosen, claim.Submission))))
-            .Select(claims => (claims.Key, $"{Decisions.FileName} says that {decided[claims.First().Member.Login].First().Name} counts"));
-    }
+        var decided = all.Where(claim => claim.Kind == ClaimKind.Decided).ToLookup(claim => claim.Member.Login, claim => claim.Submission);
+        foreach (var claims in named)
+        {
+            if (claims.All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.Own })) yield return (claims.Key, "it is from Canvas's test student");
+            else if (claims.All(IsOverruled)) yield return (claims.Key, $"{Decisions.FileName} says that {decided[claims.First().Member.Login].First().Name} counts");
+        }
 
-    // A member of a team may hand in only a report, and leave the code to the others.
-    private static IEnumerable<(string Name, string Reason)> ReplacedByTeams(ILookup<string, Claim> named, bool? hasTeams)
-    {
-        var members = named.SelectMany(claims => claims).Where(claim => hasTeams != false && claim.Member.Group.Length > 0).ToList();
-        var work = members.Where(claim => claim.Submission.MayHaveWork)
-            .Where(claim => hasTeams == true ? claim.Kind != ClaimKind.Guess : claim is { Kind: ClaimKind.Shared, Author: null })
-            .ToLookup(claim => Names.Slug(claim.Member.Group), claim => claim.Submission.Name);
-        return from own in members
-               where own is { Kind: ClaimKind.Own, Submission.First.IsEmpty: true }
-               from other in work[Names.Slug(own.Member.Group)].Take(1)
-               select (own.Submission.Name, $"it has no sources, and the team has handed in {other}");
+        bool IsOverruled(Claim claim) => claim.Kind != ClaimKind.Decided
+            && decided[claim.Member.Login].Any(chosen => claim.Kind != ClaimKind.Guess || AreCopies(chosen, claim.Submission));
     }
 
     // The download may be older than the roster, or incomplete.
@@ -163,16 +182,13 @@ internal sealed class Authorship
             listed);
     }
 
-    private UnresolvedCase CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members)
+    private static UnresolvedCase CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members, Teams teams)
     {
         ClassSubmission[] submissions = [.. claims.Select(claim => claim.Submission)];
         string who = NameList.Of(members.Select(member => member.Label), " and ");
         if (claims.Find(claim => claim.Kind == ClaimKind.Classmate) is { } classmate)
-        {
-            string shared = $"{who} may share the points of {classmate.Submission.Name}, but {classmate.By}";
-            return new UnresolvedCase(shared, Teams.Fix, [.. submissions.Where(one => !_counted.Contains(one.Name))], members);
-        }
-
+            return new UnresolvedCase(
+                $"{who} may share the points of {classmate.Submission.Name}, but {classmate.By}", teams.Fix, submissions, members);
         if (claims is [var guess]) return new UnresolvedCase(guess.By, Confirm, submissions, members);
         string has = claims.Exists(claim => claim.Kind >= ClaimKind.Teammate) ? "may have" : members.Count == 1 ? "has" : "have";
         string problem = $"{who} {has} several submissions: {NameList.Of(submissions.Select(submission => submission.Name))}";
@@ -190,7 +206,7 @@ internal sealed class Authorship
     private IEnumerable<string> NotesOn(ILookup<string, Claim> named)
     {
         var shared = Submissions.Where(submission => submission.Authors.Count > 1 && submission.Doubt is null).ToList();
-        if (_roster.Members.Count == 0)
+        if (Roster.Members.Count == 0)
         {
             return NameList.Note(
                 "Only the first author of these submissions has a row in the gradebook; --roster FILE adds the others",
@@ -200,15 +216,10 @@ internal sealed class Authorship
         var strangers = shared.Where(submission => _counted[submission.Name].Any(claim => claim.Kind != ClaimKind.Decided))
             .SelectMany(
                 submission => submission.Authors.Except(named[submission.Name].Select(claim => claim.Author)), (submission, author) => $"{author!.Label} ({submission.Name})");
-        return
-        [
-            .. NameList.Note("These authors of shared submissions are not on the roster, and get no points", strangers),
-            .. NameList.Note("No submission from", WithoutSubmission.Select(member => member.Name)),
-            .. NameList.Note(
-                "These students get points as teammates; if each student works alone, add --teams no",
-                _counted.SelectMany(claims => claims).Where(claim => claim.Kind == ClaimKind.Teammate)
-                    .Select(claim => $"{claim.Member.Name} from {claim.Submission.Name}")),
-        ];
+        var notes = NameList.Note("These authors of shared submissions are not on the roster, and get no points", strangers);
+        return _cases.Count * 2 <= Submissions.Count || _stranger is null ? notes : notes.Append(
+            "Most submissions fit no student, so the download may have a layout that Labs doesn't know. If so, put each student's "
+            + $"files into a folder that is named after the login, as in class/{Roster.Members[0].Login}, and grade the folder class.");
     }
 }
 

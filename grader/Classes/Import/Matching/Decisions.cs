@@ -21,6 +21,9 @@ internal sealed class Decisions
     /// <summary>The decisions of a class that has none.</summary>
     public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(1, Header)));
 
+    /// <summary>The rows that the instructor has filled in.</summary>
+    public IEnumerable<Decision> All => _decisions.Values;
+
     /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
     /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
     public static Decisions Read(UserPath folder)
@@ -42,6 +45,10 @@ internal sealed class Decisions
         ? null
         : submission.Names.Select(name => _decisions.GetValueOrDefault(name.Trim())).FirstOrDefault(one => one is { NamesStudents: true });
 
+    /// <summary>Whether a decision prefers a submission to the others of its students, and not only one of its versions.</summary>
+    public bool Counts(ClassSubmission submission) =>
+        Chooses(submission.Name) || (submission.Labels.Count < 2 && submission.Names.Any(Chooses));
+
     /// <summary>Whether a decision says that a submission, an entry or a folder counts.</summary>
     public bool Chooses(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false, Students.Length: > 0 };
 
@@ -50,12 +57,6 @@ internal sealed class Decisions
 
     /// <summary>Returns the reason why a submission or an entry is not graded; null if no decision says so.</summary>
     public string? Ignoring(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: true } ? $"{FileName} says so" : null;
-
-    /// <summary>Names the decisions that have no effect, one sentence each.</summary>
-    /// <param name="known">The names of all submissions and entries.</param>
-    public IEnumerable<string> Unused(IEnumerable<string> known) =>
-        _decisions.Values.ExceptBy(known.Select(name => name.Trim()), one => one.Submission)
-        .Select(one => $"{one.Place} has no effect: the download has no '{PlainText.Line(one.Submission)}'.");
 
     /// <summary>Returns the file with a row for each open question; null if it needs no change.</summary>
     /// <param name="questions">The names of submissions, each with what the instructor should decide.</param>

@@ -38,12 +38,17 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
         if (files.Exists(file => file.Download.IsLate || file.Download.Author.Length == 0)) return files.Count;
         var users = files.Where(file => file.IsClear).GroupBy(file => file.Download.AuthorId, file => file.Download).ToList();
         bool hasNamesakes = users.Count(own => own.DistinctBy(file => file.Author).Count() > 1) * 2 > users.Count;
-        bool hasStudentNumbers =
-            files.Count(file => file.IsClear && settings.Roster.HasNumber($"{file.Download.Number}")) * 2 > files.Count;
+        bool hasOwnNames = files.Count(file => file.IsClear && IsOwnName(file.Download, settings.Roster)) * 2 > files.Count;
         bool isOneUser = users is [var only] && only.Count() == files.Count
             && (files.Count(file => file.Entry.IsContainer) > ArchivesOfOneMax || (files.Count > 1 && Year().IsMatch(only.Key)));
-        return hasNamesakes || hasStudentNumbers || isOneUser ? 0 : files.Count;
+        return hasNamesakes || hasOwnNames || isOneUser ? 0 : files.Count;
     }
+
+    // Canvas writes a name and two of its own numbers, but never a login, a student number or a date.
+    private static bool IsOwnName(CanvasDownload file, Roster roster) =>
+        Date().IsMatch($"{file.Number}") || roster.HasOwnId($"{file.Number}")
+        || (roster.Index.Find(file.Person with { Name = "" }).Rows.Count == 0
+            && (roster.HasOwnId(file.AuthorId) || (roster.HasOwnId(file.Author) && roster.Index.Find(file.Person).Rows.Count == 0)));
 
     private static Upload UploadOf(ClassEntry entry, IReadOnlyList<CanvasDownload> readings, HashSet<string> certain, Roster roster)
     {
@@ -110,4 +115,8 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
 
     [GeneratedRegex("^20[0-9]{2}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Year();
+
+    [GeneratedRegex(
+        "^20[0-9]{2}(0[1-9]|1[0-2])[0-3][0-9]([0-9]{4}|[0-9]{6})?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Date();
 }

@@ -1,7 +1,6 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Folders, archives or clones that are named after their authors, such as <c>alice.zip</c> or <c>cs1-raft-alice</c>.</summary>
-/// <inheritdoc cref="Platform"/>
 internal sealed class FolderPlatform(string name, string title, string example) : Platform(name, title, example)
 {
     /// <inheritdoc/>

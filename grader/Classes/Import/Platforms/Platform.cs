@@ -1,9 +1,6 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>A source of submissions, with the reader of its names.</summary>
-/// <param name="name">The name for the option <c>--platform</c>.</param>
-/// <param name="title">What a download is called in a sentence.</param>
-/// <param name="example">A name in a download.</param>
 internal abstract class Platform(string name, string title, string example)
 {
     /// <summary>Folders and archives that are named after their authors.</summary>
@@ -49,9 +46,6 @@ internal abstract class Platform(string name, string title, string example)
 }
 
 /// <summary>An entry of a download, with the authors and the time that its name shows.</summary>
-/// <param name="Entry">The entry.</param>
-/// <param name="Submission">The name for the submission that it is part of.</param>
-/// <param name="Authors">The authors.</param>
 internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList<Person> Authors)
 {
     /// <summary>A text that is the same for all uploads of one student or group, in all attempts.</summary>

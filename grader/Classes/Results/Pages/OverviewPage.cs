@@ -5,11 +5,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The page of a class: unresolved cases, points by part, each student's scenarios, and similar failures.</summary>
-/// <param name="lab">The lab.</param>
-/// <param name="rows">The submissions with their results.</param>
-/// <param name="others">The students for whom no submission counts.</param>
-/// <param name="rules">The course's rules.</param>
+/// <summary>The page of a class: what to check, points by part, each student's scenarios, and similar failures.</summary>
 internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, CourseRules rules)
 {
     private const int AlikeMax = 50;
@@ -24,6 +20,9 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
+    /// <inheritdoc cref="Checklist.Notes"/>
+    public IReadOnlyList<string> Checks { get; init; } = [];
+
     /// <summary>The causes of scores that are missing in the platform's grade file, one sentence each.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
@@ -35,20 +34,17 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         var model = new
         {
             Unresolved = rules.Questions(rows).Select(open => $"{open.Problem}. To decide, {open.Fix}.").Concat(Problems).ToArray(),
-            PossibleAuthors = rules.PossibleAuthors(rows).ToArray(),
-            Zeros = Zeros().ToArray(),
-            Ignored = rows.Where(row => row.Counted.Ignored.Count > 0).Select(row => new { Name = row.Names, Files = row.Counted.Ignored })
-                .ToArray(),
+            Checklist = new Checklist(rows, others) { Notes = Checks },
             Notices,
             Submissions = rows.Count,
             Run = _run.Length,
             NotRun = _graded.Length - _run.Length,
-            Failed = rows.Count - _graded.Length,
+            Failed = rows.Count(row => row.Absence == GradeState.Failed),
             Deadline = rules.Deadline?.ToString() ?? "",
             Parts = Parts(scenarios).ToArray(),
             Histogram = Histogram(),
             Scenarios = scenarios,
-            Students = new StudentTable(rows, others, scenarios, rules).Model(),
+            Students = new StudentTable(rows, others, scenarios).Model(),
             Alike = alike.Take(AlikeMax).Select(Alike).ToArray(),
             AlikeLeftOut = alike.Count - AlikeMax,
             Identical = _run.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
@@ -56,21 +52,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         };
         return HtmlPage.Write(lab.Title, "overview", model, "class.js");
     }
-
-    private IEnumerable<object> Zeros() => rows.SelectMany(row => row.Grades, (row, grade) => (Row: (GradedSubmission?)row, Grade: grade))
-        .Concat(others.Select(grade => (Row: (GradedSubmission?)null, Grade: grade)))
-        .GroupBy(one => Standing.CauseOf(one.Grade, one.Row))
-        .Where(same => same.Key is not null)
-        .OrderBy(same => same.Key, StringComparer.Ordinal)
-        .Select(same => new
-        {
-            Cause = same.Key,
-            Students = same.Select(one => new
-            {
-                one.Grade.Recipient.Name,
-                Link = one.Row?.Result is null ? "" : HtmlPage.Link(one.Row.Submission.Name, "report.txt"),
-            }).ToArray(),
-        });
 
     private IEnumerable<object> Parts(IReadOnlyList<ScenarioColumn> scenarios)
     {

@@ -3,15 +3,8 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>The table of a class, with a map of each student's scenarios whose cells link to the failures.</summary>
-/// <param name="rows">The submissions with their results.</param>
-/// <param name="others">The students for whom no submission counts.</param>
-/// <param name="scenarios">The columns of the map.</param>
-/// <param name="rules">The course's rules.</param>
 internal sealed class StudentTable(
-    IReadOnlyList<GradedSubmission> rows,
-    IReadOnlyList<Grade> others,
-    IReadOnlyList<ScenarioColumn> scenarios,
-    CourseRules rules)
+    IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
     /// <summary>The number of bars in the histogram.</summary>
     /// <remarks>The last one is for submissions with all points.</remarks>
@@ -44,29 +37,26 @@ internal sealed class StudentTable(
 
     private Row RowOf(Grade other) => new(other.Recipient.Name, other.Recipient.Member?.Section ?? "", [.. _parts.Select(_ => "")])
     {
-        State = other.Recipient.Case is null ? GradeState.NoSubmission : GradeState.Unresolved,
+        State = other.State == GradeState.Graded ? GradeState.NoSubmission : other.State,
         Share = other.Score is null ? "" : $"{ShareOf(other)}",
-        Words = Standing.Of(other.Recipient),
+        Words = Standing.Of(other),
         Points = other.Score is { } score ? PointsText.Write(score) : "",
-        Notes = string.Join("; ", other.Recipient.Adjustments),
+        Notes = other.Score is null ? "" : other.Arithmetic,
     };
 
     private Row RowOf(GradedSubmission graded)
     {
         var (submission, result) = graded;
         var (state, words) = Standing.StateOf(graded);
-        var teammates = NameList.Note(
-            "As teammates", rules.Authorship.ClaimsOf(submission).Where(claim => claim.Kind == ClaimKind.Teammate)
-                .Select(claim => claim.Member.Name));
-        var adjustments = graded.Grades.SelectMany(grade => grade.Recipient.Adjustments).Distinct().Select(one => one.ToString());
-        string[] notes = [Standing.HoldOf(graded), Standing.NotesOn(graded, rules), .. adjustments, .. teammates];
+        var lines = graded.Grades.Where(one => one is { Score: not null, Reason: not null }).Select(one => one.Arithmetic).Distinct();
         string[] parts = [.. _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}")];
         var row = new Row(graded.Names, graded.Authors.Count > 0 ? graded.Authors[0].Section : "", parts)
         {
             State = graded.Hold is null ? state : GradeState.Unresolved,
             Words = words,
-            DaysLate = graded.DaysLate,
-            Notes = string.Join("; ", notes.Where(note => note.Length > 0)),
+            DaysLate = graded.Lateness.Days,
+            Notes = Standing.Joined([Standing.HoldOf(graded), Standing.NotesOn(graded), .. lines]),
+            Points = graded.FinalScore is { } score ? PointsText.Write(score) : "",
         };
         if (result is null) return row;
         var tests = result.Tests.Index().ToLookup(test => test.Item.Name);
@@ -77,7 +67,6 @@ internal sealed class StudentTable(
         {
             Report = HtmlPage.Link(submission.Name, "report.txt"),
             Failures = HtmlPage.Link(submission.Name, FailuresPage.Name),
-            Points = graded.FinalScore is { } score ? PointsText.Write(score) : "",
             Share = string.Join(' ', graded.Grades.Where(grade => grade.Score is not null).Select(ShareOf).Distinct()),
             Release = result.Framework,
             Fails = fails,

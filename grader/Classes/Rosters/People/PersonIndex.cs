@@ -19,8 +19,6 @@ internal sealed class PersonIndex<T>
     private readonly Lazy<ILookup<string, int>> _words;
 
     /// <summary>Indexes a table.</summary>
-    /// <param name="rows">The rows, one for each student.</param>
-    /// <param name="personOf">Returns who a row is about.</param>
     public PersonIndex(IReadOnlyList<T> rows, Func<T, Person> personOf)
     {
         (_rows, _people) = (rows, [.. rows.Select(personOf)]);
@@ -88,7 +86,8 @@ internal sealed class PersonIndex<T>
     private static bool MayHaveOtherKind(PersonId id) => !id.IsOfPlatform || (id.Kind == IdKind.Canvas && Names.IsTelling(id.Value));
 
     // An address without its server is often the login, and a spreadsheet drops the leading zeros of a number.
-    private static string Loose(string id) => id.All(char.IsAsciiDigit) ? id.TrimStart('0') : id.Split('@')[0];
+    private static string Loose(string id) => id.All(char.IsAsciiDigit) ? id.TrimStart('0')
+        : id.Split('@', '.')[^1].All(char.IsLetter) ? id.Split('@')[0] : id;
 
     // Logins differ between systems, but each of the other ids is the same everywhere.
     private static PersonId? Conflict(Person one, Person other) => one.Ids.FirstOrDefault(id => id.Kind < IdKind.Login

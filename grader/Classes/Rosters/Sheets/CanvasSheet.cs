@@ -68,13 +68,6 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     public override IEnumerable<int> Kept(GradeColumn assignment) => Indexes(StudentColumns).Append(assignment.Index);
 
-    public override string? LockOf(TableRow row, GradeColumn assignment) => row[assignment.Index].Trim().ToUpperInvariant() switch
-    {
-        "EX" => "Excused in Canvas",
-        "N/A" => "Not assigned to these students in Canvas",
-        _ => null,
-    };
-
     private static bool IsPointsPossible(TableRow row) =>
         row.Cells.Any(cell => MomentParser.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 

@@ -11,30 +11,32 @@ namespace Labs.Grader.Classes;
 /// <param name="Possible">The assignment's maximum points, as the file has them; empty if it has none.</param>
 internal sealed record GradeColumn(int Index, string Heading, string Name, string Id, string Possible)
 {
-    /// <summary>Chooses the column to fill.</summary>
-    /// <param name="path">The file, for messages.</param>
+    /// <summary>Lists the columns that may be the lab's. The only column may have any name but that of another lab.</summary>
     /// <param name="columns">All columns that can take points.</param>
-    /// <param name="lab">The lab whose column to find; if there is only one column, its name doesn't matter.</param>
+    /// <param name="labs">The labs.</param>
     /// <param name="chosen">The name or number that the instructor gave; null to look for the lab's.</param>
+    public static GradeColumn[] Fitting(IReadOnlyList<GradeColumn> columns, LabNames labs, string? chosen)
+    {
+        if (chosen?.Trim() is { } name)
+            return [.. columns.Where(one => IsSame(one.Heading, name) || IsSame(one.Name, name) || one.Id == name)];
+        GradeColumn[] own = [.. columns.Where(column => !labs.NamesOther(column.Name))];
+        return Array.FindAll(own, column => IsSame(column.Name, labs.Own)) is [_, ..] exact ? exact
+            : columns is [var only] && !only.Name.Contains(labs.Own, StringComparison.OrdinalIgnoreCase) ? own
+            : Array.FindAll(own, column => Mentions(column.Name, labs.Own));
+    }
+
+    /// <summary>Chooses the column to fill, among those that <see cref="Fitting"/> lists.</summary>
     /// <exception cref="InputException">It is not clear which column to fill.</exception>
-    public static GradeColumn Choose(string path, IReadOnlyList<GradeColumn> columns, string lab, string? chosen)
+    public static GradeColumn Choose(string path, IReadOnlyList<GradeColumn> columns, LabNames labs, string? chosen)
     {
         if (columns.Count == 0) throw new InputException($"{path} has no column for points; create the assignment, then export the file again");
         string listed = string.Join(", ", columns.Select(column => $"'{PlainText.Line(column.Heading)}'"));
-        if (chosen?.Trim() is { } name)
-        {
-            GradeColumn[] named =
-                [.. columns.Where(column => IsSame(column.Heading, name) || IsSame(column.Name, name) || column.Id == name)];
-            string problem = named.Length == 0 ? $"no assignment '{name}'" : $"more than one assignment '{name}'; give its number instead";
-            return named is [var one] ? one : throw new InputException($"{path} has {problem}; its assignments are {listed}");
-        }
-
-        GradeColumn[] found = [.. columns.Where(column => IsSame(column.Name, lab))];
-        if (found.Length == 0) found = [.. columns.Where(column => Mentions(column.Name, lab))];
-        if (found is [var own]) return own;
-        if (columns is [var only] && !only.Name.Contains(lab, StringComparison.OrdinalIgnoreCase)) return only;
-        throw new InputException(
-            $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment for {lab}; choose one with --grade-column: {listed}");
+        var found = Fitting(columns, labs, chosen);
+        if (found is [var only]) return only;
+        string problem = $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment";
+        throw new InputException(chosen is null
+            ? $"{problem} for {labs.Own}; choose one with --grade-column: {listed}"
+            : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
 
     // Compares whole words, because one lab's name may be the end of another's.

@@ -3,7 +3,6 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Classes;
 
 /// <summary>A platform's grade file: which students and assignments it has, and what the platform needs to import it.</summary>
-/// <param name="columns">The file's header.</param>
 internal abstract class GradeSheet(NamedColumns columns)
 {
     /// <summary>The names of the files to import.</summary>
@@ -46,6 +45,9 @@ internal abstract class GradeSheet(NamedColumns columns)
     public static GradeSheet? Of(Table table) =>
         BrightspaceSheet.Find(table) ?? BlackboardSheet.Find(table) ?? CanvasSheet.Find(table) ?? MoodleSheet.Find(table);
 
+    /// <summary>Whether the cell for a score says that the student needn't do the assignment.</summary>
+    public static bool IsExcused(string cell) => cell.Trim().ToUpperInvariant() is "EX" or "N/A" or "EXCUSED" or "EXEMPT";
+
     /// <summary>Whether a row below the header is a student's, if it has an id.</summary>
     public abstract bool IsStudent(TableRow row);
 
@@ -56,7 +58,8 @@ internal abstract class GradeSheet(NamedColumns columns)
     public abstract IEnumerable<int> Kept(GradeColumn assignment);
 
     /// <summary>Says why a student must get no score, such as "Excused in Canvas"; null if a score can be entered.</summary>
-    public virtual string? LockOf(TableRow row, GradeColumn assignment) => null;
+    public virtual string? LockOf(TableRow row, GradeColumn assignment) =>
+        IsExcused(row[assignment.Index]) ? $"Excused in {Platform}" : null;
 
     /// <summary>Checks that the chosen column takes plain points.</summary>
     /// <exception cref="InputException">It doesn't.</exception>

@@ -50,6 +50,11 @@ internal sealed partial class MoodleSheet : GradeSheet
         Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status ? [status]
         : [.. Enumerable.Range(0, Assignments is [var grade] ? grade.Index : 0).Where(column => column > _id && column != _email)];
 
+    /// <summary>The column with each student's due date; null if the assignment has no overrides.</summary>
+    /// <remarks>Overrides add three columns after the status: when submissions open, are due, and close.</remarks>
+    public int? DueColumn => (StatusColumns is [var status] ? status : _email + 1) + 2 is { } due
+        && Assignments is [var grade] && due + 1 < grade.Index ? due : null;
+
     public override bool IsCertain => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null
         || Columns.IndexOf(Maximums) is not null || (Times.Length > 1 && _maximum is not null);
 

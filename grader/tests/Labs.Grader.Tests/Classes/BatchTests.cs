@@ -157,13 +157,13 @@ public sealed partial class BatchTests
         Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("handed in again"));
         Assert.That(first.Output, Does.Contain("The seeds are those of the lab (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
-        Assert.That(second.Output, Does.Contain("\nalice handed in again: 0 -> 5 of 5 points (+5).\n"));
-        Assert.That(second.Output, Does.Contain("\nbob handed in again: 5 -> 0 of 5 points (-5); the submission does not compile.\n"));
-        Assert.That(second.Output, Does.Contain("\ncarol no longer has a submission (it had 0 points).\n"));
-        Assert.That(second.Output, Does.Contain("\ndora is new: 0 of 5 points.\n"));
+        Assert.That(second.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
+        Assert.That(second.Output, Does.Contain("\nbob handed in again, and had 5 points. Now: 0   doesn't compile, or breaks a rule.\n"));
+        Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
+        Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0   "));
         Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"5\"").And.Not.Contain("carol"));
         Assert.That((third.Status, third.Error), Is.EqualTo((0, "")), "alice has all points");
-        Assert.That(third.Output, Does.StartWith("Handed in again and not graded yet: dora; --resume without --only grades them.\necho: 3 submissions, 1 with "));
+        Assert.That(third.Output, Does.StartWith("1 submission has no result yet; --resume without --only grades them.\necho: 3 submissions, 1 with "));
         Assert.That(File.GetLastWriteTimeUtc(_class.PathOf("class/results/bob/result.json")), Is.GreaterThan(sources));
     }
 
@@ -191,7 +191,7 @@ public sealed partial class BatchTests
         var outcome = _class.Grade("out", "--only", "alice");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
-        Assert.That(outcome.Output, Does.Not.Contain("Handed in again"));
+        Assert.That(outcome.Output, Does.Not.Contain("no result yet"));
     }
 
     [Test]
@@ -201,29 +201,25 @@ public sealed partial class BatchTests
 
         var outcome = _class.Grade("out", "--deadline", "2026-10-15, 20% a day");
 
-        Assert.That(outcome.Output, Does.Contain("\nThe deadline is not applied to submissions without a known time: alice. "));
+        Assert.That(outcome.Output, Does.Contain("\n  Time unknown (1):\n    alice  5   the time is unknown, so it counts as on time\n"));
     }
 
     [Test]
     public void A_group_is_graded_once_and_loses_points_for_a_late_commit()
     {
         File.WriteAllText(_class.PathOf("roster.csv"), "login;name;group\nana;Ana;Team 7\nbo;Bo;Team 7\ncleo;Cleo;\n");
-        string origin = Directory.CreateDirectory(_class.PathOf("origin")).FullName;
-        Git(origin, "init", "--quiet");
-        foreach (string message in (string[])["first", "last"])
-            Git(origin, "-c", "user.name=Ana", "-c", "user.email=a", "commit", "--quiet", "--allow-empty", "--message", message);
-        Git(_class.Folder, "clone", "--quiet", "--depth", "1", new Uri(origin).AbsoluteUri, "class/team-7");
         _class.Add("team-7", "return text;");
+        Git(_class.PathOf("class/team-7"), "init", "--quiet");
+        Git(_class.PathOf("class/team-7"), "add", ".");
+        Git(_class.PathOf("class/team-7"), "-c", "user.name=Ana", "-c", "user.email=a", "commit", "--quiet", "--message", "work");
 
         var outcome = _class.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 23:59 Z, 20% a day");
 
-        Assert.That(outcome.Output, Does.Contain("\nNo submission from: Cleo.\nLate: Ana and Bo by 2 days.\nGrading 1 submission for echo"),
-            outcome.Error);
-        string report = _class.Read("out/team-7/report.txt");
-        Assert.That(report, Does.StartWith("echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nHanded in 2026-10-17 08:00 +02:00 as commit "));
-        Assert.That(report, Does.Contain(", 2 days late.\nFor being late, 3 of the 5 points count.\nThe lab was due 2026-10-15 23:59 +00:00. "));
+        const string Line = @"3 = 5 - 2   2 days late: the sources are of 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
+        Assert.That(outcome.Output, Does.Match($"\n    Cleo  no submission\n.*\n    Ana; Bo  {Line}the points of team-7"), outcome.Error);
+        Assert.That(_class.Read("out/team-7/report.txt"), Does.Match($"^echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nAna; Bo: {Line}"));
         string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");
-        Assert.That(gradebook.Skip(1).Take(3).Select(line => line.Split(',')[^9]), Is.EqualTo(new[] { "\"ana\"", "\"bo\"", "\"cleo\"" }));
+        Assert.That(SampleGradebook.Column(_class.Read("out/gradebook.csv"), "login"), Is.EqualTo(new[] { "ana", "bo", "cleo" }));
         Assert.That(gradebook[2], Does.Contain("\"3\",\"2\",\"2026-10-17 08:00 +02:00\",\""));
     }
 
@@ -249,7 +245,7 @@ public sealed partial class BatchTests
             Times without a zone are in Europe/Berlin, from the deadline.
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
-        Assert.That(written, Is.EqualTo(new[] { "decisions.csv", "matching.csv" }));
+        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv" }));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
         Assert.That(_class.Read("out/matching.csv"), Does.Contain("\"echo-ana\",\"replaced\","));
@@ -269,7 +265,7 @@ public sealed partial class BatchTests
         Assert.That(_class.Read("out/canvas.csv"), Does.EndWith("\nAna;11;arivera;20\n"));
         Assert.That(outcome.Output, Does.Contain(
             "canvas.csv has 1 score in its column 'Essay (7)', scaled from 3 to the 20 points of the assignment in Canvas.\n"
-            + "Scores in Canvas that were replaced: Ana 9,00 -> 20.\n"));
+            + "  Scores in Canvas that were replaced: Ana 9,00 -> 20.\n"));
         Assert.That(refused, Is.EqualTo(new LabsProcess.Outcome(
             2, "", "labs: canvas.csv has no assignment 'Exam'; its assignments are 'Essay (7)', 'Echo (8)'\n")));
     }
@@ -320,7 +316,7 @@ public sealed partial class BatchTests
     private static void Git(string folder, params string[] arguments)
     {
         var start = new ProcessStartInfo("git", arguments) { WorkingDirectory = folder };
-        start.Environment["GIT_COMMITTER_DATE"] = "2026-10-17T08:00:00+02:00";
+        start.Environment["GIT_AUTHOR_DATE"] = start.Environment["GIT_COMMITTER_DATE"] = "2026-10-17T08:00:00+02:00";
         using var git = Process.Start(start)!;
         git.WaitForExit();
         Assert.That(git.ExitCode, Is.Zero);

@@ -1,56 +1,24 @@
 using Labs.Grader.Classes;
-using Labs.Reporting;
 
 namespace Labs.Grader.Tests;
 
 /// <summary>Tests the summary of changes after a class was graded again.</summary>
 public sealed class ClassChangesTests
 {
-    [TestCase("a b c", "a b c", "")]
-    [TestCase("a b", "a b c", "s handed in again: 2 -> 3 of 3 points (+1).")]
-    [TestCase("a b c", "b", "s handed in again: 3 -> 1 of 3 points (-2); now fails 'a' and 1 more.")]
-    [TestCase("a", "b", "s handed in again: still 1 of 3 points.")]
-    public void A_changed_result_is_summarized_with_the_reason_for_lost_points(string before, string now, string change)
-    {
-        var old = Result(before);
-        var rows = new[] { Row("s", Result(now)) };
+    private const string Head = "student,login,submission_hash,final_score,arithmetic\n";
 
-        var changes = ClassChanges.Since(gradebook: null, new Dictionary<string, LabResult> { ["s"] = old }, rows);
+    [TestCase("s,,a,3,3", "s,,a,3,3", "")]
+    [TestCase("s,,a,2,2", "s,,b,3,3", "s handed in again, and had 2 points. Now: 3.")]
+    [TestCase("s,,a,1,1", "s,,b,1,1", "s handed in again, and had 1 point. Now: 1.")]
+    [TestCase("s,ana,a,3,3", "s,ana,a,2,2 = 3 - 1   1 day late", "ana had 3 points. Now: 2 = 3 - 1   1 day late.")]
+    [TestCase("s,,a,,\n,ana,,,unresolved", "s,ana,a,3,3", "ana had no final score. Now: 3.")]
+    [TestCase("s,ana,,,grader failed", "s,ana,,,grader failed", "")]
+    [TestCase("s,,a,3,3", "t,,a,3,3", "t is new. Now: 3.|s had 3 points, and is no longer in the gradebook.")]
+    public void Each_changed_score_is_listed_with_its_arithmetic(string before, string now, string changes) =>
+        Assert.That(string.Join('|', ClassChanges.Between(Head + before, Head + now)), Is.EqualTo(changes));
 
-        Assert.That(changes, Is.EqualTo(change.Length == 0 ? [] : new[] { change }));
-    }
-
-    [Test]
-    public void A_change_that_is_late_is_listed_with_the_final_score()
-    {
-        var row = Row("s", Result("a b c")) with { DaysLate = 4, Score = 0 };
-
-        var changes = ClassChanges.Since(gradebook: null, new Dictionary<string, LabResult> { ["s"] = Result("a b") }, [row]);
-
-        Assert.That(changes, Is.EqualTo(new[] { "s handed in again: 2 -> 3 of 3 points (+1); it is late, so the final score is 0." }));
-    }
-
-    [Test]
-    public void Another_final_score_for_the_same_sources_is_listed()
-    {
-        const string Gradebook = "student,score,submission_hash,final_score\ns,3,a b c,2\n";
-        var row = Row("s", Result("a b c")) with { Grades = [new(new(new("", []), null, null), 3, 3, GradeState.Graded)] };
-
-        var changes = ClassChanges.Since(Gradebook, new Dictionary<string, LabResult>(), [row]);
-
-        Assert.That(changes, Is.EqualTo(new[] { "s has the final score 3 instead of 2, because the deadline, the roster or an adjustment has changed." }));
-    }
-
-    [Test]
-    public void A_student_for_whom_the_grader_fails_again_has_not_changed()
-    {
-        const string Gradebook = "student,score,submission_hash\nfailed-again,,\nnot-graded-again,,\n";
-        var rows = new[] { Row("failed-again", result: null) };
-
-        Assert.That(ClassChanges.Since(Gradebook, new Dictionary<string, LabResult>(), rows), Is.Empty);
-    }
-
-    private static LabResult Result(string passed) => SampleResult.Of(passed);
-
-    private static GradedSubmission Row(string name, LabResult? result) => new(new ClassSubmission(name, ""), result) { Counted = new(name, "") };
+    [TestCase("")]
+    [TestCase("\"student\0")]
+    public void A_damaged_gradebook_is_no_error(string before) =>
+        Assert.That(ClassChanges.Between(before, Head + "s,,a,3,3"), Is.EqualTo(["s is new. Now: 3."]));
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Labs.Grader.Classes;
 
 namespace Labs.Grader.Tests;
@@ -24,7 +25,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, [$"labs/{lab}/src"]);
+        var (_, at) = Clone.HeadOf(folder.Path, [$"labs/{lab}/src"], files: []);
 
         Assert.That(Moment.Write(at!.Value), Is.EqualTo(time));
     }
@@ -42,7 +43,7 @@ public sealed class CloneTests
             git update-ref refs/remotes/origin/master HEAD && git checkout --quiet main && git pack-refs --all
             """);
 
-        var state = Clone.HeadOf(folder.Path, [day == "01" ? "labs/second/src" : "labs/first/src"]);
+        var state = Clone.HeadOf(folder.Path, [day == "01" ? "labs/second/src" : "labs/first/src"], files: []);
 
         Assert.That(state.Note, Is.EqualTo(note));
     }
@@ -55,9 +56,22 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\n{command}");
 
-        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), ["labs/second/src"]);
+        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), ["labs/second/src"], files: []);
 
         Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
+    }
+
+    [TestCase("first\n", "2026-10-01 08:00 +02:00")]
+    [TestCase("first\r\n", "2026-10-01 08:00 +02:00")]
+    [TestCase("changed\n", null)]
+    public void Sources_have_a_time_only_if_they_are_committed(string graded, string? time)
+    {
+        using var folder = new ScratchFolder();
+        Run(folder.Path, Commits);
+
+        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
+
+        Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
     }
 
     [TestCase("git init --quiet")]
@@ -68,7 +82,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, command);
 
-        var state = Clone.HeadOf(folder.Path, ["labs/first/src"]);
+        var state = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
 
         Assert.That(state.At, Is.Null);
         Assert.That(state.Note, Does.EndWith("so its time is unknown."));

@@ -10,6 +10,8 @@ namespace Labs.Grader.Tests;
 public sealed class CourseRulesTests
 {
     private const string Due = "2026-10-15 23:59 +08:00, 10% a day, 3 days";
+    private const string OnTime = "on time: the sources are of 15 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
+    private const string Late = "2 days late: the sources are of 17 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
 
     private static readonly ClassSubmission Ana = new("ana", "");
     private static readonly Lab AnyLab = new("any", "Any", "", [], [], [new LabPart("A", "All")], []);
@@ -57,13 +59,14 @@ public sealed class CourseRulesTests
         Assert.That(
             sample.Column("note")[0].StartsWith("unresolved: ana is marked as late", StringComparison.Ordinal),
                 Is.EqualTo(score.Length == 0));
-        Assert.That(Page(sample).Contains("<h2>Unresolved: 1</h2>", StringComparison.Ordinal), Is.EqualTo(score.Length == 0));
+        Assert.That(Page(sample).Contains("<h3>Unresolved: 1</h3>", StringComparison.Ordinal), Is.EqualTo(score.Length == 0));
     }
 
-    [TestCase("ana,3,,Found a bug.", "27", "Adjusted by the instructor, 3 points added: Found a bug.")]
-    [TestCase("ANA@example.edu,\"-1,5\",,No README.", "22.5", "Adjusted by the instructor, 1.5 points taken off: No README.")]
-    [TestCase("ana,1,,Bonus.\nana,,30,Was ill.", "31", "Adjusted by the instructor, set to 30 points: Was ill.")]
-    [TestCase("ana,-100,,Copied.", "0", "Adjusted by the instructor, 100 points taken off: Copied.")]
+    [TestCase("ana,3,,Found a bug.", "27", $"ANA: 27 = 30 - 6 + 3   {Late}; 3 points added: Found a bug (adjustments.csv, line 2).")]
+    [TestCase("ANA@example.edu,\"-1,5\",,No README.", "22.5", $"ANA: 22.5 = 30 - 6 - 1.5   {Late}; 1.5 points taken off: No README (adjustments.csv, line 2).")]
+    [TestCase("ana,,30,Was ill.", "30", "ANA: 30   set to 30 points: Was ill (adjustments.csv, line 2).")]
+    [TestCase("ana,1,,Bonus.\nana,,30,Ill.", "31", "ANA: 31 = 30 + 1   set to 30 points: Ill (adjustments.csv, line 3); 1 point added: Bonus (adjustments.csv, line 2).")]
+    [TestCase("ana,-100,,Copied.", "0", $"ANA: 0 = 30 - 6 - 100, but at least 0   {Late}; 100 points taken off: Copied (adjustments.csv, line 2).")]
     [TestCase(",,0,It had a bug.,former b", "16", "The scenario 'b' does not count: It had a bug.")]
     public void An_adjustment_changes_the_final_score_and_the_report_gives_its_reason(string adjustments, string score, string sentence)
     {
@@ -83,7 +86,7 @@ public sealed class CourseRulesTests
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { "28", "20", "12", "" }));
         Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points for ANA; 20 of 30 points for BEN"));
-        Assert.That(sample.Report(0), Does.Contain("Adjusted by the instructor for BEN, 8 points taken off: One."));
+        Assert.That(sample.Report(0), Has.One.StartsWith("BEN: 20 = 30 - 2 - 8   the points of reds (team: Reds); 2 points taken off: Both ("));
     }
 
     [TestCase("anna,3,,Why.", "line 2: 'anna' is not exactly one student, group or submission; did you mean 'ana'?")]
@@ -99,6 +102,57 @@ public sealed class CourseRulesTests
         Throws.TypeOf<InputException>().With.Message.StartsWith($"adjustments.csv, {message}"));
 
     [Test]
+    public void An_adjustment_with_two_meanings_is_refused() => Assert.That(
+        () => new SampleGradebook([Member("ana", group: "2"), Member("ben", group: "1") with { Numbers = ["2"] }], [Ana], adjustments: "2,-5,,Why."),
+        Throws.TypeOf<InputException>().With.Message
+            .StartsWith("adjustments.csv, line 2: '2' is an id of BEN, but also the group of ANA; "));
+
+    [Test]
+    public void A_score_that_is_set_counts_although_the_grader_failed() => Assert.That(
+        new SampleGradebook([Member("ana")], [Ana], adjustments: "ana,,25,Read by hand.")
+            .Rules.Apply(Ana, null, absence: GradeState.Failed).FinalScore,
+        Is.EqualTo(25));
+
+    [TestCase("abc", true)]
+    [TestCase("a", false)]
+    public void Two_times_are_a_question_only_if_they_give_this_work_different_scores(string passed, bool isAsked)
+    {
+        var twice = Ana with { Candidates = [Ana.First with { At = Moment.Parse("2026-10-16 10:00") }] };
+        var sample = new SampleGradebook([Member("ana", "2026-10-17 10:00")], [twice], "2026-10-15 23:59 UTC, 10 points a day");
+
+        Assert.That(sample.Rules.Apply(twice, SampleResult.Of(passed, points: 10)).Hold is not null, Is.EqualTo(isAsked));
+    }
+
+    [Test]
+    public void The_list_to_check_has_all_students_but_the_plain_ones_by_reason()
+    {
+        RosterStudent[] members =
+        [
+            Member("ana", "2026-10-17 10:00"), Member("ben", "2026-10-15 10:00", "Reds"), Member("cy", group: "Reds"), Member("di"), Member("eve"),
+            Member("flo", "2026-10-16 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
+            Member("gus", "2026-10-15 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
+            Member("hal", "2026-10-15 10:00") with { IsUnsent = true }, Member("ida") with { IsExcused = true },
+        ];
+        var sample = new SampleGradebook(members, [Ana, new("ben", ""), new("flo", ""), new("gus", ""), new("hal", "")], Due);
+
+        Assert.That(string.Join('\n', new Checklist(sample.Rows, sample.Rules.Others()).Lines()), Is.EqualTo($"""
+            Check before you upload:
+              Excused (1):
+                IDA  excused (roster.csv)
+              No points (2):
+                DI; EVE  no submission
+              Late, with a penalty (1):
+                ANA  24 = 30 - 6   {Late}
+              After the deadline, without a penalty (1):
+                FLO  30   on time: the sources are of 16 Oct 10:00 (roster.csv); due 15 Oct 23:59; an extension of 1 day (roster.csv)
+              One of several versions, or a draft (1):
+                HAL  30   it is only a draft in Moodle (roster.csv); {OnTime}
+              A team's points (1):
+                CY  30   the points of ben (team: Reds); {OnTime}
+            """));
+    }
+
+    [Test]
     public void A_student_with_two_submissions_is_unresolved_in_the_gradebook_and_at_the_top_of_the_page()
     {
         var sample = new SampleGradebook([Member("ana")], [Ana, Ana with { Name = "any-ana" }]);
@@ -107,7 +161,7 @@ public sealed class CourseRulesTests
 
         Assert.That(sample.Column("final_score"), Has.Length.EqualTo(3).And.All.Empty);
         Assert.That(sample.Column("note"), Is.All.StartsWith("unresolved: "));
-        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("<h2>Unresolved: 1</h2>").And.Contain("any-ana"));
+        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("<h3>Unresolved: 1</h3>").And.Contain("any-ana"));
         Assert.That(page, Does.Not.Contain("no submission"));
     }
 

@@ -77,6 +77,43 @@ public sealed class CourseTests
     }
 
     [Test]
+    public void A_total_leaves_out_the_labs_that_a_student_is_excused_from()
+    {
+        RosterStudent[] members = [Member("ana", "2026-10-17"), Member("ben", "2026-10-15"), Member("cy", "2026-10-15"), Member("di", "2026-10-15")];
+        AddLab("one", new(members, Submissions("ana ben cy di"), Due));
+        AddLab("two", new([Member("ana") with { IsExcused = true }, Member("ben"), Member("cy"), Member("di")], [], adjustments: "ben,,excused,Ill."));
+        _folder.Write("course.csv", "results,weight\none,25\ntwo,75\n");
+        _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Labs (7),two (8)\nPoints Possible,,,10.00,5.00\nANA,1,ana,,\nCY,3,cy,,EX\n");
+
+        Run("--grade-file", "canvas.csv");
+
+        Assert.That(Totals("percent"), Is.EqualTo(new[] { "80", "100", "100", "25" }));
+        Assert.That(Totals("arithmetic"), Does.Contain("20 = 24/30 x 25 (one)").And.Contain("25 = 30/30 x 25 (one) + 0 x 75 (two)"));
+        Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith("\nANA,1,ana,8\nCY,3,cy,10\n"));
+    }
+
+    [Test]
+    public void A_total_is_never_older_than_its_inputs_and_counts_no_ungraded_lab()
+    {
+        using var echo = new EchoClass();
+        foreach (string name in (string[])["ana", "ben"]) echo.Add(name, "return text;");
+        File.WriteAllText(echo.PathOf("roster.csv"), "login\nana\nben\n");
+        File.WriteAllText(echo.PathOf("course.csv"), "results\nout\n");
+        echo.Grade("out", "--roster", "roster.csv", "--only", "ana");
+
+        Assert.That(Course(), Is.Empty);
+        Assert.That(Column(echo.Read("totals/totals.csv"), "total"), Is.EqualTo(new[] { "5", "" }));
+        File.AppendAllText(echo.PathOf("roster.csv"), "cy\n");
+        Assert.That(Course(), Does.StartWith("labs: out/gradebook.csv is out of date: ../roster.csv has changed since (out/inputs.csv, line 4); "));
+        File.AppendAllText(echo.PathOf("out/adjustments.csv"), "ana,-1,,Why.\n");
+        Assert.That(Course(), Does.Contain(": adjustments.csv has changed since "));
+        echo.Grade("out", "--roster", "roster.csv", "--shard", "1/2", "--resume");
+        Assert.That(Course(), Does.Contain(": its last batch has not finished; "));
+
+        string Course() => LabsProcess.RunIn(echo.Folder, ["course", "course.csv", "--out", "totals"]).Error;
+    }
+
+    [Test]
     public void Without_a_roster_repositories_are_joined_by_the_name_after_the_labs()
     {
         AddLab("one", new([], Submissions("one-ana one-ben")));

@@ -66,7 +66,7 @@ internal sealed partial class EchoClass : IDisposable
             Limits = WorkerLimits.Default,
         };
         var grading = new SubmissionGrading(request, new ResultsFolder(PathOf(results)), compiler);
-        return grading.Run(new ClassSubmission(name, PathOf($"class/{name}")), CancellationToken.None).Result;
+        return grading.Run(new ClassSubmission(name, PathOf($"class/{name}")), out _, CancellationToken.None);
     }
 
     /// <summary>Returns the text of all result files, without the times that they contain.</summary>

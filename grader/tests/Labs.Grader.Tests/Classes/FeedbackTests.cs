@@ -20,7 +20,7 @@ public sealed class FeedbackTests
         Assert.That(outcome.Error, Is.Empty);
         Assert.That(outcome.Output, Does.Contain("\nout/index.html has preliminary results after "));
         Assert.That(outcome.Output, Does.Contain("\nReports to hand back in back: 1. back/canvas-comments.zip has those for Canvas: 1.\n"));
-        Assert.That(course.Read("out/index.html"), Does.Not.Contain("Preliminary").And.Contains("marked as late by Canvas"));
+        Assert.That(course.Read("out/index.html"), Does.Not.Contain("Preliminary").And.Contains("No points (1)"));
         Assert.That(course.Read("back/riveraana_11/report.html"), Does.Contain("<a href=\"picture-1.html\">"));
         Assert.That(course.Read("back/riveraana_11/report.md"), Does.Contain("(picture-1.html)"));
         Assert.That(course.Read("out/riveraana_11/failures.html"), Does.Contain("<a href=\"picture-1.html\">"));
@@ -58,7 +58,7 @@ public sealed class FeedbackTests
         var outcome = course.Grade("out", "--resume", "--feedback", "back");
 
         Assert.That(refused.Status, Is.EqualTo(2));
-        Assert.That(outcome.Output, Does.Contain("\nalice handed in again: 0 -> 5 of 5 points (+5).\n"));
+        Assert.That(outcome.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
     }
 
     [TestCase("class", "labs")]

@@ -137,8 +137,7 @@ public sealed class GradeFileTests
         {
             "canvas.csv has 1 score in its column 'kv-server (901)'.",
             "Scores in Canvas that were replaced: Cleo 12.5 -> 30.",
-            "Excused in Canvas, so no score was entered: Ana.",
-            "Not assigned to these students in Canvas, so no score was entered: Ben.",
+            "Excused in Canvas, so no score was entered: Ana; Ben.",
             "No final score, so the old entry was kept: Eve; Flo; Gus.",
             "Several submissions fit each of these students, so canvas.csv has no score for them; add a roster with their ids: Dan.",
             "It is not certain which row of canvas.csv these students have, so their scores were not entered; add a roster with their ids: s07.",
@@ -161,6 +160,8 @@ public sealed class GradeFileTests
 
     [TestCase("Student,ID,kv-server-more (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'kv-server-more (7)'")]
     [TestCase("Student,ID,kv-server (7),kv-server (8)", null, "has more than one assignment for kv-server; choose one with --grade-column: ")]
+    [TestCase("Student,ID,Lab 1: Raft (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'Lab 1: Raft (7)'")]
+    [TestCase("Student,ID,Essay (6),Fast kv-server (7)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,a (7)", "b", "has no assignment 'b'; its assignments are 'a (7)'")]
     [TestCase("Student,ID,kv-server (7)\nPoints Possible,,\"1,000\"", null, "the maximum points of 'kv-server (7)' are '1,000'; write a number such as ")]
     [TestCase("Username,Lab [Total Pts: 30 Percentage] |7\ns01,", null, "the column 'Lab' shows 'Percentage', not points; ")]
@@ -179,7 +180,7 @@ public sealed class GradeFileTests
     {
         string path = Path.Combine(_folder.Path, "export.csv");
         File.WriteAllBytes(path, export);
-        var filled = GradeFile.Read(path, "kv-server", column).Fill(scores);
+        var filled = GradeFile.Read(path, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column).Fill(scores);
         return (Encoding.UTF8.GetString(filled.Content), filled);
     }
 }

@@ -29,8 +29,16 @@ internal sealed class ImportedClass : IDisposable
     /// <summary>Makes the table of a class that is not graded yet.</summary>
     public static MatchingTable TableOf(ClassImport import)
     {
-        var rules = new CourseRules(import.Authorship, deadline: null);
+        var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
         return new(import, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]);
+    }
+
+    /// <summary>Lists what the instructor is told to check.</summary>
+    public static IEnumerable<string> Warnings(ClassImport import)
+    {
+        var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
+        return new ImportReport(
+            import, rules, [.. import.Submissions.Select(submission => rules.Apply(submission, stored: null))]).Warnings();
     }
 
     /// <summary>Says for each student which submission counts and when it was handed in, or why none does.</summary>

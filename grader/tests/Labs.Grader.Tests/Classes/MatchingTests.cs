@@ -18,6 +18,7 @@ public sealed class MatchingTests
 
     [TestCase("ARivera", "arivera")]
     [TestCase("ana", "arivera")]
+    [TestCase("ana@example.org_3_handin", "arivera")]
     [TestCase("ana@example.org", "arivera")]
     [TestCase("Ana Rivera", "arivera")]
     [TestCase("lab-2-arivera", "arivera")]
@@ -82,7 +83,7 @@ public sealed class MatchingTests
         Assert.That(ImportedClass.Outcomes(imported.Read([$"{first}.zip", $"{second}.zip"])), Is.EqualTo(outcomes));
     }
 
-    [TestCase("bo cleo", "bo: bo | cleo: cleo | dan: unresolved")]
+    [TestCase("bo cleo", "bo: unresolved | cleo: unresolved | dan: unresolved")]
     [TestCase("bo raft-team-7", "bo: bo | cleo: raft-team-7 | dan: raft-team-7")]
     [TestCase("raft-bo raft-bo-1", "bo: unresolved | cleo: unresolved | dan: unresolved")]
     public void A_groups_submission_counts_for_each_member_without_a_separate_one(string folders, string outcomes)
@@ -152,6 +153,7 @@ public sealed class MatchingTests
     }
 
     [TestCase("raft-ana-1,ana,", "ana: raft-ana-1 | bo: no submission", 1)]
+    [TestCase("raft-ana-1,counts,", "ana: raft-ana-1 | bo: no submission", 1)]
     [TestCase("raft-ana,ana,", "ana: raft-ana | bo: no submission", 1)]
     [TestCase("raft-ana-1.zip,Ignore,\nzoe,ignore,", "ana: raft-ana | bo: no submission", 0)]
     [TestCase("raft-ana,ana,2026/10/9 9:05\nzoe,Bo Beta,", "ana: raft-ana 2026-10-09 09:05 | bo: zoe", 0)]
@@ -175,7 +177,56 @@ public sealed class MatchingTests
         var import = imported.Read(["Lab_ana_attempt_2026-10-15-10-00-00_lab.zip", Late]);
 
         Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("ana: ana 2026-10-15 10:00"));
-        Assert.That(import.Warnings().Single(), Does.EndWith("decisions.csv, line 3 has no effect: the download has no 'gone'."));
+        Assert.That(ImportedClass.Warnings(import).Single(), Does.EndWith("decisions.csv, line 3 has no effect: the download has no 'gone'."));
+    }
+
+    [TestCase("zoe,counts,", "line 2 doesn't answer the question about zoe; add the student to the roster")]
+    [TestCase("zoe,ana,\nana,,2026-10-15", "line 3 has no effect: ana is not graded.")]
+    [TestCase("zoe,bo,\nzoe.zip,ana,", "line 3 has no effect: another line or another version counts.")]
+    public void A_decision_without_an_effect_says_so(string decisions, string warning)
+    {
+        using var imported = new ImportedClass { Roster = "login\nana\nbo\n", Decisions = decisions };
+
+        Assert.That(ImportedClass.Warnings(imported.Read(Archives("ana zoe"))), Has.One.Contains(warning));
+    }
+
+    [TestCase("id,login,group\n1,ana,1\n2,bo,1\n3,cy,2\n", "'2' is an id of bo, but also the group of cy; ")]
+    [TestCase("login,section,group\nana,A,2\nbo,A,2\ncy,B,2\ndi,B,2\n",
+        "'2' is the group of ana and bo, but also the group of cy and di; ")]
+    public void A_decision_with_two_meanings_is_refused(string roster, string message)
+    {
+        using var imported = new ImportedClass { Roster = roster, Decisions = "zoe,2," };
+
+        Assert.That(() => imported.Read(["zoe.zip"]), Throws.TypeOf<InputException>().With.Message.Contains(message));
+    }
+
+    [Test]
+    public void A_login_that_is_made_of_a_common_name_has_one_meaning()
+    {
+        using var imported = new ImportedClass { Roster = "login,name\nweili,Wei Li\nwli,Wei Li\n", Decisions = "zoe,weili," };
+
+        Assert.That(ImportedClass.Outcomes(imported.Read(["zoe.zip"])), Is.EqualTo("weili: zoe | wli: no submission"));
+    }
+
+    [Test]
+    public void An_unknown_layout_is_not_taken_for_a_platforms_and_the_message_shows_the_plain_route()
+    {
+        using var own = new ImportedClass { Roster = Students };
+        using var unknown = new ImportedClass { Roster = Students };
+
+        Assert.That(ImportedClass.Outcomes(own.Read(["rivera_4006831_17_lab1.zip"])), Does.StartWith("arivera: rivera_4006831_17_lab1 |"));
+        Assert.That(unknown.Read(Archives("a7f3 99c1")).Warnings(), Has.One.Contains("named after the login, as in class/arivera,"));
+    }
+
+    [Test]
+    public void The_test_student_of_Canvas_is_no_student()
+    {
+        using var imported = new ImportedClass { Roster = "Student,ID,SIS Login ID,raft (7)\n\"Lo, Cleo\",12,cleo,\n\"Student, Test\",13,5f0c,\n" };
+
+        var import = imported.Read(["locleo_12_2210_lab.zip", "studenttest_13_2211_lab.zip"]);
+
+        Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("cleo: locleo_12 on time | 5f0c: ignored"));
+        Assert.That(import.Submissions, Has.Exactly(1).Items);
     }
 
     [TestCase("zoe,anna,", "line 2: 'anna' is not on the roster; did you mean 'ana'?")]

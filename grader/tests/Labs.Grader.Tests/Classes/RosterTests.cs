@@ -138,9 +138,9 @@ public sealed class RosterTests
     public void The_gradebook_has_the_numbers_of_students()
     {
         var roster = Read("name,sid,email\nAna Rivera,4006831,ana@example.org\n");
-        var rules = new CourseRules(new Authorship(roster, []), deadline: null);
+        var rules = new CourseRules(new Authorship(roster, []), deadline: null) { MaxScore = 30 };
 
-        string gradebook = Gradebook.Write([], rules.Others(maxScore: 0), rules);
+        string gradebook = Gradebook.Write([], rules.Others());
 
         Assert.That(gradebook, Does.Contain(",\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
     }

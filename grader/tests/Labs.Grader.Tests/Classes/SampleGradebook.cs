@@ -15,6 +15,7 @@ internal sealed class SampleGradebook
         Rules = new CourseRules(
             new Authorship(new Roster(members), submissions), deadline is null ? null : Deadline.Read(deadline), file)
         {
+            MaxScore = 30,
             Rubric = new Rubric([(["a"], 10), (["b", "former_b"], 10), (["c"], 10)], file),
         };
         Rows =
@@ -26,11 +27,11 @@ internal sealed class SampleGradebook
     public IReadOnlyList<GradedSubmission> Rows { get; }
 
     /// <summary>The content of <c>gradebook.csv</c>.</summary>
-    public string Text => Gradebook.Write(Rows, Rules.Others(maxScore: 30), Rules);
+    public string Text => Gradebook.Write(Rows, Rules.Others());
 
     /// <summary>Makes a student of the roster.</summary>
     public static RosterStudent Member(string login, string submitted = "", string group = "") =>
-        new(login, login.ToUpperInvariant(), $"{login}@example.edu", "", group) { HandedInAt = Moment.TryParse(submitted) };
+        new(login, login.ToUpperInvariant(), $"{login}@example.edu", "", group) { HandedInAt = Moment.TryParse(submitted), Place = "roster.csv" };
 
     /// <summary>Returns the cells of a table's column.</summary>
     public static string[] Column(string text, string name)

@@ -12,6 +12,8 @@ internal sealed class TrueClass
     private static readonly string[] Platforms = ["canvas", "moodle", "gradescope", "blackboard", "brightspace", "git", "folders"];
     private static readonly string[] Givens = ["Li", "Wei", "Julia", "An", "Anna", "Ma", "Maria", "Jürgen", "Lin"];
     private static readonly string[] Families = ["Klein", "He", "Liu", "Yang", "Rivera", "Müller", "Hernández", "van der Berg"];
+    private static readonly Mishap[] OfTeams =
+        [Mishap.TeamDraft, Mishap.TeamCopy, Mishap.TeamPerSection, Mishap.WordForNoTeam, Mishap.LeftTheTeam];
     private static readonly string Skeleton = File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/src/EchoServer.cs"));
 
     private readonly Random _random;
@@ -25,14 +27,10 @@ internal sealed class TrueClass
         _random = new Random(seed);
         Platform = Platforms[seed % Platforms.Length];
         _mishaps = isDisturbed ? [.. _random.GetItems(Enum.GetValues<Mishap>(), _random.Next(1, 4))] : [];
+        if (_mishaps.Overlaps(OfTeams)) _mishaps.Add(Mishap.Team);
         var names = Enumerable.Range(0, _random.Next(4, 9)).Select(_ => (Given: OneOf(Givens), Family: OneOf(Families))).Distinct();
         Student[] students = [.. names.Select((name, i) => Draw(name.Given, name.Family, i))];
-        if (Has(Mishap.Team) && Platform != "moodle" && students.Length > 3)
-        {
-            students[2] = students[2] with { Team = "Team 1" };
-            students[3] = students[2] with { Given = students[3].Given, Family = students[3].Family, Id = students[3].Id, HandsIn = false };
-        }
-
+        if (Has(Mishap.Team) && Platform != "moodle" && students.Length > 3) FormTeams(students);
         Students = students;
         var files = Students.SelectMany(one => DownloadOf(one).Select(file => (Path: FolderOf(one) + file.Path, file.Text))).ToList();
         if (Platform == "gradescope") files.Add(("submission_metadata.yml", Metadata()));
@@ -46,7 +44,11 @@ internal sealed class TrueClass
         TypingError, ForeignIds, OtherLanguage, OtherClock, RenamedColumn, OneMoreFolder, Tutorials,
         EarlierAttempt, ReportAfterCode, AttemptTooLate, WorkBesideSkeleton, Backup, SecondCopy, DamagedArchive,
         Team, FolderPerSection, Relative, WrongTimeInRoster, OnlyDates, RemarkForExtension, OldDownload, OldWorksheet,
-        WorkUnderOtherName, OneFileAgain,
+        WorkUnderOtherName, OneFileAgain, TwoUploads, HandedInAgain, ShortYear, OtherUnit, OtherLabsExtension, ExtensionOfWrongYear,
+        Override, DueDateMoved, TeamDraft, TeamCopy, TeamPerSection, WordForNoTeam,
+
+        // No input shows these.
+        SecretExtension, SecretExcuse, LeftTheTeam, EarlierAttemptMeant,
     }
 
     public string Platform { get; }
@@ -59,11 +61,43 @@ internal sealed class TrueClass
     /// <summary>The roster's text.</summary>
     public string Roster { get; }
 
+    /// <summary>Whether the instructor says that the lab is done in teams.</summary>
+    public bool HasTeams => _mishaps.Overlaps(OfTeams);
+
+    /// <summary>The files of an earlier download, which the same roster was read with; none if there was no such download.</summary>
+    public IReadOnlyList<(string Path, string Text)> EarlierFiles => !Has(Mishap.HandedInAgain) ? [] :
+    [
+        .. Files.Select(file => Students.Any(one => IsListedTooEarly(one) && file.Text.EndsWith($" {one.Number}", StringComparison.Ordinal))
+            ? (file.Path, $"{file.Text}0")
+            : file),
+    ];
+
     /// <inheritdoc/>
     public override string ToString() =>
         string.Join('\n', [$"{Platform}: {string.Join(", ", _mishaps)}", .. Files.Select(file => $"{file.Path}: {file.Text}"), Roster]);
 
     private bool Has(Mishap mishap) => _mishaps.Contains(mishap);
+
+    // The roster still has the time of an earlier version, and is the only source of times.
+    private bool IsListedTooEarly(Student student) => Platform is "git" or "folders" && student is { Team: "", DaysLate: > 0 }
+        && student.Mishaps.SequenceEqual([Mishap.HandedInAgain]) && !Has(Mishap.RenamedColumn);
+
+    private void FormTeams(Student[] students)
+    {
+        var first = students[2] = students[2] with { Team = "Team 1" };
+        if (HasTeams) first = students[2] = first with { Passes = first.Passes ?? "ab", Mishaps = [] };
+        students[3] = first with
+        {
+            Given = students[3].Given,
+            Family = students[3].Family,
+            Id = students[3].Id,
+            HandsIn = false,
+            Mishaps = HasTeams ? [.. _mishaps.Intersect(OfTeams)] : first.Mishaps,
+        };
+        // Both are in another section, and have handed in nothing.
+        foreach (int i in Has(Mishap.TeamPerSection) ? (int[])[0, 1] : [])
+            students[i] = students[i] with { Team = "Team 1", Passes = null };
+    }
 
     private T OneOf<T>(params T[] values) => values[_random.Next(values.Length)];
 
@@ -93,6 +127,13 @@ internal sealed class TrueClass
             return [($"{EntryOf(student with { Given = "Oscar" }, student.At)}/EchoServer.cs", "// passes abc 0")];
         bool isMissing = student is { Id: > 12, Team: "" } && student.Mishaps.Contains(Mishap.OldDownload)
             && Platform is "moodle" or "git" or "folders" && !Has(Mishap.RenamedColumn) && !Has(Mishap.OtherLanguage);
+        if (student is { Passes: not null, HandsIn: false } && Platform is "blackboard" or "brightspace")
+        {
+            if (student.Mishaps.Contains(Mishap.TeamDraft)) return [($"{EntryOf(student, student.At.AddDays(-3))}/EchoServer.cs", "// passes c 0")];
+            if (student.Mishaps.Contains(Mishap.TeamCopy))
+                return [($"{EntryOf(student, student.At.AddDays(1))}/EchoServer.cs", $"// passes {student.Passes} {student.Number - 1}")];
+        }
+
         return student is { Passes: not null, HandsIn: true } && !isMissing ? FilesOf(student) : [];
     }
 
@@ -121,6 +162,11 @@ internal sealed class TrueClass
             yield return ($"{entry}/Helper.cs", worse);
             yield return ($"{EntryOf(student, student.At.AddMinutes(2))}/Helper.cs", worse);
         }
+        else if (student.Mishaps.Contains(Mishap.TwoUploads) && hasAttempts)
+        {
+            yield return ($"{EntryOf(student, student.At.AddMinutes(-5))}/Part.cs", "// the rest");
+            yield return ($"{entry}/EchoServer.cs", worse);
+        }
         else
         {
             yield return ($"{entry}/{OneOf("labs/echo/src/", "src/")}EchoServer.cs", work);
@@ -128,6 +174,8 @@ internal sealed class TrueClass
                 yield return ($"{entry}/{OneOf("old", "old/src", "backup 2")}/EchoServer.cs", worse);
         }
 
+        if (hasAttempts && student.Mishaps.Contains(Mishap.EarlierAttemptMeant))
+            yield return ($"{EntryOf(student, student.At.AddMinutes(9))}/EchoServer.cs", worse);
         if (hasAttempts && student.Mishaps.Contains(Mishap.EarlierAttempt))
             yield return ($"{EntryOf(student, student.At.AddDays(-3))}/EchoServer.cs", worse);
         if (hasAttempts && student.Mishaps.Contains(Mishap.ReportAfterCode))
@@ -158,17 +206,23 @@ internal sealed class TrueClass
     private IEnumerable<string> OwnRoster()
     {
         bool isRenamed = Has(Mishap.RenamedColumn), isZoneInHeading = Has(Mishap.OtherClock) && _random.Next(2) == 0;
+        string unit = Has(Mishap.OtherUnit) ? OneOf("(minutes)", "in hours", "(echo; hours)") : Has(Mishap.OtherLabsExtension) ? "(echo)" : "";
         yield return $"login,name,email,student number,id,section,{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
             + (Has(Mishap.Team) ? "Team," : "Remarks,")
-            + (Has(Mishap.RemarkForExtension) ? "Notes," : isRenamed ? "Nachteilsausgleich," : "extension,")
+            + (Has(Mishap.OtherLabsExtension) ? "Extension (relay)," : "Room,")
+            + (Has(Mishap.RemarkForExtension) ? "Notes," : isRenamed ? "Nachteilsausgleich," : $"Extension {unit},")
             + (isRenamed ? "Eingang" : "submitted") + (isZoneInHeading ? " (UTC)" : "");
+        string noTeam = Has(Mishap.WordForNoTeam) ? OneOf("no team", "not in a team yet", "works alone") : "";
         foreach (var one in Students)
         {
-            string extension = one.ExtraDays == 0 ? ""
-                : Has(Mishap.RemarkForExtension) ? "was ill and got an extension"
+            string extension = one.ExtraDays == 0 || one.Mishaps.Contains(Mishap.SecretExtension) ? ""
+                : Has(Mishap.RemarkForExtension) ? OneOf("was ill and got an extension", "sick; 2 more days", "agreed in office hours")
+                : Has(Mishap.ExtensionOfWrongYear) && !isRenamed ? $"2025-10-{15 + one.ExtraDays}"
+                : Has(Mishap.OtherUnit) && !isRenamed ? $"{one.ExtraDays * (unit.Contains("min", StringComparison.Ordinal) ? 1440 : 24)}"
                 : OneOf($"{one.ExtraDays}", $"{24 * one.ExtraDays}h", $"2026-10-{15 + one.ExtraDays}");
             yield return $"{Typed(one, one.Login)},{Typed(one, one.Name)},{one.Login}@uni.example,{one.Number},"
-                + $"{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{one.Section},Room {one.Id % 2},{one.Team},{extension},"
+                + $"{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{one.Section},Room {one.Id % 2},{(one.Team.Length > 0 ? one.Team : noTeam)},"
+                + $"{(Has(Mishap.OtherLabsExtension) ? "3" : "")},{extension},"
                 + (one is { Passes: not null, HandsIn: true } ? ListedTime(one, isZoneInHeading) : "");
         }
     }
@@ -183,7 +237,9 @@ internal sealed class TrueClass
             return Platform == "brightspace" && Has(Mishap.OtherLanguage) ? "" : time;
         }
 
+        if (IsListedTooEarly(student)) student = student with { DaysLate = 0 };
         return Has(Mishap.OtherClock) ? $"{student.At.AddHours(-2):yyyy-MM-dd HH:mm}{(isZoneInHeading ? "" : " UTC")}"
+            : Has(Mishap.ShortYear) && !Has(Mishap.RenamedColumn) ? $"{student.At:yy/MM/dd HH:mm}"
             : Has(Mishap.OnlyDates) ? $"{student.At:yyyy-MM-dd}"
             : $"{student.At:yyyy-MM-dd HH:mm}";
     }
@@ -191,15 +247,20 @@ internal sealed class TrueClass
     private IEnumerable<string> Worksheet()
     {
         string[] words = !Has(Mishap.OtherLanguage) ? English : OneOf(French, German, Polish);
-        yield return words[0];
+        bool hasOverrides = Has(Mishap.Override);
+        string[] headings = words[0].Split(',');
+        yield return string.Join(',', [.. headings[..4], .. hasOverrides ? (string[])["A", "B", "C"] : [], .. headings[4..]]);
         foreach (var one in Students)
         {
             var at = Has(Mishap.OtherClock) ? one.At.AddHours(-2) : one.At;
             string time = one.Passes is null || (one.Id < 13 && one.Mishaps.Contains(Mishap.OldWorksheet))
                 ? "-"
                 : $"{at.Day} {words[3]} 2026, {at:HH:mm}";
-            string status = (one.Passes is not null && one.DaysLate > one.ExtraDays ? "x - 31 min" : "x")
-                + (one.ExtraDays == 0 ? "" : $" - {words[2]} {15 + one.ExtraDays} {words[3]} 2026, 23:59 - ");
+            string due = $"{15 + one.ExtraDays} {words[3]} 2026, 23:59";
+            var delay = one.At - new DateTime(2026, 10, 15 + one.ExtraDays, 23, 59, 0, DateTimeKind.Unspecified);
+            string status = (one.Passes is null || delay <= TimeSpan.Zero ? "x" : delay.Days > 0 ? $"x - {delay.Days} day {delay.Hours} hours" : $"x - {(int)delay.TotalMinutes} min")
+                + (one.ExtraDays == 0 || hasOverrides || Has(Mishap.DueDateMoved) ? "" : $" - {words[2]} {due} - ")
+                + (hasOverrides ? $"\",,\"{due}\",\"" : "");
             // Each assignment has its own numbers, so the worksheet of another one has wrong ones.
             yield return $"{words[1]}{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{Typed(one, one.Name)},{one.Login}@uni.example,\"{status}\",,30.00,Yes,\"{time}\",-";
         }
@@ -259,7 +320,15 @@ internal sealed class TrueClass
         public DateTime At => new DateTime(2026, 10, 15, 23, 10, 0, DateTimeKind.Unspecified)
             + (DaysLate == 1 ? TimeSpan.FromMinutes(80) : TimeSpan.FromDays(DaysLate));
 
+        /// <summary>Whether something that no input shows changes the score.</summary>
+        public bool HasSecret => Mishaps.Any(mishap => mishap >= Mishap.SecretExtension);
+
+        /// <summary>Whether nothing but the student's own work, which was on time, decides the score.</summary>
+        public bool IsPlain => this is { Passes: not null, HandsIn: true, DaysLate: 0, Mishaps: [] };
+
         /// <summary>The right final score; null if there is no work.</summary>
-        public int? Score => Passes?.Length * (10 - Math.Max(0, DaysLate - ExtraDays));
+        public int? Score => Passes is null && Mishaps.Contains(Mishap.SecretExcuse) ? 30
+            : !HandsIn && Mishaps.Contains(Mishap.LeftTheTeam) ? null
+            : Passes?.Length * (10 - Math.Max(0, DaysLate - ExtraDays));
     }
 }

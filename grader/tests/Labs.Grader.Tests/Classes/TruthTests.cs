@@ -8,7 +8,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks on generated classes of every platform that a final score is right or empty.</summary>
+/// <summary>Checks on generated classes of every platform that a final score is right, empty, or on the list to check.</summary>
 /// <remarks>The variable <c>LABS_CLASSES</c> has the first seed and the number of classes, as in <c>5000,2000</c>.</remarks>
 [Parallelizable(ParallelScope.Children)]
 public sealed class TruthTests
@@ -17,14 +17,14 @@ public sealed class TruthTests
     private static readonly Lab Echo = Catalog.LabOf("echo");
     private static readonly ImportSettings Settings = new ImportSettings().For(Catalog, Echo, withReference: []);
 
-    private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,280").Split(',') is var range
+    private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,420").Split(',') is var range
         ? Enumerable.Range(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture))
         : [];
 
     [Test]
     public void An_undisturbed_class_has_the_true_scores_and_no_question()
     {
-        foreach (int seed in Seeds.Where((_, i) => i % 4 == 0))
+        foreach (int seed in Seeds.Where((_, i) => i % 6 == 0))
         {
             var truth = new TrueClass(seed, isDisturbed: false);
 
@@ -32,14 +32,15 @@ public sealed class TruthTests
 
             Assert.That(questions, Is.Empty, $"seed {seed}, {truth}");
             Assert.That(grades.Select(grade => grade.Score), Is.EqualTo(truth.Students.Select(one => one.Score)), $"seed {seed}, {truth}");
+            Assert.That(grades.Select(grade => grade.Reason is null), Is.EqualTo(truth.Students.Select(one => one.IsPlain)), $"seed {seed}, {truth}");
         }
     }
 
     [Test]
     [Category("Thorough")]
-    public void In_a_disturbed_class_each_score_is_true_or_is_empty_and_a_question_names_the_student()
+    public void In_a_disturbed_class_each_score_is_true_or_is_on_the_list_to_check()
     {
-        int students = 0, open = 0;
+        int students = 0, open = 0, unseen = 0;
         foreach (int seed in Seeds)
         {
             var truth = new TrueClass(seed, isDisturbed: true);
@@ -49,22 +50,24 @@ public sealed class TruthTests
             foreach (var (student, grade) in truth.Students.Zip(grades))
             {
                 students++;
-                if (grade.State != GradeState.Unresolved)
+                string where = $"{student.Name} in seed {seed}, {truth}";
+                if (grade.State == GradeState.Unresolved)
                 {
-                    Assert.That(grade.Score, Is.EqualTo(student.Score), $"{student.Name} in seed {seed}, {truth}");
-                    continue;
+                    open++;
+                    Assert.That((grade.Score, grade.Reason), Is.EqualTo(((decimal?)null, Reasons.Open)), where);
+                    Assert.That(questions, Is.Not.Empty, where);
                 }
-
-                open++;
-                Assert.That(grade.Score, Is.Null);
-                Assert.That(
-                    questions,
-                    Has.Some.Contains(grade.Recipient.Name).Or.Some.Contains(grade.Recipient.Submission?.Name ?? grade.Recipient.Name),
-                    $"seed {seed}, {truth}");
+                else if (grade.Score != student.Score)
+                {
+                    unseen++;
+                    Assert.That(student.HasSecret, $"{grade.Arithmetic} instead of {student.Score} for {where}");
+                    Assert.That(grade.Reason, Is.Not.Null, where);
+                }
             }
         }
 
-        TestContext.Out.WriteLine($"{open} of {students} students wait for a decision.");
+        TestContext.Out.WriteLine($"{open} of {students} students wait for a decision, and {unseen} have a wrong score for a reason that no input shows.");
+        Assert.That(unseen, Is.Positive);
         Assert.That(open * 3, Is.LessThan(students), "asking about everybody would be right, too, but useless");
     }
 
@@ -73,19 +76,33 @@ public sealed class TruthTests
     {
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", truth.Roster);
-        string download = Path.Combine(folder.Path, "class");
-        if (seed % 2 == 0) download += ".zip";
-        Write(download, truth.Files);
-        var settings = Settings with { Roster = Roster.Read(Path.Combine(folder.Path, "roster.csv")) };
-        var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
+        var options = new RosterOptions { Labs = new LabNames("echo", Catalog.Labs()) };
+        var roster = Roster.Read(Path.Combine(folder.Path, "roster.csv"), options);
+        var settings = Settings with { Roster = roster, HasTeams = truth.HasTeams ? true : null };
+        if (truth.EarlierFiles.Count > 0)
+        {
+            var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
+            folder.Write(
+                KnownTimes.FileName, itsRules.KnownTimes.With(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
+        }
+
+        var (import, rules) = Read("class", truth.Files);
         import.Listing.Unpacker.Write();
-        var rules = new CourseRules(import.Authorship, Deadline.Read(TrueClass.Deadline));
         var rows = import.Submissions.Select(one => rules.Apply(one, ResultOf(rules.Choose(one, ResultOf).Counted), ResultOf)).ToList();
         var grades =
-            rows.SelectMany(row => row.Grades).Concat(rules.Others(maxScore: 30)).ToDictionary(grade => grade.Recipient.Member!.Place);
+            rows.SelectMany(row => row.Grades).Concat(rules.Others()).ToDictionary(grade => grade.Recipient.Member!.Place);
         return (
             [.. settings.Roster.Members.Select(member => grades[member.Place])],
-            [.. rules.Questions(rows).Select(question => question.Problem), .. rules.PossibleAuthors(rows)]);
+            [.. rules.Questions(rows).Select(question => question.Problem)]);
+
+        (ClassImport, CourseRules) Read(string name, IEnumerable<(string Path, string Text)> files)
+        {
+            string download = Path.Combine(folder.Path, seed % 2 == 0 ? $"{name}.zip" : name);
+            Write(download, files);
+            var read = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
+            var known = KnownTimes.Read(folder.Path);
+            return (read, new(read.Authorship, Deadline.Read(TrueClass.Deadline)) { MaxScore = 30, KnownTimes = known });
+        }
 
         LabResult ResultOf(Candidate candidate)
         {

@@ -6,15 +6,19 @@ namespace Labs.Grader.Tests;
 [Parallelizable(ParallelScope.Children)]
 public sealed class UnresolvedTests
 {
-    private const string Due = "2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days";
+    private const string Due = "2026-10-15 23:59 Europe/Berlin, 20% a day, 3 days";
     private const string Roster = "login,name\nana,Ana Rivera\nben,Ben Okafor\n";
+    private const string Solution = "public sealed class Theirs : Labs.Echo.IEcho { public Theirs(Labs.Framework.INode node) { } public string Say(string text) => text; }";
     private const string OnTime = "Lab 2_ana_attempt_2026-10-15-21-10-05_lab.zip";
     private const string TooLate = "Lab 2_ana_attempt_2026-10-20-09-00-00_lab.zip";
     private const string Tutorial = "First name,Last name,Email address,Groups\nAna,Rivera,ana@uni.example,Tuesday lab\nBen,Okafor,ben@uni.example,Tuesday lab\n";
 
     private const string Worksheet =
         "Identifiant,Nom complet,Adresse de courriel,Statut,Note,Note maximale,Modifiable,Dernière modification (travail remis),Dernière modification (note)\n"
-        + "Participant501,Inès Martel,ines@uni.example,STATUS,,\"20,00\",Oui,\"samedi 17 octobre 2026, 10:12\",-\n";
+        + "Participant501,Inès Martel,ines@uni.example,";
+
+    private const string OfInes = ",,\"20,00\",Oui,\"samedi 17 octobre 2026, 10:12\",-\n";
+    private const string Ines = "Inès Martel_501_assignsubmission_file/lab.zip";
 
     [TestCase(Roster, "Lab 2/ana.zip|Lab 2/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_in_one_more_folder_is_found")]
     [TestCase(Roster, "ana.zip|ben.7z", 4, "^unresolved +ben.7z .*ben can't be opened: ", TestName = "The_dry_run_names_what_cannot_be_opened")]
@@ -24,8 +28,15 @@ public sealed class UnresolvedTests
     [TestCase(Roster, $"{OnTime}|Lab 2_ana_attempt_2026-10-15-21-14-05_report.zip", 0, "^graded .*21-10-05", TestName = "A_report_does_not_replace_the_code")]
     [TestCase("id,name\n11,Li Wei\n12,Julia Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the name is that of another", TestName = "An_id_and_a_name_of_two_students_are_a_question")]
     [TestCase(Tutorial, "Ana Rivera_501_assignsubmission_file/lab.zip", 4, "Ben Okafor \\(ben\\) may share the points of ", TestName = "A_tutorial_shares_no_points")]
-    [TestCase(Worksheet, "Inès Martel_501_assignsubmission_file/lab.zip", 0, "^graded .*ines.*2026-10-17 10:12 +2 days late", TestName = "A_French_worksheet_has_the_time")]
-    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 10 %(.*\n)*.* without a known time: Ana Rivera; Ben Okafor", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
+    [TestCase($"{Worksheet}Remis - En retard de 1 jour 10 heures{OfInes}", Ines, 0, "^graded .*ines.*2026-10-17 10:12 +2 days late",
+        TestName = "A_French_worksheet_has_the_time")]
+    [TestCase($"{Worksheet}Remis{OfInes}", Ines, 4, "but Moodle doesn't mark it as late", TestName = "A_time_and_Moodle_s_mark_are_compared")]
+    [TestCase($"{Worksheet}Remis - En retard de 10 heures{OfInes}", Ines, 4, "but Moodle says 'En retard de 10 h", TestName = "A_time_and_Moodle_s_delay_are_compared")]
+    [TestCase("login,submitted,Extension (lab 2)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .lab 2.'",
+        TestName = "A_remark_in_a_heading_is_not_dropped")]
+    [TestCase("login,submitted (CST)\nana,2026-10-15 08:00\n", "ana.zip", 2, "'CST' stands for several time zones", TestName = "A_zone_in_a_heading_is_not_dropped")]
+    [TestCase("login,submitted,relay submitted,echo submitted\nana,2026-10-01,2026-10-02,2026-10-16\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_lab_s_own_column_comes_first")]
+    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ana Rivera; Ben Okafor  the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
     [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10",
         TestName = "Times_with_different_penalties_are_a_question")]
     [TestCase("login,submitted\nana,2026-10-15 22:00\n", OnTime, 0, "^graded ", TestName = "Times_with_the_same_penalty_are_no_question")]
@@ -40,7 +51,7 @@ public sealed class UnresolvedTests
     [TestCase(Roster, "late/ana.zip|late/ben.zip|cy.zip", 4, "late contains the submissions of several students", TestName = "Another_folder_of_students_is_a_question")]
     [TestCase(Tutorial, "Tuesday lab.zip", 4, "it is not clear whether Tuesday lab is a team", TestName = "A_folder_of_a_tutorial_shares_no_points")]
     [TestCase("login,group,team\nana,A,Red\nben,A,Blue\ncy,B,Red\n", "ana.zip", 0, "^graded .*ana; cy as a teammate", TestName = "A_column_of_teams_comes_before_one_of_groups")]
-    [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no sources", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
+    [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no work", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
     [TestCase("canvas id,name\n11,Ana Rivera\n12,Ben Okafor\n", "team7_11_2210_lab.zip", 4, "no teams for team7_11, whose members may include Ben", TestName = "A_team_that_the_roster_lacks_is_a_question")]
     [TestCase("canvas id,name\n11,Anna Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the Canvas ID fits, but the name differs", TestName = "A_number_and_a_family_name_are_not_enough")]
     public void The_dry_run_shows_what_will_cost_points(string roster, string entries, int status, string pattern)
@@ -63,9 +74,15 @@ public sealed class UnresolvedTests
         Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
     }
 
-    [TestCase("commit 15 && commit 25", "ana is too late for any points, but its commit [0-9a-f]{12} of 2026-10-15 08:00 .02:00 is not")]
+    [TestCase("commit 15 && commit 25", "ana is too late for any points, but its commit [0-9a-f]{7} of 2026-10-15 08:00 .02:00 is not")]
     [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "ana gets no points, but its branch work has later work")]
     [TestCase("mv labs/echo/src . && commit 15 && echo notes > README && save 25", "^graded .* 2026-10-15 08:00")]
+    [TestCase("commit 15 && echo notes > labs/echo/src/README && save 25", "^graded .* 2026-10-15 08:00")]
+    [TestCase("commit 15 && commit 16 && git checkout -q HEAD~ -- . && save 17", "^graded .* 2026-10-15 08:00")]
+    [TestCase("commit 15 && commit 17 && git rev-parse HEAD > .git/shallow", "^unresolved .*the clone is shallow")]
+    [TestCase("commit 14 && commit 15 && git rev-parse HEAD > .git/shallow", "^graded .* 2026-10-15 08:00")]
+    [TestCase("GIT_AUTHOR_DATE=2026-10-15T08:00+02:00 commit 17", "^unresolved .*amended or rebased")]
+    [TestCase("save 01 && echo // >> labs/echo/src/EchoServer.cs", "^unresolved .*no commit with these sources")]
     [Platform(Exclude = "Win")]
     public void The_commits_of_a_clone_are_its_attempts(string commits, string pattern)
     {
@@ -90,11 +107,11 @@ public sealed class UnresolvedTests
         Assert.That(outcome.Output, Does.Contain("ana has only a date (roster.csv, line 2), but the penalty depends on the time of day."));
     }
 
-    [TestCase("yes", "get points as teammates; if each student works alone, add --teams no: Ben Okafor from ana.")]
-    [TestCase("no", "No submission from: Ben Okafor.")]
+    [TestCase("yes", "Ben Okafor  the time is unknown, so it counts as on time; the points of ana (team: Lab group 3)")]
+    [TestCase("no", "Ben Okafor  no submission")]
     public void One_option_says_whether_the_groups_are_teams(string teams, string line)
     {
-        using var echo = ClassOf(Tutorial, "ana.zip");
+        using var echo = ClassOf(Tutorial.Replace("Tuesday lab", "Lab group 3", StringComparison.Ordinal), "ana.zip");
 
         var outcome = Run(echo, "--dry-run", "--teams", teams);
 
@@ -111,23 +128,61 @@ public sealed class UnresolvedTests
     }
 
     [Test]
-    public void An_unchanged_repository_beside_the_teams_work_is_a_question()
+    public void An_unchanged_repository_yields_to_the_teams_work()
     {
         using var echo = ClassOf("login,group\nana,Team 7\nben,Team 7\n", "echo-team-7.zip");
         AddSkeleton(echo, "echo-ana");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Match("(?m)^unresolved +echo-ana .*\ngraded +echo-team-7.zip +ben "));
+        Assert.That(Run(echo, "--dry-run").Output, Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben "));
     }
 
     [Test]
     public void Moodles_extension_moves_the_deadline()
     {
-        using var echo = ClassOf(
-            Worksheet.Replace(
-                "STATUS", "\"Remis - Prolongation accordée jusqu'au dimanche 18 octobre 2026, 23:59 - \"", StringComparison.Ordinal),
-            "Inès Martel_501_assignsubmission_file/lab.zip");
+        using var echo = ClassOf($"{Worksheet}\"Remis - Prolongation accordée jusqu'au dimanche 18 octobre 2026, 23:59 - \"{OfInes}", Ines);
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("Inès Martel has one until 2026-10-18 23:59").And.Not.Contain("days late"));
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("an extension until 2026-10-18 23:59 (roster.csv, line 2)").And.Not.Contain("days late"));
+    }
+
+    [TestCase("gus,counts", "graded +gus.zip +gus; hal; ivy ")]
+    [TestCase("gus,gus\nhal,hal ivy", "graded +gus.zip +gus .*\ngraded +hal.zip +hal; ivy ")]
+    public void A_team_with_two_versions_has_one_score_unless_the_instructor_splits_it(string decisions, string pattern)
+    {
+        using var echo = ClassOf("login,team\ngus,Red\nhal,Red\nivy,Red\n", "gus.zip");
+        Add(echo, "hal.zip", "class Other;");
+
+        var asked = Run(echo, "--dry-run", "--teams", "yes");
+        File.WriteAllText(echo.PathOf("out/decisions.csv"), $"submission,student\n{decisions}");
+        var decided = Run(echo, "--dry-run", "--teams", "yes");
+
+        Assert.That(asked.Output, Does.Contain("1 case is unresolved").And.Contain("gus and hal and ivy may have several submissions: "));
+        Assert.That(decided.Output, Does.Match(pattern));
+        Assert.That(decided.Status, Is.Zero);
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public void A_decided_time_holds_only_for_its_sources(bool isOfEarlierRelease)
+    {
+        const string Entry = "riveraana_LATE_11_2210_lab.zip";
+        using var echo = ClassOf("canvas id,name\n11,Ana Rivera\n", Entry);
+        Directory.CreateDirectory(echo.PathOf("out"));
+        Decide("2026-10-16 09:30");
+        Run(echo);
+        string first = Scores(echo);
+        foreach (string file in isOfEarlierRelease ? (string[])["times.csv", "inputs.csv"] : []) File.Delete(echo.PathOf($"out/{file}"));
+        File.Delete(echo.PathOf($"class/{Entry}"));
+        Add(echo, "riveraana_LATE_11_2290_lab-1.zip", $"{Solution} // again");
+
+        Run(echo, "--resume");
+        var again = Run(echo, "--dry-run");
+        Decide("2026-10-18 09:30");
+        Run(echo, "--resume");
+
+        Assert.That(again.Output, Does.Contain("riveraana_11 has changed since its time 2026-10-16 09:30 was read from the decision."));
+        Assert.That((first, Scores(echo)), Is.EqualTo(("graded 4", "graded 2")));
+
+        void Decide(string time) => File.WriteAllText(echo.PathOf("out/decisions.csv"), $"submission,student,submitted\nriveraana_11,,{time}\n");
     }
 
     [Test]
@@ -144,7 +199,7 @@ public sealed class UnresolvedTests
         Assert.That(
             asked.Output, Does.Contain("ana/labs/echo is the unchanged skeleton; ana/my solution/lab.zip gets 5 points"), asked.Error);
         Assert.That(before, Is.EqualTo("unresolved , unresolved "));
-        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("be opened (1):").And.Contain("my solution/lab.zip/Theirs.cs"));
+        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("No final score yet (2)").And.Contain("my solution/lab.zip gets 5"));
         Assert.That(Scores(echo), Is.EqualTo("graded 5, unresolved "));
     }
 
@@ -171,7 +226,7 @@ public sealed class UnresolvedTests
     {
         var echo = new EchoClass();
         File.WriteAllText(echo.PathOf("roster.csv"), roster);
-        foreach (string entry in entries) Add(echo, entry, "public sealed class Theirs : Labs.Echo.IEcho { public Theirs(Labs.Framework.INode node) { } public string Say(string text) => text; }");
+        foreach (string entry in entries) Add(echo, entry, Solution);
         return echo;
     }
 

@@ -21,15 +21,18 @@ internal static class SampleClass
         RosterStudent[] members =
             [.. Enumerable.Range(0, students).Select(i => new RosterStudent($"s{i:000}", NameOf(i), "", i % 2 == 0 ? "Monday" : "Tuesday", ""))];
         ClassSubmission[] handedIn = [.. members.Take(students - 3)
-            .Select((member, i) => new ClassSubmission(member.Login, [new(member.Login, "") { IsUnchanged = i % 37 == 9 }]))];
+            .Select((member, i) => new ClassSubmission(member.Login, [VersionOf(member.Login, i)]))];
         var deadline = Deadline.Read("2026-10-15 23:59 +02:00, 10% a day, 3 days");
-        var rules = new CourseRules(new Authorship(new Roster(members), handedIn), deadline);
+        var rules = new CourseRules(new Authorship(new Roster(members), handedIn), deadline) { MaxScore = 2 * scenarios };
         GradedSubmission[] rows =
             [.. handedIn.Index().Select(student => rules.Apply(student.Item, Result(student.Item.Name, student.Index, names, random)))];
         LabPart[] titles = [.. parts.Select(part => new LabPart(part, $"Part {part}"))];
         var lab = new Lab("agreement", "Agreement among servers", "", [], [], titles, []);
-        return new OverviewPage(lab, rows, rules.Others(2 * scenarios), rules).Write();
+        return new OverviewPage(lab, rows, rules.Others(), rules).Write();
     }
+
+    private static Candidate VersionOf(string name, int i) =>
+        new(name, "") { IsUnchanged = i % 37 == 9, At = Moment.Parse(i % 17 == 0 ? "2026-10-17 02:00" : "2026-10-15 20:00") };
 
     private static string NameOf(int i) => i == 1 ? Hostile : $"{(char)('A' + (i * 7 % 26))}nna {(char)('A' + (i * 11 % 26))}arson {i}";
 
@@ -48,7 +51,6 @@ internal static class SampleClass
             Framework = "",
             SuiteHash = "",
             Refusal = refusal,
-            HandedInAt = new DateTimeOffset(2026, 10, 15, 20, 0, 0, TimeSpan.FromHours(2)).AddHours(index % 17 == 0 ? 30 : 0),
             Tests = [.. scenarios.Index().Select(scenario => Test(scenario.Item, IsPassed(scenario.Index), refusal is null, index))],
         };
     }

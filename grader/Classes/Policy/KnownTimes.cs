@@ -1,0 +1,67 @@
+using Labs.Grader.Files;
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Remembers which sources each time in the roster and the decisions was first read with.</summary>
+internal sealed class KnownTimes
+{
+    /// <summary>The file's name in the results.</summary>
+    public const string FileName = ResultsLayout.Times;
+
+    /// <summary>The record of a class that is read for the first time.</summary>
+    public static readonly KnownTimes None = new([], []);
+
+    private static readonly string[] Header = ["student", "handed_in", "source", "submission_hash"];
+
+    private readonly ILookup<WrittenTime, string> _hashes;
+    private readonly ILookup<WrittenTime, string> _graded;
+
+    private KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> stored, IEnumerable<(WrittenTime Time, string Hash)> graded) =>
+        (_hashes, _graded) = (stored.ToLookup(one => one.Time, one => one.Hash), graded.ToLookup(one => one.Time, one => one.Hash));
+
+    /// <summary>Reads the record of a results folder. Before release 1.4.0, only the gradebook had the times with their sources.</summary>
+    public static KnownTimes Read(UserPath folder) => new(
+        RowsOf(folder.Combine(FileName)),
+        File.Exists(folder.Combine(ResultsLayout.Inputs)) ? [] : RowsOf(folder.Combine(ResultsLayout.GradebookName)));
+
+    /// <summary>Whether a time was first read with other sources.</summary>
+    public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
+
+    /// <summary>Returns the file with the times that are new; null if there are no times.</summary>
+    public string? With(IEnumerable<GradedSubmission> rows)
+    {
+        var current =
+            from row in rows
+            from time in row.Lateness.Written
+            from hash in HashesOf(time) is [_, ..] known ? known : row.Submission.Candidates.Select(one => one.Hash)
+            where hash.Length > 0
+            select (Time: time, Hash: hash);
+        var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Union(current)
+            .Select(one => (string[])[CsvFile.Plain(one.Time.Submission), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
+        return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
+    }
+
+    private string[] HashesOf(WrittenTime time) => [.. _hashes.Contains(time) ? _hashes[time] : _graded[time with { Source = "" }]];
+
+    private static IEnumerable<(WrittenTime, string)> RowsOf(UserPath path) =>
+        File.Exists(path) && NamedColumns.Find(Table.Read(path), head => head.IndexOf("handed_in") is not null) is { } columns
+            ? from row in columns.Rows
+              let at = Moment.TryParse(columns.Cell(row, "handed_in"))
+              where at is not null && columns.Cell(row, "submission_hash").Length > 0
+              select (new WrittenTime(columns.Text(row, "student"), at, columns.Cell(row, "source")), columns.Cell(row, "submission_hash"))
+            : [];
+}
+
+/// <summary>A time that was written down for a submission.</summary>
+/// <param name="Submission">The submission's name.</param>
+/// <param name="Clock">The date and the time of day, to the minute.</param>
+/// <param name="Source">The word "roster" or "decision".</param>
+internal sealed record WrittenTime(string Submission, string Clock, string Source)
+{
+    /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>
+    public WrittenTime(string submission, Moment at, string source)
+        : this(submission, $"{at with { Zone = null }}", source)
+    {
+    }
+}

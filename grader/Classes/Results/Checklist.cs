@@ -1,0 +1,40 @@
+using Labs.Reporting;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Lists each student whose score is not simply the points of their own work, handed in on time. It blocks nothing.</summary>
+internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others)
+{
+    /// <summary>Sentences that say where the scores go, and what the grader can't see.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The students by reason. Those with the same arithmetic share a line.</summary>
+    public IReadOnlyList<Group> Groups { get; } =
+    [
+        .. from grade in rows.SelectMany(row => row.Grades).Concat(others)
+           where grade.Reason is not null
+           group grade by grade.Reason! into same
+           orderby Array.IndexOf(Reasons.All, same.Key)
+           select new Group($"{same.Key} ({same.Count()})", [.. same.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
+    ];
+
+    /// <summary>Returns the list for a terminal.</summary>
+    public IEnumerable<string> Lines() =>
+    [
+        "Check before you upload:",
+        .. Groups.SelectMany(same => same.Lines.Select(line => $"    {line.Names}  " + $"{line.Sum}   {line.Facts}".Trim())
+            .Prepend($"  {same.Heading}:")),
+        .. Notes.Select(note => $"  {note}"),
+    ];
+
+    private static Line LineOf(IEnumerable<Grade> grades) => new(
+        string.Join("; ", grades.Select(grade => PlainText.Line(grade.Recipient.Name))),
+        grades.First().Sum,
+        string.Join("; ", grades.First().Facts.Select(fact => fact.Text)));
+
+    /// <summary>The students who are listed for one reason.</summary>
+    internal sealed record Group(string Heading, IReadOnlyList<Line> Lines);
+
+    /// <summary>Students with their score, and the facts behind it.</summary>
+    internal sealed record Line(string Names, string Sum, string Facts);
+}

@@ -1,0 +1,27 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>Tells which lab a heading is about, because one roster or grade file may serve the whole course.</summary>
+/// <param name="Own">The lab that is graded.</param>
+/// <param name="All">The labs of the course.</param>
+internal sealed record LabNames(string Own, IReadOnlyList<string> All)
+{
+    /// <summary>Whether a heading names the lab that is graded.</summary>
+    public bool NamesOwn(string heading) => In(heading).Contains(Own);
+
+    /// <summary>Whether a heading names only other labs.</summary>
+    public bool NamesOther(string heading) => In(heading) is [_, ..] labs && !labs.Contains(Own);
+
+    /// <summary>Returns the words of a heading without the name of the lab that is graded.</summary>
+    public string[] WordsBesideOwn(string heading) => Names.Words(Marked(heading).Replace(Marked(Own), "-", StringComparison.Ordinal));
+
+    private static string Marked(string text) => $"-{Names.Slug(text)}-";
+
+    private static bool Has(string text, string lab) => lab.Length > 0 && Marked(text).Contains(Marked(lab), StringComparison.Ordinal);
+
+    // One lab's name may be a part of another's.
+    private string[] In(string heading)
+    {
+        string[] found = [.. All.Union([Own]).Where(lab => Has(heading, lab))];
+        return Array.FindAll(found, lab => !found.Any(longer => longer != lab && Has(longer, lab)));
+    }
+}
