@@ -139,7 +139,8 @@ internal sealed partial class ServiceMoves
 
     private void DrawOwn(StepForm step)
     {
-        if (_calls.Inputs.Draw(step) is { } values)
+        // The step may begin operations.
+        if (_service.History.HasRoom() && _calls.Inputs.Draw(step) is { } values)
             _search.Run.Call(new StepCall(step, values));
     }
 
