@@ -22,7 +22,7 @@ internal static class ModelWalk
             if (result.Contradictions is [var wrong, ..])
             {
                 throw new DeclarationException(
-                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than the earlier calls with its keys; if operations share other state, declare their inputs with StepWord.Text instead of StepWord.Key, and let the model use no fields");
+                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all, and let the model use no fields");
             }
         }
 
@@ -36,10 +36,8 @@ internal static class ModelWalk
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;
-        for (int step = 0; step < Steps; step++)
+        foreach (var (step, (operation, input)) in Calls(service, dice, inputs, known).Index())
         {
-            var operation = dice.Pick(service.Operations);
-            object?[] input = known.Resolve(0, operation, inputs.Draw(operation));
             var entry = operation.Begin(0, input, 2 * step);
             try
             {
@@ -65,6 +63,27 @@ internal static class ModelWalk
         }
 
         return history;
+    }
+
+    // The walk ends by reading each input as a key. That shows an input which names a piece of the state, but isn't declared as a key.
+    private static IEnumerable<(ServiceOperation, object?[])> Calls(Declaration service, Dice dice, InputDraw inputs, KnownResults known)
+    {
+        List<(object? Value, IStepWord Word)> used = [];
+        for (int step = 0; step < Steps; step++)
+        {
+            var operation = dice.Pick(service.Operations);
+            object?[] input = known.Resolve(0, operation, inputs.Draw(operation));
+            used.AddRange(input.Zip(operation.Words).Where(one => !one.Second.IsKey));
+            yield return (operation, input);
+        }
+
+        foreach (var reader in service.Operations.Where(operation => operation is { IsObserver: true, Words: [{ IsKey: true }] }))
+        {
+            var key = reader.Words[0];
+            var values = used.Where(one => one.Value is not null && one.Word.Type == key.Type).Select(one => one.Value).DistinctBy(key.Write);
+            foreach (object? value in values.Where(value => key.TryRead(key.Write(value), out _)))
+                yield return (reader, [value]);
+        }
     }
 }
 

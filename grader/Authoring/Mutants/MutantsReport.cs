@@ -175,7 +175,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     private string Fate(MutantResult result) => areVariants
         ? $"{(result.Mutant.IsVacuous ? "passes" : "fails")} in {Count(result.Unexpected.Count, "scenario")}"
         : result.Killers is [var best, ..]
-        ? $"dies in {best.Name}, {best.Failed:N0} of {best.Trials:N0} ({string.Join(", ", result.Kinds)}), and in {result.Killers.Count - 1:N0} others"
+        ? $"dies in {best.Name}, {best.Failed:N0} of {best.Trials:N0} ({string.Join(", ", result.Kinds)})"
+            + (result.Killers.Count == 1 ? "" : $", and in {Count(result.Killers.Count - 1, "other scenario")}")
         : "SURVIVES";
 
     private static string Colon(string title) => title.Length == 0 ? "" : $": {title}";

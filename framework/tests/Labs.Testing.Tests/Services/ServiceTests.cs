@@ -100,6 +100,21 @@ public sealed class ServiceTests
     }
 
     [Test]
+    public void An_input_that_names_state_but_is_no_key_is_refused()
+    {
+        const string Operations = """
+            Write("move", StepWord.Key, StepWord.Choice("TO", ["left", "right"], to => to), (clerk, _, to) => clerk.AskAsync(to), (jobs, _, to) => jobs.Add(to));
+            Read("has", StepWord.Key, async (clerk, key) => await clerk.AskAsync(key) is null, (jobs, key) => jobs.Contains(key));
+            Take = null!; //
+            """;
+        string source = Source.Replace("StepWord.Text", "StepWord.Key", StringComparison.Ordinal)
+            .Replace("Take = Update", Operations, StringComparison.Ordinal);
+
+        Assert.That(
+            () => Submissions.LoadSuite(source, Listed), Throws.TypeOf<LabException>().With.Message.Contains("depends on more than"));
+    }
+
+    [Test]
     public void A_lab_json_must_list_exactly_the_scenarios_of_the_allowed_faults()
     {
         Assert.That(
