@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using System.Xml.Linq;
+
+namespace Labs.Repository.Tests;
+
+/// <summary>Checks the custom targets of the build.</summary>
+[TestFixture]
+internal sealed class BuildTests
+{
+    // These files are imported by a solution, and all others by a project.
+    private static readonly string[] OfSolutions = ["Directory.Solution.targets", "labs/BegunLabs.targets"];
+
+    private static IEnumerable<(string File, XElement Target)> Targets =>
+        from file in WorkingTree.Files
+        where Path.GetExtension(file.Path) is ".props" or ".targets" or ".csproj"
+        from target in XDocument.Parse(file.Text).Descendants("Target")
+        select (file.Path, target);
+
+    [Test]
+    public void The_page_of_the_build_names_each_target()
+    {
+        string page = File.ReadAllText(WorkingTree.FullPath("framework/BUILD.md"));
+        var names = Targets.Select(one => $"`{one.Target.Attribute("Name")?.Value}`").ToList();
+
+        Assert.That(names, Is.Not.Empty.And.All.Matches<string>(name => page.Contains(name, StringComparison.Ordinal)));
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void The_SDK_still_runs_each_private_target_that_the_build_hooks_into()
+    {
+        var hooks = (
+            from one in Targets
+            from attribute in one.Target.Attributes()
+            where attribute.Name.LocalName is "BeforeTargets" or "AfterTargets"
+            from hooked in attribute.Value.Split(';')
+            where hooked.StartsWith('_')
+            select new Hook(one.Target.Attribute("Name")!.Value, hooked, OfSolutions.Contains(one.File))).ToList();
+
+        var run = HooksThatRun([.. hooks, new Hook("Lost", "_NoSuchTarget", IsOfSolution: false)]);
+
+        Assert.That(run, Is.Not.Empty.And.EquivalentTo(hooks.Select(hook => hook.Name)));
+    }
+
+    /// <summary>Builds an empty solution with targets that hook into the same places, and leave a file if they run.</summary>
+    private static List<string> HooksThatRun(List<Hook> hooks)
+    {
+        var folder = Directory.CreateTempSubdirectory("labs-hooks-");
+        try
+        {
+            void Write(string name, string text) => File.WriteAllText(Path.Combine(folder.FullName, name), text);
+            string Probes(bool ofSolution) => string.Concat(hooks.Where(hook => hook.IsOfSolution == ofSolution).Select(hook => hook.Probe));
+            const string Framework = "<PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>";
+            Write("global.json", File.ReadAllText(WorkingTree.FullPath("global.json")));
+            Write("Empty.slnx", """<Solution><Project Path="Empty.csproj" /></Solution>""");
+            Write("Empty.csproj", $"""<Project Sdk="Microsoft.NET.Sdk">{Framework}{Probes(ofSolution: false)}</Project>""");
+            Write("Directory.Solution.targets", $"<Project>{Probes(ofSolution: true)}</Project>");
+            var start = new ProcessStartInfo("dotnet", "build Empty.slnx -m:1 -nodeReuse:false -p:UseSharedCompilation=false")
+            {
+                WorkingDirectory = folder.FullName,
+                RedirectStandardOutput = true,
+            };
+            using var build = Process.Start(start)!;
+            string output = build.StandardOutput.ReadToEnd();
+            build.WaitForExit();
+            Assert.That(build.ExitCode, Is.Zero, output);
+            return [.. folder.GetFiles("*.ran").Select(file => Path.GetFileNameWithoutExtension(file.Name))];
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private sealed record Hook(string Name, string Hooked, bool IsOfSolution)
+    {
+        public string Probe =>
+            $"""<Target Name="{Name}" BeforeTargets="{Hooked}"><Touch Files="{Name}.ran" AlwaysCreate="true" /></Target>""";
+    }
+}
