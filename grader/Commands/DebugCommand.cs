@@ -29,6 +29,12 @@ internal sealed class DebugCommand(CommandContext context)
         if (trial.StopBefore(stop) is { } point)
             Context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
         string tests = $"labs/{Catalog.Require(trial.Lab)}/{(trial.IsMine ? MyTests.Folder : "tests")}";
+        if (File.Exists(Path.Combine(Catalog.Root, "Instructor.props")))
+        {
+            Context.Print("In this repository, a debugger runs the reference solution, and F5 is not set up.");
+            Context.Print($"To solve the labs yourself, make your own repository, and work there: {ShellWord.Launcher} handout ../my-labs");
+        }
+
         if (!parsed.GetValue(_build))
         {
             Context.Print($"  next     press F5 in VS Code; in Visual Studio or Rider, debug the test {trial.Scenario} of {tests}");

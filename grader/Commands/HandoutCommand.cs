@@ -2,6 +2,7 @@ using System.CommandLine;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
+using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
@@ -52,6 +53,7 @@ internal sealed class HandoutCommand(CommandContext context)
         if (folder is not null) WritePackages(folder, packages.Value);
         if (SuiteBuild.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
+        if (students is not null) PrintNextSteps(students, labs);
         return ExitStatus.Passed;
     }
 
@@ -68,6 +70,13 @@ internal sealed class HandoutCommand(CommandContext context)
             string what = $"{Count(hidden.Count, "hidden scenario")} of {lab}, with {Count(hidden.Sum(one => one.Points), "point")}";
             Context.Print(suite.HasHidden ? $"Students get {what}, because of \"releaseHidden\" in its lab.json." : $"Students don't get {what}.");
         }
+    }
+
+    private void PrintNextSteps(UserPath folder, IReadOnlyList<string> labs)
+    {
+        Context.Print("\nGive this folder to your students. To solve the labs yourself, choose one in its labs/README.md, and begin:");
+        Context.Print($"  cd {ShellWord.Quote(folder.ToString())}");
+        Context.Print($"  {ShellWord.Launcher} watch {(labs.Count == 1 ? labs[0] : "LAB")}");
     }
 
     private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs)

@@ -21,7 +21,7 @@ internal sealed class SearchCommand(CommandContext context)
         "--time", "The time to search, such as 90s, 20m or 8h (default: 5m; with --exhaustive, until it is done)", hoursMax: 7 * 24);
 
     private readonly Option<int?> _exhaustive = Inputs.Count(
-        "--exhaustive", "Try every run with at most N faults from a few small starts, instead of random plans", FaultsMax);
+        "--exhaustive", "Try every run with at most N faults in a few short, fixed plans, instead of random plans", FaultsMax);
 
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed (default: a new one; with --exhaustive, the lab's)");
     private readonly Option<int?> _jobs = Inputs.Jobs();
@@ -85,7 +85,7 @@ internal sealed class SearchCommand(CommandContext context)
         var found = report.Watch(
             () => $"{all.Passed:N0} of {all.Runs:N0} runs with {Count(all.Faults, "fault")}", progressed => all.Run(workers, progressed));
         if (found is null && all.Starts.Count == 0 && !workers.HasEnded)
-            throw new InputException($"these scenarios of {lab} have no start for an exhaustive search; leave out --exhaustive");
+            throw new InputException($"these scenarios of {lab} have no fixed plan for an exhaustive search; leave out --exhaustive");
         report.Print(all, found);
         return (found, all.IsComplete);
     }

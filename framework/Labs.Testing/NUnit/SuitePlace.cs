@@ -64,6 +64,12 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
             .Command("grade", $"{lab.Name}{(scenario.IsMine ? " --mine" : "")} --scenario {ShellWord.Quote(scenario.Name)}"))
         : null;
 
+    /// <summary>Tells a learner who works in an instructor's repository that their code isn't tested; null for other submissions.</summary>
+    public string? ReferenceNotice(string lab) => Submission.StartsWith("solutions-", StringComparison.Ordinal)
+        ? $"This is the reference solution, not the code in labs/{lab}/src.\n"
+            + $"To solve the labs yourself, make your own repository, and work there: {ShellWord.Launcher} handout ../my-labs"
+        : null;
+
     /// <summary>Returns a file's path, relative to the root if it is in the repository.</summary>
     public string PathFor(string path) => Relative(Root, path);
 

@@ -33,6 +33,8 @@ internal sealed class SuiteSession
         _place = tested.Place;
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
         TestContext.Error.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
+        if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
+            TestContext.Error.WriteLine(notice);
         _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _shown = _place.Root is null ? null : new ShownTrials(_place.Root);
@@ -157,7 +159,7 @@ internal sealed class SuiteSession
         int failed = results.Count(result => result.Verdict == Verdict.Failed);
         int inconclusive = results.Count(result => result.Verdict == Verdict.Inconclusive);
         return $"{failed} of {results.Count} trials failed" + (inconclusive == 0 ? "" : $", {inconclusive} inconclusive")
-            + (left == 0 ? "" : $"; the other {left:N0} were not run");
+            + (left == 0 ? "" : $" (the other {left:N0} were not run)");
     }
 
     private static List<ulong> SeedsOf(List<TrialResult> results, bool passed) =>

@@ -78,7 +78,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         long runs = search.Starts.Sum(start => start.Passed.Take(search.Faults).Sum());
         string covered = search.Faults == 0
             ? ""
-            : $"From these starts, with this seed's timeouts, none of the {runs:N0} runs with at most {search.Faults - 1} of these faults "
+            : $"In these plans, with this seed's timeouts, none of the {runs:N0} runs with at most {search.Faults - 1} of these faults "
                 + "breaks a rule. ";
         string next = Count(search.Faults, "fault");
         if (found is not null) return $"{covered}A run with {next} does.";

@@ -88,7 +88,7 @@ internal static class Rules
             + "two puts of a key have the same stamp, and a get returns the value and the stamp of a put that was made once.");
 
     public static readonly AmountRule BytesPerPut = Rule.AtMost(
-        "bytes-per-put", "B", "A put of a short value costs at most {} bytes more, whatever else the servers have.", 1_000, "budget") with
+        "bytes-per-put", "B", "A put of a short value adds at most {} bytes of traffic, however much data is stored.", 1_000, "budget") with
     {
         OnlyStaged = NeedsKnownDifference,
     };

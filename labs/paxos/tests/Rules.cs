@@ -34,7 +34,7 @@ internal static class Rules
     public static readonly TimeRule Decision = Rule.Within(
         "decision",
         "A",
-        "Whichever of them proposes, the servers of a connected majority all know the decision within {}, even if a reply takes 100 ms.",
+        "If a majority is connected and one of them proposes, they all know the decision within {}, even if a reply takes 100 ms.",
         5.Seconds(),
         "no-decision");
 
@@ -99,7 +99,7 @@ internal static class Rules
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
-        "When every server has proposed once more, `Min` is one more than the lowest `Done` on all servers within {}. A service doesn't repeat `Done` after a restart.",
+        "Once every server has proposed after the last `Done`, `Min` is one more than the lowest `Done` on all servers within {}. A service doesn't repeat `Done` after a restart.",
         5.Seconds(),
         "min");
 

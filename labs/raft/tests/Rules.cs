@@ -160,8 +160,8 @@ internal static class Rules
     public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
         "needless-snapshot",
         "D",
-        "A follower that can be served from the log gets no snapshot. To check this, the tests count bytes: the group may send as many "
-        + "as {} large snapshot has. Longer checks allow up to four times as many.",
+        "A follower that can be served from the log gets no snapshot. To check this, the tests count bytes: the group may send at most "
+        + "the size of {} large snapshot. Longer checks allow up to four times as much.",
         1,
         "budget");
 

@@ -42,6 +42,17 @@ public sealed class ScenarioTests
     [TearDown]
     public void RemoveRepository() => _run.Dispose();
 
+    [TestCase("solutions-private", true)]
+    [TestCase("labs", false)]
+    public void A_test_of_the_reference_solution_names_the_way_for_learners(string submission, bool isTold)
+    {
+        using var run = new SuiteRun(submission);
+
+        run.Run(Submissions.Toy(), "LABS_TRIALS=1");
+
+        Assert.That(run.Output.ToString().Contains("handout ../my-labs", StringComparison.Ordinal), Is.EqualTo(isTold));
+    }
+
     [Test]
     public void Each_scenario_is_one_test_whose_category_is_its_part()
     {
@@ -69,7 +80,7 @@ public sealed class ScenarioTests
 
         Assert.That(result.ResultState, Is.EqualTo(ResultState.Failure));
         Assert.That(result.Message, Does.StartWith("A server answers (part A)\n  exception: toy/0 threw InvalidOperationException"));
-        Assert.That(result.Message, Does.Contain("\n  3 of 3 trials failed; the other 4 were not run, at "));
+        Assert.That(result.Message, Does.Contain("\n  3 of 3 trials failed (the other 4 were not run), at "));
         Assert.That(result.Message, Does.Match(@"\n  code     Subject\.cs:\d+ in Toy\.Ask\n"));
         Assert.That(result.Message, Does.Contain(
             "\n  run      ./lab shrink toy --scenario A_server_answers --seed 0x000000000000002a --submission answers" +
@@ -138,7 +149,7 @@ public sealed class ScenarioTests
         ];
 
         Assert.That(messages, Is.All.Contains($"seed {Seeds.Format(bad[0].Seed)}"));
-        Assert.That(messages, Is.All.Contains($"3 of {bad[2].Trial + 1} trials failed; the other {199 - bad[2].Trial} were not run"));
+        Assert.That(messages, Is.All.Contains($"3 of {bad[2].Trial + 1} trials failed (the other {199 - bad[2].Trial} were not run)"));
         Assert.That(messages.Distinct(), Has.Exactly(1).Items);
     }
 

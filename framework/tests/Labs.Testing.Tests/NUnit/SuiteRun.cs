@@ -16,18 +16,20 @@ internal sealed class SuiteRun : IDisposable
         "using System.Threading.Tasks; using Labs.Testing; using Labs.Toy.Tests; [assembly: StartHere] namespace Other;";
 
     private readonly string _folder;
+    private readonly string _submission;
     private string _suite = "";
     private string? _mine;
 
-    public SuiteRun()
+    public SuiteRun(string submission = "answers")
     {
+        _submission = submission;
         Root = Directory.CreateTempSubdirectory("labs-").FullName;
         _folder = Directory.CreateDirectory(Path.Combine(Root, "labs", "toy", "tests", "bin")).FullName;
         File.WriteAllText(Path.Combine(Root, "Labs.sln"), "");
         File.WriteAllText(Path.Combine(_folder, "..", "Labs.Toy.Tests.csproj"), "");
         string built = Path.GetDirectoryName(typeof(ToyCluster).Assembly.Location)!;
         File.Copy(Path.Combine(built, Lab.FileName), Path.Combine(_folder, Lab.FileName));
-        Subject = Path.Combine(Root, "answers", "toy", "src", "bin", "Labs.Toy.dll");
+        Subject = Path.Combine(Root, submission, "toy", "src", "bin", "Labs.Toy.dll");
         Directory.CreateDirectory(Path.GetDirectoryName(Subject)!);
         BuildSuite(File.ReadAllBytes(Path.Combine(built, "Labs.Toy.Tests.dll")));
     }
@@ -129,7 +131,7 @@ internal sealed class SuiteRun : IDisposable
         using var suite = AssemblyDefinition.ReadAssembly(new MemoryStream(built));
         var constructor = suite.MainModule.ImportReference(
             typeof(AssemblyMetadataAttribute).GetConstructor([typeof(string), typeof(string)]));
-        foreach (var (key, value) in new[] { ("Subject", Subject), ("Submission", Path.Combine(Root, "answers")) })
+        foreach (var (key, value) in new[] { ("Subject", Subject), ("Submission", Path.Combine(Root, _submission)) })
         {
             var attribute = new CustomAttribute(constructor);
             attribute.ConstructorArguments.Add(new(suite.MainModule.TypeSystem.String, key));

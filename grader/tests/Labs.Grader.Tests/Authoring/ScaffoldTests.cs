@@ -39,6 +39,16 @@ internal sealed class ScaffoldTests
     }
 
     [Test]
+    public void The_front_page_shows_the_declaration_of_a_new_lab()
+    {
+        string shown = Regex.Match(Kit.Files.Read("README.md").Text(), "```csharp\n(.*?)```", RegexOptions.Singleline).Groups[1].Value;
+        string written = Files(_root.Path)["labs/keeper/tests/KeeperService.cs"].Replace("Keeper", "Auction", StringComparison.Ordinal);
+
+        Assert.That(shown, Is.Not.Empty);
+        Assert.That(Regex.Replace(written, @"\s", ""), Does.Contain(Regex.Replace(shown, @"\s", "")));
+    }
+
+    [Test]
     public void The_guide_links_only_to_files_that_a_new_course_has()
     {
         var guide = Kit.Files.Read(Kit.AuthorsGuide);

@@ -141,7 +141,7 @@ public sealed class HostileTests
 
         var (outcome, json) = submission.GradeToFile("--trials", "50");
 
-        Assert.That(outcome.Output, Does.Contain("3 of 3 trials failed; the other 47 were not run"));
+        Assert.That(outcome.Output, Does.Contain("3 of 3 trials failed (the other 47 were not run)"));
         Assert.That(json, Does.Contain("\"kind\": \"busy-loop\"").And.Contains("\"trials\": 3"));
     }
 
