@@ -22,7 +22,8 @@ internal sealed class BuildTests
         string page = File.ReadAllText(WorkingTree.FullPath("framework/BUILD.md"));
         var names = Targets.Select(one => $"`{one.Target.Attribute("Name")?.Value}`").ToList();
 
-        Assert.That(names, Is.Not.Empty.And.All.Matches<string>(name => page.Contains(name, StringComparison.Ordinal)));
+        Assert.That(names, Is.Not.Empty);
+        Assert.That(names.Where(name => !page.Contains(name, StringComparison.Ordinal)), Is.Empty);
     }
 
     [Test]
@@ -59,6 +60,7 @@ internal sealed class BuildTests
             {
                 WorkingDirectory = folder.FullName,
                 RedirectStandardOutput = true,
+                UseShellExecute = false,
             };
             using var build = Process.Start(start)!;
             string output = build.StandardOutput.ReadToEnd();
