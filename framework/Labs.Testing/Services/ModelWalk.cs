@@ -80,8 +80,8 @@ internal static class ModelWalk
         foreach (var reader in service.Operations.Where(operation => operation is { IsObserver: true, Words: [{ IsKey: true }] }))
         {
             var key = reader.Words[0];
-            var values = used.Where(one => one.Value is not null && one.Word.Type == key.Type).Select(one => one.Value).DistinctBy(key.Write);
-            foreach (object? value in values.Where(value => key.TryRead(key.Write(value), out _)))
+            var values = used.Where(one => one.Value is not null && one.Word.Type == key.Type).Select(one => one.Value);
+            foreach (object? value in values.DistinctBy(key.Write).Where(value => key.TryRead(key.Write(value), out _)))
                 yield return (reader, [value]);
         }
     }

@@ -68,7 +68,10 @@ internal sealed class ServiceRules
         BadLinks = Within(
             "bad-links",
             $"An operation returns within {{}}, even if the messages of one server keep taking {TraceText.Seconds(SlowMessage)}, or up to half of them are lost.",
-            4 * limit) with { IsAdvice = true };
+            4 * limit) with
+        {
+            IsAdvice = true,
+        };
         HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
         List<Rule?> all = [Linearizable, Answer, service.Faults == Harm.None ? null : AfterFaults, away.Count == 0 ? null : ServersAway];
         All = [.. all.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];

@@ -50,7 +50,8 @@ internal sealed class BuildTests
         try
         {
             void Write(string name, string text) => File.WriteAllText(Path.Combine(folder.FullName, name), text);
-            string Probes(bool ofSolution) => string.Concat(hooks.Where(hook => hook.IsOfSolution == ofSolution).Select(hook => hook.Probe));
+            string Probes(bool ofSolution) =>
+                string.Concat(hooks.Where(hook => hook.IsOfSolution == ofSolution).Select(hook => hook.Probe));
             const string Framework = "<PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>";
             Write("global.json", File.ReadAllText(WorkingTree.FullPath("global.json")));
             Write("Empty.slnx", """<Solution><Project Path="Empty.csproj" /></Solution>""");

@@ -47,7 +47,7 @@ public sealed partial class BatchTests
         Assert.That(_class.Files("out").Keys.Where(file => file.StartsWith("bob", StringComparison.Ordinal)), Is.EqualTo(
             new[] { "bob/failures.html", "bob/log.txt", "bob/picture-1.html", "bob/picture-2.html", "bob/report.txt", "bob/result.json" }));
         Assert.That(_class.Read("out/grace/report.txt"), Does.Contain("busy-loop: "));
-        Assert.That(_class.Read("out/carol/report.txt"), Does.Contain("echo/src/Theirs.cs:6:61: The symbol 'System.IO' is banned"));
+        Assert.That(_class.Read("out/carol/report.txt"), Does.Contain("echo/src/Theirs.cs:6:61: error RS0030: 'System.IO' can't be used"));
         string alice = _class.Read("out/gradebook.csv").Split("\r\n")[1];
         Assert.That(alice, Does.StartWith("\"alice\",\"5\",\"5\",\"3\",\"2\",\"24\",\"0\",\"\","));
     }

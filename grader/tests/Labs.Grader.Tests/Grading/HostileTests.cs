@@ -97,7 +97,7 @@ public sealed class HostileTests
         string refusal = submission.Grade().Error;
         var result = submission.RunUnverified(trials: 8, seed: 3);
 
-        Assert.That(refusal, Does.Contain("The symbol 'Environment.Exit(int)' is banned"));
+        Assert.That(refusal, Does.Contain("RS0030: 'Environment.Exit(int)' can't be used"));
         Assert.That(result.Failures.Select(failure => failure.Kind), Is.Not.Empty.And.All.EqualTo("worker"));
         Assert.That(result.Failures[0].Reason, Does.Contain("the process that ran the trial died (exit status 0)"));
         Assert.That(result.Passed, Is.Positive);
@@ -186,7 +186,7 @@ public sealed class HostileTests
         var result = submission.RunUnverified(trials: 41, seed: 1, jobs);
         var failure = result.Failures[0];
 
-        Assert.That(refusal, Does.Contain("The symbol 'string.GetHashCode(StringComparison)' is banned"));
+        Assert.That(refusal, Does.Contain("RS0030: 'string.GetHashCode(StringComparison)' can't be used"));
         Assert.That(result.Failures.Select(one => one.Trial), Is.EqualTo([0, 20, 40]), "each was run again in another process");
         Assert.That(failure.Kind, Is.EqualTo("nondeterministic"));
         Assert.That(failure.Reason, Does.Contain("two runs with the same seed, in two processes, differed: event "));
