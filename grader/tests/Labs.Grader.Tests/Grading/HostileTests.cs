@@ -244,7 +244,7 @@ public sealed class HostileTests
         var outcome = labs.End();
 
         Assert.That(outcome.Status, Is.EqualTo(130), outcome.Error);
-        Assert.That(outcome.Output, Does.Contain("It says back what it hears").And.Contains("this is not a grade"));
+        Assert.That(outcome.Output, Does.Contain("Saying back").And.Contains("this is not a grade"));
         Assert.That(workers.Where(IsAlive), Is.Empty);
     }
 
