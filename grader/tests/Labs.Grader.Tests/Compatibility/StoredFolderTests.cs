@@ -38,7 +38,7 @@ public sealed class StoredFolderTests
 
         var outcome = LabsProcess.RunWith([("LABS_ROOT", _folder.Path)], _folder.Path, "status", "echo");
 
-        Assert.That(outcome.Output, Does.StartWith("echo: 3 of 5 points\n"), outcome.Error);
+        Assert.That(outcome.Output, Does.StartWith("echo: 3 of 3 points in part A;"), outcome.Error);
     }
 
     [Test]
