@@ -133,8 +133,24 @@ internal sealed class Weaver
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
-            instructions.Insert(0, Instruction.Create(OpCodes.Call, _enter));
+            CallEnter(method);
         body.OptimizeMacros();
+    }
+
+    // In optimized code, the runtime reports the first statement at offset 0. Without a line there, its exceptions would have none.
+    private void CallEnter(MethodDefinition method)
+    {
+        var call = Instruction.Create(OpCodes.Call, _enter);
+        method.Body.Instructions.Insert(0, call);
+        if (method.DebugInformation.SequencePoints is not [{ IsHidden: false } first, ..] points)
+            return;
+        points.Insert(0, new SequencePoint(call, first.Document)
+        {
+            StartLine = first.StartLine,
+            StartColumn = first.StartColumn,
+            EndLine = first.EndLine,
+            EndColumn = first.EndColumn,
+        });
     }
 
     private void TickBeforeBackwardBranches(ILProcessor processor, Instruction[] original)

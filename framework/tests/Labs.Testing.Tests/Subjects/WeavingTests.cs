@@ -85,6 +85,28 @@ public sealed class WeavingTests
     }
 
     [Test]
+    public void The_first_statement_of_an_optimized_method_has_its_line()
+    {
+        const string Source = """
+            public sealed class Toy : Labs.Toy.IToy
+            {
+                private readonly System.Collections.Generic.Queue<string> _answers = new();
+
+                [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.AggressiveOptimization)]
+                public string Ask(string question)
+                {
+                    string answer = _answers.Dequeue();
+                    return answer + question;
+                }
+            }
+            """;
+
+        var subject = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [Source]));
+
+        Assert.That(TraceOf(subject), Does.Contain("Subject.cs:line 8"));
+    }
+
+    [Test]
     [Category("Thorough")]
     public void A_loop_that_prints_is_stopped_at_the_same_step_each_time()
     {
