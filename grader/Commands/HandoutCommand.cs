@@ -50,6 +50,7 @@ internal sealed class HandoutCommand(CommandContext context)
             if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
         }
 
+        if (students is not null && !course.HasHints) Context.Print("The hints are left out. Give --no-hints for each update, too.");
         if (folder is not null) WritePackages(folder, packages.Value);
         if (SuiteBuild.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
@@ -66,6 +67,7 @@ internal sealed class HandoutCommand(CommandContext context)
         {
             foreach (string line in DroppedParts.Describe(Catalog, suite.Built.Suite)) Context.Print(line);
             string lab = suite.Built.Suite.Lab.Name;
+            foreach (string lower in suite.Built.Suite.Lab.WithModel) Context.Print($"{lab} runs on the model of {lower}.");
             if (suite.Built.Suite.Scenarios.Where(scenario => scenario.IsHidden).ToList() is not [_, ..] hidden) continue;
             string what = $"{Count(hidden.Count, "hidden scenario")} of {lab}, with {Count(hidden.Sum(one => one.Points), "point")}";
             Context.Print(suite.HasHidden ? $"Students get {what}, because of \"releaseHidden\" in its lab.json." : $"Students don't get {what}.");
@@ -74,9 +76,9 @@ internal sealed class HandoutCommand(CommandContext context)
 
     private void PrintNextSteps(UserPath folder, IReadOnlyList<string> labs)
     {
-        Context.Print("\nGive this folder to your students. To solve the labs yourself, choose one in its labs/README.md, and begin:");
+        Context.Print("\nTo teach, give this folder to your students.\nTo learn, follow 'Your first hour' in its labs/README.md. It begins with:");
         Context.Print($"  cd {ShellWord.Quote(folder.ToString())}");
-        Context.Print($"  {ShellWord.Launcher} watch {(labs.Count == 1 ? labs[0] : "LAB")}");
+        Context.Print($"  {ShellWord.Launcher} grade {(labs.Count == 1 ? labs[0] : "LAB")} --part A --trials 1");
     }
 
     private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs)

@@ -64,6 +64,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 
     private string[] Checks(FilledGradeFile? filled) =>
     [
+        .. request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials)
+            ? (string[])[$"--trials {trials} is fewer than a grade has, so rare bugs cost no points. Leave it out for the final scores."]
+            : [],
         .. filled?.Notes ?? [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."],
         request.Rules.Deadline is null
             ? "There is no --deadline, so late work loses no points."

@@ -41,7 +41,8 @@ internal sealed partial class SearchReport(IAnsiConsole console)
     {
         if (search.InGrade == 0) return;
         PrintUnwritten(search.Unwritten);
-        Print(found is null
+        Print(found is null && search.Passed == 0 ? $"No trial has finished in {Elapsed}, so nothing was checked; give more --time."
+            : found is null
             ? $"No failure in {search.Passed:N0} trials and {Elapsed}. A grade has {search.InGrade:N0} trials of these scenarios."
             : $"Found a failure after {Elapsed}; {search.Passed:N0} {(search.Passed == 1 ? "trial" : "trials")} had passed.");
     }

@@ -60,7 +60,7 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         "CS1513" or "CS1514" or "CS1022" or "CS1519" or "CS0116" or "CS0106" => "check that each '{' above this place has exactly one '}'",
         "CS1001" or "CS1525" or "CS1031" => "look for a mistake here, or just before this place",
         "CS0535" or "CS0738" or "CS0737" or "CS0736" => "write this member as a public one, with the same types as in the interface",
-        "CS4032" or "CS4033" or "CS4034" => "add 'async' to the method or lambda; a method must then return a Task",
+        "CS4032" or "CS4033" or "CS4034" => "add 'async' to the method or lambda; if it returns a Task already, keep its return type",
         "CS0161" => "end each path through the method with 'return' or 'throw'",
         "CS0165" => "give the variable a value where it is declared",
         "CS0029" or "CS0266" or "CS1503" or "CS0019" => "change one of the two types, or convert the value; to get the result of a Task, await it",

@@ -18,7 +18,7 @@ public sealed class Clerk : IClerk
     /// <inheritdoc/>
     public Task<GetReply> GetAsync(string key)
     {
-        // TODO(A): send a GetRequest to the server (await _server.CallAsync(...)), and return the reply.
+        // TODO(A): make this method async, send a GetRequest (await _server.CallAsync(...)), and return the reply. It isn't null yet.
         // TODO(B): if no reply came (null), pause (_node.Delay) and send the request again.
         throw new NotImplementedException("Clerk.GetAsync: part A is not written yet");
     }
@@ -26,7 +26,7 @@ public sealed class Clerk : IClerk
     /// <inheritdoc/>
     public Task<PutResult> PutAsync(string key, string value, long version)
     {
-        // TODO(A): send a PutRequest to the server, and return the result in its reply.
+        // TODO(A): make this method async, send a PutRequest to the server, and return the result in its reply.
         // TODO(B): if no reply came, pause and send the request again. What do you return if a resend finds another version?
         throw new NotImplementedException("Clerk.PutAsync: part A is not written yet");
     }

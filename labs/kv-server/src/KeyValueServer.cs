@@ -26,8 +26,8 @@ public sealed class KeyValueServer : IKeyValueServer
 
     private PutReply OnPut(PutRequest request)
     {
-        // TODO(A): compare the versions. Only if they are equal, store the value and add 1 to the version. What happens if the same
-        // request arrives twice?
+        // TODO(A): compare the versions. Only if they are equal, store the value and add 1 to the version. Otherwise return NoKey
+        // or VersionMismatch. What happens if the same request arrives twice?
         throw new NotImplementedException("KeyValueServer.OnPut: part A is not written yet");
     }
 }

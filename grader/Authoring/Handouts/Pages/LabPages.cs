@@ -12,7 +12,7 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
     private readonly Suite _suite = built.Suite;
 
     /// <summary>Whether the course leaves anything out.</summary>
-    public bool AreCut => !hasHints || _suite.DroppedParts.Count > 0;
+    public bool AreCut => !hasHints || _suite.DroppedParts.Count > 0 || _suite.Lab.WithModel.Count > 0;
 
     /// <summary>Returns what is left of a page; null if the page was only about dropped parts.</summary>
     /// <param name="name">The page's path in the lab.</param>
@@ -31,6 +31,8 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
             AddNote(page, $"This course leaves out {DroppedParts.Name(_suite.DroppedParts)}. Ignore any text and code that is only for {those}.");
         }
 
+        foreach (string lab in _suite.Lab.WithModel)
+            AddNote(page, $"This course gives you a model of the lab `{lab}`. Where the text speaks of your own solution of that lab, the model takes its place.");
         return page.ToString();
     }
 
