@@ -9,7 +9,7 @@ internal sealed partial class WaitChain
     private const int TypesMax = 2;
     private const int RoundsMin = 3;
 
-    // A server that calls random peers rarely leaves one out for so many calls.
+    // Even a server that picks its peers at random rarely skips the same peer for this many calls.
     private const int OvertakenMin = 40;
 
     private readonly Dictionary<ulong, string> _flags = [];

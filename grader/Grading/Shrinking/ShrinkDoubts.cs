@@ -5,7 +5,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Finds the signs that a shrunk run shows another bug than the trial did. Two bugs often break the same rule.</summary>
 internal static class ShrinkDoubts
 {
-    /// <summary>Returns the lines that warn of another bug, and an empty line; none if there is no sign of one.</summary>
+    /// <summary>Returns a warning and an empty line if the shrunk run may show another bug. Otherwise returns no lines.</summary>
     /// <param name="before">The trial.</param>
     /// <param name="after">The shrunk run.</param>
     /// <param name="original">The explanation of the trial; null unless it stalled.</param>

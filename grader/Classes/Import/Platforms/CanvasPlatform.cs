@@ -44,7 +44,7 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
         return hasNamesakes || hasOwnNames || isOneUser ? 0 : files.Count;
     }
 
-    // Canvas writes a name and two of its own numbers, but never a login, a student number or a date.
+    // Canvas's file names have the student's name and two ids of Canvas. A login, a student number or a date has another source.
     private static bool IsOwnName(CanvasDownload file, Roster roster) =>
         Date().IsMatch($"{file.Number}") || roster.HasOwnId($"{file.Number}")
         || (roster.Index.Find(file.Person with { Name = "" }).Rows.Count == 0
