@@ -10,6 +10,7 @@ internal sealed class ModelOrders(object? initial) : IOrders
 
     // While orders are counted, states may be this many times as large as usual.
     private const int LargeStates = 10;
+    private const int LettersOfSmallState = 200;
 
     /// <summary>The state before the first operation.</summary>
     public object? Initial => initial;
@@ -51,14 +52,16 @@ internal sealed class ModelOrders(object? initial) : IOrders
     }
 
     /// <summary>Counts the configurations that a search visits if it has to try all orders of these operations.</summary>
-    /// <returns>The number; null if there are more than <paramref name="statesMax"/>.</returns>
-    public long? CountOrders(IReadOnlyList<Operation> operations, long statesMax)
+    /// <returns>The number, and the letters that the search would read while each large last state is emptied, as a queue is. Null if
+    /// there are more configurations than <paramref name="statesMax"/>.</returns>
+    public (long Configurations, long LettersAhead)? CountOrders(IReadOnlyList<Operation> operations, long statesMax)
     {
-        long count = 0;
+        long count = 0, letters = 0;
+        var fingerprints = new Fingerprints();
         foreach (var group in Split(new History(operations)))
         {
             long end = group.Max(operation => operation.Return ?? operation.Call) + 1;
-            var impossible = group[0] with { Call = end, Return = end, Name = "", Meaning = group[0].Meaning! with { Outcomes = _ => [] } };
+            var impossible = group[0] with { Call = end, Return = end, Name = "", Meaning = group[0].Meaning! with { Outcomes = Weigh } };
             var limit = new SearchLimit(new CheckLimit { StatesMax = statesMax * LargeStates });
             using var search = new LinearizationSearch(new Problem(this, [.. group, impossible], limit), limit, statesMax);
             try
@@ -71,9 +74,17 @@ internal sealed class ModelOrders(object? initial) : IOrders
             }
 
             count = Math.Max(count, search.States);
+
+            IEnumerable<(string, object?)> Weigh(object? last)
+            {
+                long before = fingerprints.Letters;
+                fingerprints.Of(last);
+                letters += Math.Max(0, fingerprints.Letters - before - LettersOfSmallState) * group.Count / 2;
+                return [];
+            }
         }
 
-        return count;
+        return (count, letters);
     }
 
     private static string AnyOf(IEnumerable<string> values)

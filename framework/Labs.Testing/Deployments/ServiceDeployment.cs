@@ -58,9 +58,9 @@ public sealed class ServiceDeployment : Deployment
     /// <inheritdoc/>
     public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
         string.Join(
-            ' ', operation.Words.Select(word => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal)).Prepend(operation.Name)),
+            ' ', Typed(operation).Select(word => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal)).Prepend(operation.Name)),
         $"calls the clerk's operation {operation.Name}",
-        EndsWithText: operation.Words is [.., { HasTexts: true, IsKey: false }]))];
+        EndsWithText: Typed(operation) is [.., { HasTexts: true, IsKey: false }]))];
 
     /// <summary>Whether a load uses only new keys, so that it can run on the disks of an earlier run.</summary>
     public bool HasOnlyNewKeys => _service.HasOnlyTextKeys;
@@ -101,16 +101,15 @@ public sealed class ServiceDeployment : Deployment
     {
         var operation = _service.Operations.First(one => one.Name == call.Name);
         object?[] input = new object?[operation.Words.Count];
-        foreach (var (i, word) in operation.Words.Index())
+        foreach (var ((i, word), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
         {
             // A text needs no quotation marks at the prompt.
-            if (!word.TryRead(call.Arguments[i], out input[i]) && !word.TryRead(StepWord.Text.Write(call.Arguments[i]), out input[i]))
-                return new CommandReply(
-                    CommandOutcome.Invalid, $"'{call.Arguments[i]}' doesn't fit into {call.Name}; write {word.Expected}");
+            if (!word.TryRead(typed, out input[i]) && !word.TryRead(StepWord.Text.Write(typed), out input[i]))
+                return new CommandReply(CommandOutcome.Invalid, $"'{typed}' doesn't fit into {call.Name}; write {word.Expected}");
         }
 
         long start = node.Clock.GetTimestamp();
-        var done = await perform(Write(operation, input));
+        var done = await perform(Write(operation, operation.CalledBy(node.Id, input)));
         return new CommandReply(CommandOutcome.Done, FormattableString.Invariant($"{done.Value} ({node.Clock.GetElapsedTime(start).TotalMilliseconds:0.0} ms)"));
     };
 
@@ -130,7 +129,7 @@ public sealed class ServiceDeployment : Deployment
     /// <param name="isOver">Whether the load has ended.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
         (_load ??= new ServiceLoad(_service, _known, prefix, readsPercent))
-            .RunAsync(node, async (operation, input) => (await perform(Write(operation, input))).Value, isOver);
+            .RunAsync(node, async (one, input) => (await perform(Write(one, one.CalledBy(node.Id, input)))).Value, isOver);
 
     /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
@@ -140,6 +139,8 @@ public sealed class ServiceDeployment : Deployment
         var entry = declared.Begin(0, input, 0);
         return operation with { Key = entry.Key, Meaning = entry.Meaning };
     }
+
+    private static IStepWord[] Typed(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 
     private static Declaration Declare(Type type, Subject subject, int servers) =>
         ((IDeclared)DeclaredSuite.Create(type, subject, servers)).Declaration;

@@ -33,9 +33,12 @@ internal sealed class KnownResults(IReadOnlyList<ServiceOperation> operations)
     }
 
     /// <summary>Returns the input of a call for the values of its step.</summary>
-    public object?[] Resolve(int client, ServiceOperation operation, object?[] planned) =>
-        [.. planned.Select(
-            (value, i) => operation.Words[i].Source is { } source ? Find(source, operation.KeyOf(planned), client, (Age)value!) : value)];
+    public object?[] Resolve(int client, ServiceOperation operation, object?[] planned)
+    {
+        object?[] input = operation.CalledBy(client, planned);
+        return [.. input.Select(
+            (value, i) => operation.Words[i].Source is { } source ? Find(source, operation.KeyOf(input), client, (Age)value!) : value)];
+    }
 
     private static string Describe(Age age) => age switch
     {

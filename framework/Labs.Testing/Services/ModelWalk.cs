@@ -8,6 +8,7 @@ internal static class ModelWalk
 {
     private const int Walks = 12;
     private const int Steps = 25;
+    private const int Clients = 2;
 
     /// <summary>Tries the model.</summary>
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
@@ -58,7 +59,7 @@ internal static class ModelWalk
             (var answer, state) = dice.Pick(outcomes);
             if (fingerprints.Of(state) != before)
                 facts.Changing.Add(operation.Name);
-            known.Learn(0, operation, input, answer);
+            known.Learn(step % Clients, operation, input, answer);
             history.Add(entry with { Return = (2 * step) + 1, Value = answer.Text });
         }
 
@@ -72,7 +73,7 @@ internal static class ModelWalk
         for (int step = 0; step < Steps; step++)
         {
             var operation = dice.Pick(service.Operations);
-            object?[] input = known.Resolve(0, operation, inputs.Draw(operation));
+            object?[] input = known.Resolve(step % Clients, operation, inputs.Draw(operation));
             used.AddRange(input.Zip(operation.Words).Where(one => !one.Second.IsKey));
             yield return (operation, input);
         }

@@ -37,7 +37,7 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
         while (_history.Waiting.FirstOrDefault() is { } call)
         {
             var blocked = UntilBlockedAsync(call, mayBlock ? service.Timeout : rule.Limit - 1.Milliseconds());
-            await service.Cluster.WithinAsync(rule, "the end of an operation", $"{call}", Task.WhenAny(call.Ended, blocked));
+            await WithinAsync(rule, call, Task.WhenAny(call.Ended, blocked));
             if (!call.Ended.IsCompleted)
             {
                 await blocked;
@@ -56,9 +56,13 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
         if (Client is not { } client)
             return null;
         var call = _history.Begin(client, operation, input);
-        await AnswerAsync(rule);
+        // A read never has to wait, and lets no other call go on.
+        await (operation.Role == OperationRole.Read ? WithinAsync(rule, call, call.Ended) : AnswerAsync(rule));
         return call;
     }
+
+    private Task WithinAsync(TimeRule rule, ServiceCall call, Task done) =>
+        service.Cluster.WithinAsync(rule, "the end of an operation", $"{call}", done);
 
     private async Task UntilBlockedAsync(ServiceCall call, TimeSpan period)
     {

@@ -9,25 +9,24 @@ internal sealed class ServiceHistory
 {
     private const int PlacesMax = 20;
 
-    // The search draws no operation after the check could need this many states. What follows stays far below the check's limit.
-    private const long OrdersMax = 3000;
-
     private readonly Declaration _service;
     private readonly World _world;
     private readonly List<ServiceCall> _calls = [];
     private readonly List<ServiceCall> _open = [];
-    private long _ordersBound = 1;
     private bool _isChecked;
 
     public ServiceHistory(Declaration service)
     {
         (_service, _world, Known) = (service, service.Cluster.World, new KnownResults(service.Operations));
+        Room = new HistoryRoom((ModelOrders)service.Model.Orders!, _calls);
         _world.AtAnyEnd(Check);
     }
 
     public IReadOnlyList<ServiceCall> Calls => _calls;
 
     public KnownResults Known { get; }
+
+    public HistoryRoom Room { get; }
 
     /// <summary>The calls whose clients wait for an answer.</summary>
     public IEnumerable<ServiceCall> Waiting => _open.Where(call => !call.Ended.IsCompleted);
@@ -52,10 +51,9 @@ internal sealed class ServiceHistory
     {
         if (Waiting.FirstOrDefault(other => other.Client == client && other.Life == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");
+        input = operation.CalledBy(client.Id, input);
         var call = new ServiceCall(client, operation, input, operation.Begin(client.Id, input, _world.NextMoment().Ticks));
-        // A new operation can come before or after each open one, and may have several outcomes.
-        long choices = (1 + _open.Count(other => !other.Entry.IsRead)) * (operation.Role == OperationRole.Update ? 2 : 1);
-        _ordersBound = Math.Min(_ordersBound * choices, int.MaxValue);
+        Room.Note(operation.Role, _open.Count(other => !other.Entry.IsRead));
         _calls.Add(call);
         _open.Add(call);
         call.Began = Note(call, EventKind.Invoke);
@@ -70,17 +68,6 @@ internal sealed class ServiceHistory
             return;
         _isChecked = true;
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
-    }
-
-    /// <summary>Whether the history stays easy to check with another operation. Concurrent operations whose order no result shows, as in
-    /// a long queue, multiply the orders that the check must try.</summary>
-    public bool HasRoom()
-    {
-        // A large trial may end undecided, and counting its orders would be too costly.
-        if (_ordersBound > OrdersMax && _ordersBound < int.MaxValue && _world.Search is not { IsLarge: true })
-            _ordersBound = ((ModelOrders)_service.Model.Orders!).CountOrders([.. _calls.Select(call => call.Entry)], OrdersMax)
-                ?? int.MaxValue;
-        return _ordersBound <= OrdersMax || _world.Search is { IsLarge: true };
     }
 
     /// <summary>Whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
@@ -101,9 +88,10 @@ internal sealed class ServiceHistory
         };
         var question =
             new Operation(-1, OperationKind.Defined, blocked.Keys.FirstOrDefault(""), now, now) { Value = "", Meaning = blocked };
-        var history = new History([.. _calls.Except(waiting).Select(call => call.Entry), question]);
-        return new LinearizabilityChecker(_service.Model).Check(history, new CheckLimit { StatesMax = 100 * OrdersMax }).Verdict
-            == CheckVerdict.Ok;
+        var related = _service.Model.Orders!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), question]))
+            .First(group => group.Any(entry => ReferenceEquals(entry, question)));
+        var limit = new CheckLimit { StatesMax = 100 * HistoryRoom.OrdersMax };
+        return new LinearizabilityChecker(_service.Model).Check(new History(related), limit).Verdict == CheckVerdict.Ok;
     }
 
     private async Task PerformAsync(ServiceCall call)

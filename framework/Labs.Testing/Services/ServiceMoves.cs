@@ -140,7 +140,7 @@ internal sealed partial class ServiceMoves
     private void DrawOwn(StepForm step)
     {
         // The step may begin operations.
-        if (_service.History.HasRoom() && _calls.Inputs.Draw(step) is { } values)
+        if (_service.History.Room.ForOperation() && _calls.Inputs.Draw(step) is { } values)
             _search.Run.Call(new StepCall(step, values));
     }
 

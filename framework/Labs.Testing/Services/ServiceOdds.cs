@@ -13,9 +13,6 @@ internal static class ServiceOdds
     // Operations that a large trial repeats don't count, because they don't overlap.
     public const int OperationsMax = 70;
 
-    // The state of a service without keys is written out after each operation, so the cost of its check grows with the square of this.
-    public const int RepetitionsWithoutKeysMax = 1500;
-
     // A call with an old version or receipt must be refused, but only the others make progress.
     public const int NewestResult = 70;
     public const int LearnFirst = 85;

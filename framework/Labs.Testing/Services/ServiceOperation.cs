@@ -34,6 +34,9 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepWor
     /// <summary>Lists what the model allows for a state and an input.</summary>
     public required Func<object?, object?[], (ServiceAnswer Answer, object? Next)[]> Outcomes { get; init; }
 
+    /// <summary>Returns an input in which each word for the caller has a client's number.</summary>
+    public object?[] CalledBy(int client, object?[] input) => [.. input.Select((value, i) => words[i].IsCaller ? client : value)];
+
     /// <summary>Returns the first key of an input; null if the operation has none.</summary>
     public string? KeyOf(object?[] input) => new Arguments(input).KeysFor(words).FirstOrDefault();
 }

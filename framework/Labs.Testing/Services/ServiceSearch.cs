@@ -40,8 +40,7 @@ internal sealed class ServiceSearch : PlanSearch
             Sometimes($"{operation.Name} returns", _ =>
                 service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
         DefineEndings();
-        if (!service.HasOnlyTextKeys)
-            Scale.RepetitionsMax = ServiceOdds.RepetitionsWithoutKeysMax;
+        Scale.MayRepeat = service.History.Room.ForRepetition;
         if (rung.IsSearch)
             Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, ServiceOdds.Large);
     }

@@ -117,7 +117,7 @@ internal sealed class ServiceSteps
     }
 
     private bool CanCall(NodeHandle? client) =>
-        client is not null && _isReady(client) && _drawn.Count < ServiceOdds.OperationsMax && _history.HasRoom();
+        client is not null && _isReady(client) && _drawn.Count < ServiceOdds.OperationsMax && _history.Room.ForOperation();
 
     // A call that needs an earlier result, such as a version, succeeds only if that result is fresh.
     private void Learn(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)

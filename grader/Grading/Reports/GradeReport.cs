@@ -139,5 +139,4 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         int left = _planned[test.Name] - test.Trials;
         return left == 0 ? rate : $"{rate} (the other {left:N0} were not run)";
     }
-
 }

@@ -13,6 +13,9 @@ internal interface IStepWord
 
     bool IsKey { get; }
 
+    /// <summary>Whether the word stands for the number of the client that calls an operation.</summary>
+    bool IsCaller { get; }
+
     /// <summary>All values; null if they can't be listed.</summary>
     IReadOnlyList<object?>? Values { get; }
 

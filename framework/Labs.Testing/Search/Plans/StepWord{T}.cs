@@ -22,12 +22,16 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     /// uses few keys, so that its operations meet.</summary>
     public bool IsKey { get; init; }
 
+    internal bool IsCaller { get; init; }
+
     internal IReadOnlyList<object?>? Values { get; init; }
 
     internal ResultSource? Source { get; init; }
 
     /// <summary>Draws a value. Without it, one of the examples is drawn, with new texts.</summary>
     internal Func<WordDice, T>? Draw { get; init; }
+
+    bool IStepWord.IsCaller => IsCaller;
 
     bool IStepWord.HasTexts => ChangeTexts is not null;
 

@@ -109,7 +109,7 @@ internal sealed class LargeSteps
         _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
         int pending = _search.Pending(), done = 0;
-        for (; done < times && _cap.HasRoom && _search.Pending() <= pending; done++)
+        for (; done < times && _cap.HasRoom && _search.Pending() <= pending && _scale.MayRepeat(); done++)
         {
             string suffix = $"#{++_rounds}";
             foreach (var call in calls)

@@ -34,6 +34,9 @@ public sealed class SearchScale
     /// history.</summary>
     public int RepetitionsMax { get; set; } = LargeSteps.RepetitionsMax;
 
+    /// <summary>Returns whether the lab's checks can take one more repetition.</summary>
+    internal Func<bool> MayRepeat { get; set; } = () => true;
+
     private LargeSteps Steps => _steps ?? throw new InvalidOperationException(
         "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
 

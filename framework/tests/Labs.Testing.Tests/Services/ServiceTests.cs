@@ -8,6 +8,7 @@ public sealed class ServiceTests
 {
     private const string More = "/* more */";
     private const string Waiting = """Update("wait-for-job", clerk => clerk.AskAsync(null, waits: true), jobs => jobs.IsEmpty ? [] : [(jobs[0], jobs.RemoveAt(0))]);""";
+    private const string Who = """Read("who", StepWord.Caller, (clerk, _) => clerk.WhoAsync(), (_, caller) => caller);""";
 
     private static readonly string Source =
         File.ReadAllText(Path.Combine(Submissions.Root, "framework/tests/Labs.Testing.Tests/Services/Jobs.cs.txt"));
@@ -21,21 +22,25 @@ public sealed class ServiceTests
     private static readonly Subject Any = Submissions.Load(Submissions.Toy());
 
     [TestCase("")]
-    [TestCase(Waiting)]
-    public void A_correct_queue_passes_each_scenario(string more)
+    [TestCase(Waiting + Who)]
+    public void A_correct_queue_passes_each_scenario_and_its_large_trials_are_decided(string more)
     {
         var suite = Load(more: more);
+        var runs = suite.Scenarios.SelectMany(Trials).Select(trial => trial.Run).ToList();
 
-        Assert.That(suite.Scenarios.Select(scenario => FirstFailure(scenario)?.Run).OfType<RunResult>()
-            .Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.Empty);
+        Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
+        Assert.That(runs.Where(run => run.Search?.IsLarge == true).Select(run => run.Search!.EarlyEnd),
+            Is.Not.Empty.And.None.EqualTo(EarlyEnd.Undecided));
     }
 
     [TestCase("stack", "", "One_client_gets_right_answers", "linearizable")]
     [TestCase("asks twice", "", "One_client_gets_right_answers", "requests")]
     [TestCase("never wakes", Waiting, "Concurrent_clients_get_right_answers", "answer")]
+    [TestCase("always client 0", Who, "Concurrent_clients_get_right_answers", "linearizable")]
     [TestCase("no filter", "", "The_service_works_with_lost_messages", "linearizable")]
     [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable")]
     [TestCase("poked", "", "The_service_works_with_all_faults", "poked")]
+    [TestCase("holds 100", "", "Search_in_all_situations", "linearizable")]
     public void A_bug_first_fails_in_the_simplest_scenario_that_can_show_it(string bug, string more, string name, string rule)
     {
         var failures = Load(bug, more).Scenarios.Select(scenario => (scenario.Name, FirstFailure(scenario)?.Run.Failure?.Rule));
@@ -58,10 +63,11 @@ public sealed class ServiceTests
     public void Plans_give_the_same_run_after_they_are_saved()
     {
         const string Receipt = """Update("redo", ResultOf("take", (string? job) => job, ""), (clerk, job) => clerk.AskAsync(job), (jobs, job) => [(null, jobs.Add(job))]);""";
-        var check = new PlanCheck(Load(more: Receipt).Find("Search_in_all_situations")!, Any);
+        var check = new PlanCheck(Load(more: Receipt + Who).Find("Search_in_all_situations")!, Any);
 
         Assert.That(check.Run([.. Enumerable.Range(0, 20).Select(seed => (ulong)seed)]), Is.Null);
-        Assert.That(check.Checked, Is.SupersetOf(["NODE calls add(\"TEXT\")", "NODE calls redo(RESULT)", "NODE pokes with NUMBER"]));
+        Assert.That(check.Checked, Is.SupersetOf(["NODE calls add(\"TEXT\")", "NODE calls redo(RESULT)", "NODE calls who(CALLER)",
+            "NODE pokes with NUMBER"]));
     }
 
     [Test]
@@ -128,6 +134,8 @@ public sealed class ServiceTests
     private static Suite Load(string bug = "", string more = "") => Submissions.LoadSuite(
         Source.Replace("Name = \"\"", $"Name = \"{bug}\"", StringComparison.Ordinal).Replace(More, more, StringComparison.Ordinal), Listed);
 
-    private static TrialResult? FirstFailure(Scenario scenario) => Enumerable.Range(0, 40)
-        .Select(seed => TrialRunner.Run(scenario, Any, (ulong)seed)).FirstOrDefault(result => result.Verdict != Verdict.Passed);
+    private static IEnumerable<TrialResult> Trials(Scenario scenario) =>
+        Enumerable.Range(0, 40).Select(seed => TrialRunner.Run(scenario, Any, (ulong)seed));
+
+    private static TrialResult? FirstFailure(Scenario scenario) => Trials(scenario).FirstOrDefault(trial => trial.Verdict != Verdict.Passed);
 }
