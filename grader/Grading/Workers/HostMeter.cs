@@ -3,19 +3,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Tells a large trial in a worker when it has used half of its processor time or half of the heap.</summary>
-/// <remarks>The trial then ends early, so that a slow solution doesn't fail for a size. The other half is for the current instant of
+/// <summary>Tells a large trial in a worker when it has used its share of the processor time, or half of the heap.</summary>
+/// <remarks>The trial then ends early, so that a slow solution doesn't fail for a size. The rest is for the current instant of
 /// virtual time and for the check of the history. An endless loop never leaves its instant, so the host still ends it as a
 /// failure.</remarks>
-/// <param name="timeLimit">The processor time, from now on, at which the host ends the trial.</param>
-internal sealed class HostMeter(TimeSpan timeLimit)
+/// <param name="time">The processor time, from now on, after which the trial should end.</param>
+internal sealed class HostMeter(TimeSpan time)
 {
     // A trial asks thousands of times in a second, and each measurement is a system call.
     private const int PeriodMilliseconds = 10;
 
     private static readonly long HalfOfHeap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
-    private readonly TimeSpan _end = Environment.CpuUsage.TotalTime + (timeLimit / 2);
+    private readonly TimeSpan _end = Environment.CpuUsage.TotalTime + time;
     private long _next;
 
     /// <summary>Whether a meter has ended a trial, which may therefore run further on another machine.</summary>

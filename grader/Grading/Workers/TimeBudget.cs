@@ -6,8 +6,8 @@ namespace Labs.Grader.Grading;
 /// <summary>A time limit for all trials of a submission together, so that a submission can't block a machine for hours with trials just
 /// below their own limit.</summary>
 /// <remarks>A normal trial costs its processor time, which doesn't depend on the machine's load. A trial that hangs costs its whole time
-/// limit, and one whose process dies the wall-clock time until then. A large trial that the host did not have to end costs
-/// nothing.</remarks>
+/// limit, and one whose process dies the wall-clock time until then. Large trials have a further third of the time. So a
+/// solution that is slow only with large data doesn't use up the time of the other trials.</remarks>
 /// <param name="total">The total time.</param>
 internal sealed class TimeBudget(TimeSpan total)
 {
@@ -17,10 +17,16 @@ internal sealed class TimeBudget(TimeSpan total)
     /// <summary>The number of trials that may hang, which is enough to show the problem.</summary>
     private const int HangsMax = 20;
 
+    private const int ShareOfLargeTrials = 3;
+
     private long _spent;
+    private long _spentByLargeTrials;
 
     /// <summary>Whether the time is used up.</summary>
     public bool IsSpent => Interlocked.Read(ref _spent) >= total.Ticks;
+
+    /// <summary>Whether the time of the large trials is used up, so that each ends as soon as it becomes large.</summary>
+    public bool IsSpentForLargeTrials => Interlocked.Read(ref _spentByLargeTrials) >= total.Ticks / ShareOfLargeTrials;
 
     /// <summary>Calculates the budget of a submission.</summary>
     /// <param name="lab">The lab.</param>
@@ -33,10 +39,14 @@ internal sealed class TimeBudget(TimeSpan total)
     }
 
     /// <summary>Subtracts the cost of a trial.</summary>
-    public void Charge(TimeSpan time) => Interlocked.Add(ref _spent, time.Ticks);
+    public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _spentByLargeTrials : ref _spent, time.Ticks);
 
     /// <summary>Makes the whole time available again.</summary>
-    public void Renew() => Interlocked.Exchange(ref _spent, 0);
+    public void Renew()
+    {
+        Interlocked.Exchange(ref _spent, 0);
+        Interlocked.Exchange(ref _spentByLargeTrials, 0);
+    }
 
     /// <summary>Creates the report for a trial that can't run anymore.</summary>
     public TrialReport Refuse(TrialOrder order) => HostEnded.Report(order.Seed, new HostEnded(

@@ -16,7 +16,7 @@ internal sealed class TrialExecutor(WorkerJob job)
     /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialOrder order)
     {
-        var meter = order.TimeLimit is { } limit ? new HostMeter(limit) : null;
+        var meter = order.TimeIfLarge is { } time ? new HostMeter(time) : null;
         if (order.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(order.Models));
         if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
         Subject subject;

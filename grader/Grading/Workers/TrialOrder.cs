@@ -31,8 +31,8 @@ internal sealed record TrialOrder(
     /// <summary>The number of events at which the trial fails; null for the limit of a grade.</summary>
     public long? EventLimit { get; init; }
 
-    /// <summary>The processor time at which the host ends the trial; null until the order is sent to a worker.</summary>
-    public TimeSpan? TimeLimit { get; init; }
+    /// <summary>The processor time after which a large trial ends early; null until the order is sent to a worker.</summary>
+    public TimeSpan? TimeIfLarge { get; init; }
 
     /// <summary>Creates the order for an attempt to shrink a trial.</summary>
     public static TrialOrder For(Scenario scenario, Attempt attempt, bool keepTrace = false) =>

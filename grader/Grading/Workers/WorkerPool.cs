@@ -162,9 +162,8 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
 
     private TrialResult Run(WorkerProcess worker, WorkerJob job, TrialOrder order, TimeSpan time, CancellationToken cancel)
     {
-        var report = worker.Run(job, order, time, cancel);
-        // Otherwise a solution that is slow only with large data would use up the time of all other trials.
-        if (report.Result?.Run.Search?.IsLarge != true) _budget.Charge(worker.Cost);
+        var report = worker.Run(job, order with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
+        _budget.Charge(worker.Cost, isLarge: report.Result?.Run.Search?.IsLarge == true);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _sandbox, (int)sandbox);
         return Result(report);
     }

@@ -89,7 +89,6 @@ internal sealed class WorkerProcess : IDisposable
             Images = _loaded == job.Images ? null : job.Images,
             Models = job.Models,
             MyTests = ReferenceEquals(_myTests, job.MyTests) ? null : job.MyTests,
-            TimeLimit = limit,
         };
         _process.Send(order);
         (_loaded, _myTests) = (job.Images, job.MyTests ?? _myTests);

@@ -168,6 +168,18 @@ public sealed class CutPagesTests
     }
 
     [Test]
+    public void The_handout_of_a_course_on_a_model_says_so_once()
+    {
+        string labFile = LabFileWithout("kv-raft").Replace("\"models\"", "\"withModel\": [\"raft\"], \"models\"", StringComparison.Ordinal);
+        var pages = new LabPages(Load("kv-raft", labFile), hasHints: true);
+
+        string page = pages.Cut("README.md", "# Lab\n\nText.")!;
+
+        Assert.That(page, Does.StartWith("# Lab\n\n> This course gives you a model of the lab `raft`."));
+        Assert.That(pages.Cut("README.md", page), Is.EqualTo(page));
+    }
+
+    [Test]
     public void A_part_is_dropped_with_or_without_the_lines_of_its_scenarios()
     {
         var built = Without("kv-server", "C");

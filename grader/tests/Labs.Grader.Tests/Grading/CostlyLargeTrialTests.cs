@@ -1,3 +1,4 @@
+using Labs.Grader.Grading;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -33,6 +34,19 @@ public sealed class CostlyLargeTrialTests
         var (outcome, test) = Grade("while (_kept.Count > 0) _kept.Add(new byte[50_000_000]);");
 
         Assert.That((test.Failures.SingleOrDefault()?.Kind, test.EndedEarly), Is.EqualTo(("memory", 0)), outcome.Output);
+    }
+
+    [Test]
+    public void Large_trials_have_a_third_of_the_total_time_and_leave_the_rest_alone()
+    {
+        var budget = new TimeBudget(TimeSpan.FromSeconds(30));
+
+        budget.Charge(TimeSpan.FromSeconds(9), isLarge: true);
+        budget.Charge(TimeSpan.FromSeconds(29), isLarge: false);
+        Assert.That(budget.IsSpentForLargeTrials, Is.False);
+
+        budget.Charge(TimeSpan.FromSeconds(1), isLarge: true);
+        Assert.That((budget.IsSpentForLargeTrials, budget.IsSpent), Is.EqualTo((true, false)));
     }
 
     // The server has this cost for each request after the 500th.

@@ -1,3 +1,6 @@
+using Labs.Grader.Grading;
+using Spectre.Console;
+
 namespace Labs.Grader.Tests;
 
 /// <summary>Tests <c>labs search</c> and plan files, with the lab that <c>labs new</c> writes.</summary>
@@ -49,6 +52,17 @@ public sealed class SearchTests
 
         Assert.That(outcome.Status, Is.EqualTo(1));
         Assert.That(outcome.Output, Does.Contain("A run with 1 fault does.").And.Contain("Start here"));
+    }
+
+    [Test]
+    public void A_search_without_a_finished_trial_does_not_read_like_a_pass()
+    {
+        using var screen = new StringWriter();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(screen) });
+
+        new SearchReport(console).Print(new RandomSearch(BuiltLab.All.First().Suite.Scenarios, baseSeed: 1), found: null);
+
+        Assert.That(screen.ToString(), Does.Contain("nothing was checked").And.Not.Contain("No failure"));
     }
 
     [Test]
