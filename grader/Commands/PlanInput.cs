@@ -38,7 +38,8 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");
         if (plan.Attempt.Servers > scenario.Servers)
             throw new InputException($"{path}: {scenario.Name} has at most {scenario.Servers} servers; change the line 'servers'");
-        return new PlanInput(path, plan, scenario);
+        bool isHidden = path.Full.Replace('\\', '/').Contains($"/{plan.Lab}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
+        return new PlanInput(path, isHidden ? plan.ForAnySolution() : plan, scenario);
     }
 
     /// <summary>Checks that the search has understood all steps.</summary>

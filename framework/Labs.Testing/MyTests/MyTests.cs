@@ -114,7 +114,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     /// <summary>Creates the scenario of a student's plan, or of a hidden plan with its entry in <c>lab.json</c>.</summary>
     internal static Scenario ScenarioOf(MyPlan file, Suite suite, LabScenario? listed = null)
     {
-        var plan = Parse(file);
+        var plan = listed is null ? Parse(file) : Parse(file).ForAnySolution();
         if (plan.Lab != suite.Lab.Name)
             throw new LabException($"{file.Path} is a plan of {plan.Lab}; move it to labs/{plan.Lab}/{(listed is null ? Folder : Lab.HiddenFolder)}.");
         if (suite.Find(plan.Scenario) is not { IsSearch: true } search)

@@ -39,7 +39,10 @@ internal sealed class SearchGate(World world, PlanRun run) : IGate
         if (!message.To.IsRunning || (message.IsReply && !message.IsAwaited))
             return true;
         var name = run.Count(new(message.Request.Type.Request.Name, message.To, message.From, message.IsReply));
-        var seen = new SearchMessage(message, name, run.Step);
+        var seen = new SearchMessage(message, name, run.Step)
+        {
+            NameWithoutType = run.Draw is null ? run.Count(name with { What = PointName.AnyType, Ordinal = 0 }) : null,
+        };
         if (!Passes(seen))
             return false;
         if (!run.Reach(new SearchPoint(name, message.IsIdle, seen)))

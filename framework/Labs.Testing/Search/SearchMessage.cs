@@ -35,6 +35,11 @@ public sealed class SearchMessage
 
     internal PointName Name { get; }
 
+    /// <summary>Its name among the messages of all types; null in a drawn plan, which uses no such names.</summary>
+    internal PointName? NameWithoutType { get; init; }
+
     /// <summary>Whether a step at its point has lost or held it.</summary>
     internal bool IsTaken { get; set; }
+
+    internal bool IsNamed(PointName name) => name == Name || name == NameWithoutType;
 }

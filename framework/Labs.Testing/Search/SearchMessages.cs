@@ -49,7 +49,7 @@ public sealed class SearchMessages
                            from type in world.Network.Handled.Select(type => type.Name).Order(StringComparer.Ordinal).Take(1)
                            select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
             },
-            at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.Name == at.Name)));
+            at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.IsNamed(at.Name))));
     }
 
     /// <summary>The step, at the point of a message, that loses it. The caller is told at once, unless the network is silent.</summary>

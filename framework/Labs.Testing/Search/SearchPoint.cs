@@ -22,4 +22,6 @@ public sealed class SearchPoint
     public bool IsIdle { get; }
 
     internal PointName Name { get; }
+
+    internal bool IsNamed(PointName name) => Message?.IsNamed(name) ?? name == Name;
 }

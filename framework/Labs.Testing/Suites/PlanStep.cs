@@ -15,6 +15,10 @@ public sealed partial record PlanStep(int Number, string Text)
     /// 1.2.0.</summary>
     public const string ListChoices = "choices";
 
+    /// <summary>The key of a plan that was saved from another solution. Where it names a type of message that the submission lacks, it
+    /// means any request.</summary>
+    internal const string OtherNames = "other names";
+
     /// <summary>The words before the number of another step, at the end of a step's text.</summary>
     internal const string Reference = " of step ";
 

@@ -70,7 +70,9 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     /// <summary>Prints the steps of a plan that didn't happen, because the run never reached them.</summary>
     public void PrintUnreached(TrialResult result)
     {
-        foreach (var step in PlanStep.In(result.Run.UnusedKeys))
+        // A step of a hidden plan may have run with another name for its message.
+        var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
+        foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
             output.WriteLine($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
     }
 

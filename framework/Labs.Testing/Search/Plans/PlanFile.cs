@@ -32,6 +32,14 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
     /// <summary>The line of each step in the file that was read, by the step's number.</summary>
     public IReadOnlyDictionary<int, int> Lines { get; private init; } = new Dictionary<int, int>();
 
+    /// <summary>Returns the plan as a hidden one, which runs on any solution. Where it names a type of message that the submission lacks,
+    /// it means any request.</summary>
+    public PlanFile ForAnySolution()
+    {
+        var schedule = Attempt.Schedule with { Keys = [.. Attempt.Schedule.Keys ?? [], PlanStep.OtherNames] };
+        return this with { Attempt = Attempt with { Schedule = schedule } };
+    }
+
     /// <summary>Parses a file.</summary>
     /// <exception cref="FormatException">The text is not a plan. The message names the line, and says what to write.</exception>
     public static PlanFile Read(string text)

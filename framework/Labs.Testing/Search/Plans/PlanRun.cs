@@ -141,7 +141,9 @@ internal sealed class PlanRun(World world)
     public void Follow(Schedule schedule, Action listStarts)
     {
         var reader = new StepReader(Forms, world.Nodes);
-        List<Given> all = [.. PlanStep.In(schedule.Keys!).Select(step => Read(reader, step))];
+        var all = PlanStep.In(schedule.Keys!).Select(step => Read(reader, step)).ToList();
+        if (schedule.Keys!.Contains(PlanStep.OtherNames))
+            all = all.ConvertAll(WithKnownTypes);
         var steps = new Queue<Given>(all);
         if (schedule.ListsChoices || schedule.Keys!.Contains(PlanStep.ListChoices))
             world.Search = (world.Search ?? new()) with { Choices = _choices = [] };
@@ -176,7 +178,7 @@ internal sealed class PlanRun(World world)
         }
         else
         {
-            while (_planned.Count > 0 && _planned.FindIndex(step => step.Point == point.Name) is >= 0 and var index)
+            while (_planned.Count > 0 && _planned.FindIndex(step => point.IsNamed(step.Point!.Value)) is >= 0 and var index)
             {
                 var step = _planned[index];
                 _planned.RemoveAt(index);
@@ -264,6 +266,20 @@ internal sealed class PlanRun(World world)
         }
     }
 
+    // The run records the changed step, so that a shrunk plan needs no other names.
+    private Given WithKnownTypes(Given step)
+    {
+        var point = step.Point is { } name ? Known(name) : step.Point;
+        object?[] values = [.. step.Call.Values.Select(value => value is (PointName message, int at) ? (Known(message), at) : value)];
+        if (point == step.Point && values.SequenceEqual(step.Call.Values))
+            return step;
+        var call = step.Call with { Values = values };
+        return new Given(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
+
+        PointName Known(PointName name) =>
+            name.From is null || world.Network.Handled.Any(type => type.Name == name.What) ? name : name with { What = PointName.AnyType };
+    }
+
     // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
     // points that it adds, so an unknown effect is wrong only if it looks like a known one.
     private void CheckNames(Given step)
@@ -275,7 +291,7 @@ internal sealed class PlanRun(World world)
             if (_pointKinds.Contains(name.What) || types.Contains(name.What))
                 continue;
             if (name.From is not null)
-                throw Wrong(step.Step, $"no node handles a request named '{name.What}'; {StepReader.Suggestion(name.What, types)}write one of {string.Join(", ", types)}");
+                throw Wrong(step.Step, $"no node handles a request named '{name.What}'; {StepReader.Suggestion(name.What, types)}write one of {string.Join(", ", types.Append(PointName.AnyType))}");
             if (Spelling.Nearest(name.What, _pointKinds.Order(StringComparer.Ordinal)) is { } effect)
                 throw Wrong(step.Step, $"there is no effect named '{name.What}'; did you mean '{effect}'?");
         }

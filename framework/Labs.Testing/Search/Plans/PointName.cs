@@ -13,6 +13,9 @@ namespace Labs.Testing;
 /// <param name="Ordinal">The number among the equal points of the step, from 1.</param>
 internal readonly partial record struct PointName(string What, SimulatedNode Node, SimulatedNode? From, bool IsReply, int Ordinal = 0)
 {
+    /// <summary>The word in place of a type, with which the messages of all types are counted together.</summary>
+    public const string AnyType = "request";
+
     public const string Examples = "'the 2nd save of NODE', 'the 1st TYPE from NODE to NODE' or 'the 1st reply to TYPE from NODE to NODE'";
 
     /// <summary>The name as the beginning of a step.</summary>

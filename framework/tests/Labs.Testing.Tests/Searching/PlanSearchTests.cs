@@ -24,6 +24,7 @@ public sealed class PlanSearchTests
     [TestCase("told nothing, the count is 0", "cut off server/0 for 1 s", "cut off client/0 for 3 s", "wait 2 s", "add", "wait 0.5 s")]
     [TestCase("told 1, the count is 1", "pause server/0 forever", "add", "wait 1 s")]
     [TestCase("told 1, told 2, the count is 2", "wait 1 ms", AtAdd + "lose it", "add", "add")]
+    [TestCase("told nothing, the count is 1", "add", "at the 1st reply to request from server/0 to client/0: lose it")]
     public void Each_step_does_what_it_says(string expected, params string[] steps)
     {
         Assert.That(Said(Run(Plan(steps))), Is.EqualTo(expected));
@@ -163,6 +164,18 @@ public sealed class PlanSearchTests
 
         Assert.That(run.Search?.WrongStep, Is.EqualTo(2));
         Assert.That(run.Inconclusive, Does.StartWith(message));
+    }
+
+    [TestCase("at the 1st reply to Plus from server/0 to client/0: lose it", "told nothing, the count is 1")]
+    [TestCase("deliver the 1st Plus from client/0 to server/0 of step 1", "told 1, the count is 2")]
+    [TestCase("at the 1st Knock from client/0 to server/0: lose it", "told 1, the count is 1")]
+    public void A_hidden_plan_takes_an_unknown_type_for_any_request(string step, string expected)
+    {
+        var run = Run(new PlanFile("toy", "Search", new Attempt(1, 1, Plan("add", step))).ForAnySolution().Attempt.Schedule);
+        var recorded = Run(new Schedule([.. run.Deviations.Select(deviation => deviation.Key)]));
+
+        Assert.That(Said(run), Is.EqualTo(expected));
+        Assert.That((recorded.Inconclusive, recorded.TraceHash), Is.EqualTo(((string?)null, run.TraceHash)));
     }
 
     [TestCase("after the repair, nothing happens: really", null, "after the repair, nothing happens: really")]

@@ -60,7 +60,7 @@ public sealed class SearchTests
         using var screen = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(screen) });
 
-        new SearchReport(console).Print(new RandomSearch(BuiltLab.All.First().Suite.Scenarios, baseSeed: 1), found: null);
+        new SearchReport(console).Print(new RandomSearch(BuiltLab.All[0].Suite.Scenarios, baseSeed: 1), found: null);
 
         Assert.That(screen.ToString(), Does.Contain("nothing was checked").And.Not.Contain("No failure"));
     }
