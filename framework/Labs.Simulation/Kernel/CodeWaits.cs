@@ -16,6 +16,7 @@ internal sealed class CodeWaits(Kernel kernel)
     // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
     private Wait? _last;
+    private (Task Task, SourceLine Line, int Turn)? _unawaited;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
 
@@ -36,15 +37,16 @@ internal sealed class CodeWaits(Kernel kernel)
     public void Promise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
-            _names.AddOrUpdate(task, Unknown with { Line = line });
+            _unawaited = (task, line, kernel.Trace.Turn);
     }
 
-    /// <summary>Records that a node's code has returned a task to the framework. If no line awaits it, the line that took it stands for
-    /// the wait.</summary>
+    /// <summary>Records that a node's code has returned a task to the framework. If no line awaits anything, the line that has taken a
+    /// task of a <see cref="TaskCompletionSource"/> stands for the wait.</summary>
+    /// <remarks>The two tasks differ if the suite has wrapped the node's task.</remarks>
     public void Return(Task? task)
     {
-        if (task is { IsCompleted: false } && _names.TryGetValue(task, out var named) && named.Line is { } line)
-            Await(task, line);
+        if (task is { IsCompleted: false } && _unawaited is var (promised, line, turn) && turn == kernel.Trace.Turn)
+            Await(promised, line);
     }
 
     /// <summary>Records that a line asks for a lock, which it holds as soon as the task is completed.</summary>
@@ -63,6 +65,7 @@ internal sealed class CodeWaits(Kernel kernel)
     /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
     public void Await(Task? task, SourceLine line)
     {
+        _unawaited = null;
         if (Running is not { } node)
             return;
         if (task is not null && IsAsyncMethod(task))
@@ -138,8 +141,6 @@ internal sealed class CodeWaits(Kernel kernel)
     private sealed record Awaited(EventVariant Variant, string What)
     {
         public int Sent { get; init; }
-
-        public SourceLine? Line { get; init; }
 
         public Queue<(Task Turn, TraceEvent Asked)>? Queue { get; init; }
 

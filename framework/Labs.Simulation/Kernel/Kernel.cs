@@ -68,6 +68,9 @@ internal sealed partial class Kernel
     /// <summary>The waits that have not ended; null if no events are kept.</summary>
     public OpenWaits? Waits { get; }
 
+    /// <inheritdoc cref="WorldOptions.Coverage"/>
+    public CoverageRecorder? Coverage => _options.Coverage;
+
     /// <summary>The deviations of the run; null if all are allowed and none is recorded.</summary>
     public Deviations? Deviations { get; }
 
@@ -295,7 +298,7 @@ internal sealed partial class Kernel
     {
         StudentConsole.Current = console;
         StudentConsole.Lines = _printed;
-        SourceMarks.Kernel = Trace.IsKept ? this : null;
+        (SourceMarks.Kernel, SourceMarks.Covered) = (Trace.IsKept ? this : null, Coverage is null ? null : this);
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
         _emptyContext = ExecutionContext.Capture();

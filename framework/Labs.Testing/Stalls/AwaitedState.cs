@@ -32,13 +32,9 @@ internal sealed class AwaitedState
         (_words, _names) = (words, [.. names.Where(name => _nodes.Any(node => _last.ContainsKey((node, name))))]);
     }
 
-    /// <summary>Returns the last event that changed one of the values of these nodes, and the value; null if there is none.</summary>
-    public (StateValue Value, TraceEvent Change)? LastChange(IEnumerable<string> nodes) => _last.Where(one => nodes.Contains(one.Key.Node))
-        .Select(one => one.Value).OrderBy(one => one.Change.Id).ToList() is [.., var last] ? last : null;
-
     /// <summary>Returns those of the nodes that don't have the newest values; all of them if they have the same.</summary>
     public string[] Behind(IReadOnlyList<string> nodes) =>
-        nodes.GroupBy(node => string.Join('\n', Cells(node))).OrderBy(equal => equal.Min(node => LastChange([node])?.Change.Id ?? 0))
+        nodes.GroupBy(node => string.Join('\n', Cells(node))).OrderBy(equal => equal.Min(LastChange))
             .SkipLast(1).SelectMany(equal => equal).ToArray() is [_, ..] older ? older : [.. nodes];
 
     /// <summary>Returns the lines of a table with a row for each different state; none if all servers have the same.</summary>
@@ -70,6 +66,8 @@ internal sealed class AwaitedState
         text = text.Length > CellMax ? $"{text[..(CellMax / 2)]} ... {text[^(CellMax / 3)..]}" : text;
         return isClear ? text : $"\"{text}\"";
     }
+
+    private int LastChange(string node) => _last.Where(one => one.Key.Node == node).Max(one => (int?)one.Value.Change.Id) ?? 0;
 
     private IEnumerable<string> Cells(string node) => _names.Select(name => Quoted(_last.GetValueOrDefault((node, name)).Value));
 }

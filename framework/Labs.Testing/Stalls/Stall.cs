@@ -4,7 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>The explanation of a run that failed for lack of progress: a chain from what was late to the last thing that it waited
 /// for.</summary>
-/// <remarks>The chain comes only from the trace, so it needs no probe and fits any design. It never affects a verdict.</remarks>
+/// <remarks>The chain comes only from the trace and from the code that has run, so it needs no probe and fits any design.
+/// It never affects a verdict.</remarks>
 /// <param name="Expected">The event at which the scenario began to wait; null if it is unknown.</param>
 /// <param name="Clues">The links of the chain, beginning with what was late; not empty.</param>
 public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
@@ -23,9 +24,12 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         ArgumentNullException.ThrowIfNull(run);
         if (run is not { Failure.Kind: FailureKind.Liveness, Explanation: null, Trace.Count: > 0 })
             return null;
-        var stalled = new StalledRun(RunIndex.Of(run));
+        var stalled = new StalledRun(run);
         var chain = new WaitChain(stalled);
         List<StallClue> clues = [.. chain.Follow()];
+        int needed = clues.Where((clue, i) => !clue.IsAside && !HasLineOfPrevious(clues, i)).Count();
+        if (needed < CluesMax && chain.Skipped(clues) is { } skipped)
+            clues.Add(skipped);
         while (clues.Count > CluesMax)
             Shorten(clues);
         return clues.Count == 0 ? null : new Stall(stalled.Expected, clues) { Table = chain.State.Table() };
@@ -38,12 +42,15 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
     internal IEnumerable<string> Lines(Func<string, string> pathFor) =>
         Clues.Select(clue => clue.Sentence(pathFor)).Concat(Table.Select(row => $"  {row}")).Select(TraceText.Plain);
 
-    // Two links at one line make one sentence. Otherwise a link is left out, but not at the two ends, which say most.
+    // Two links at one line make one sentence. Otherwise an aside is left out, or else a link between the two ends, which say most.
     private static void Shorten(List<StallClue> clues)
     {
-        int at = Enumerable.Range(1, clues.Count - 1).LastOrDefault(i => clues[i].Source is { } line && line == clues[i - 1].Source);
+        int at = Enumerable.Range(1, clues.Count - 1).FirstOrDefault(i => HasLineOfPrevious(clues, i));
         if (at > 0 && (clues[at - 1], clues[at].Text) is var (first, second))
             clues[at - 1] = first with { Text = $"{first.Text}; {char.ToLowerInvariant(second[0])}{second[1..]}" };
-        clues.RemoveAt(at > 0 ? at : Math.Max(1, clues.FindLastIndex(clue => clue.IsAside)));
+        clues.RemoveAt(at > 0 ? at : clues.FindLastIndex(clue => clue.IsAside) is >= 0 and var aside ? aside : 1);
     }
+
+    private static bool HasLineOfPrevious(List<StallClue> clues, int at) =>
+        at > 0 && clues[at].Source is { } line && line == clues[at - 1].Source;
 }

@@ -62,8 +62,8 @@ internal sealed partial class WaitChain
         return next.Prepend(clue);
     }
 
-    private static bool IsOwnTurn(TraceEvent wait, TraceEvent taken) =>
-        wait.Variant == EventVariant.ForLock && (wait.At, wait.Source) == (taken.At, taken.Source);
+    // An activity includes the tasks that it starts, and these may queue at the line at which one of them has got the lock.
+    private static bool IsOwnTurn(TraceEvent wait, TraceEvent taken) => wait.Variant == EventVariant.ForLock && wait.Source == taken.Source;
 
     private string Waited(string who, TraceEvent wait) => wait.Wait?.Lasted is { } time
         ? $"{who} waited {Span(time)} for {_words.What(wait)} at {When(wait)}"
@@ -96,19 +96,16 @@ internal sealed partial class WaitChain
     {
         if (_run.Index.Find(wait.Wait?.Event ?? 0) is not { } taken)
             return [];
-        string holder = _run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $"A handler of {receive.Type}"
-            : taken.Activity == wait.Activity ? "The same activity"
-            : "Other code";
+        string handler = _run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $", a handler of {receive.Type}," : "";
         var own = _run.ActivityOf(taken).Where(step => step.Id > taken.Id && !IsOwnTurn(step, taken) && step != wait).ToList();
-        string asked = $"{holder} asked for that lock at {When(taken)}";
+        string asked = $"The lock's holder{handler} asked for it at {When(taken)}";
         if (wait.Wait?.Lasted is null && !own.Exists(step => step is { Event: EventKind.Waits, Wait.Lasted: null }))
-            return [new($"{asked}, got it, and has not released it", taken), .. Thrown(own) ?? []];
+            return [new($"{asked}, and has not released it", taken), .. Thrown(own) ?? []];
         var until = wait.Wait?.Lasted is { } time ? own.FindLast(step => step.At <= wait.At + time) ?? taken : null;
         var (from, to) = (own.FirstOrDefault()?.At ?? wait.At, until is null ? _run.End : until.At + (until.Wait?.Lasted ?? default));
         if ((to - from) * 2 < _run.LengthOf(wait))
             return [new("Meanwhile, other callers have held that lock, one after the other", taken)];
-        return Activity("The lock's holder", taken, until)
-            .Prepend(new StallClue($"{asked}, and {(until is null ? "holds it" : "got it first")}", taken) { IsAside = true });
+        return Activity("The lock's holder", taken, until).Prepend(new StallClue(asked, taken) { IsAside = true });
     }
 
     // The activity neither waits long nor calls any more. It looks again and again, or it has ended.

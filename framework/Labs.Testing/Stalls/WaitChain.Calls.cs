@@ -64,7 +64,8 @@ internal sealed partial class WaitChain
             : "";
     }
 
-    /// <summary>Tells what became of calls of one type. Of several targets, it follows the one that could have ended the wait.</summary>
+    /// <summary>Tells what became of calls of one type. Of several targets, it follows the one that could have ended the wait,
+    /// and so a refusal rather than a consent.</summary>
     private IEnumerable<StallClue> Outcome(TracedCall[] calls)
     {
         var links = calls.GroupBy(call => call.Target).Select(link => LastAlike([.. link])).ToList();
@@ -74,6 +75,7 @@ internal sealed partial class WaitChain
             .ThenByDescending(one => IsHeldUp(one[^1]))
             .ThenByDescending(one => one[^1].Reply is not null)
             .ThenBy(one => _late.Contains(one[0].Caller) && _late.Contains(one[0].Target))
+            .ThenByDescending(one => IsRefused(one[^1]))
             .ThenBy(one => links.Count(other => FormOf(other[^1]) == FormOf(one[^1])))
             .ThenByDescending(one => one[^1].Send.Id).First();
         var last = link[^1];
@@ -100,11 +102,13 @@ internal sealed partial class WaitChain
     }
 
     // Replies of one form come from one line, and have the same Booleans and enums.
-    private (bool, SourceLine?, SourceLine?, string) FormOf(TracedCall call) => call.Reply is not { } reply ? (true, null, null, "") : (
-        call.Answer is null,
-        reply.Source,
-        reply.Caller,
-        _flags.TryGetValue(reply.Content, out string? flags) ? flags : _flags[reply.Content] = RecordText.Flags(reply.Value ?? ""));
+    private (bool, SourceLine?, SourceLine?, string) FormOf(TracedCall call) =>
+        call.Reply is { } reply ? (call.Answer is null, reply.Source, reply.Caller, FlagsOf(reply)) : (true, null, null, "");
+
+    private bool IsRefused(TracedCall call) => call.Reply is { } reply && FlagsOf(reply).Contains("=false", StringComparison.Ordinal);
+
+    private string FlagsOf(TraceEvent reply) =>
+        _flags.TryGetValue(reply.Content, out string? flags) ? flags : _flags[reply.Content] = RecordText.Flags(reply.Value ?? "");
 
     // Whether the handler has needed most of the call's time, and so much that it matters.
     private bool IsHeldUp(TracedCall call)

@@ -75,4 +75,14 @@ internal sealed partial class WaitChain
         if (wait is not null)
             yield return new StallClue(Waited(Then(wait), wait), wait);
     }
+
+    // Returns the message or the start that has changed a node's state at once; null for a timer or a call of the scenario.
+    private TraceEvent? InputOf(TraceEvent change) => _run.Index.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
+        .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer or EventKind.Start);
+
+    // A change has no line itself, but the save or the reply that follows it is usually in the same method.
+    private SourceLine? LineOf(TraceEvent change) => change.Source ?? EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)
+        .Where(effect => effect.Event != EventKind.Waits)
+        .Select(effect => effect.Event == EventKind.Save ? effect.Caller ?? effect.Source : effect.Source)
+        .FirstOrDefault(line => line is not null) ?? _run.Index.CallOf(change)?.Send.Source;
 }

@@ -16,12 +16,10 @@ internal sealed partial class WaitChain
             : named;
         _late.UnionWith(late);
         StallClue[] chain = late.Length == 0 ? [] : [.. Elections(late) ?? Servers(late)];
-        if (chain.Length == 0 || named.Length == 0)
-            return chain;
         // If all servers are late, the failure's message has already said it.
-        if (named.Length < _run.GroupOf(named[0]).Count())
-            chain = [new($"The scenario has waited for {_words.Names(named)} since {When(expected)}", expected), .. chain];
-        return chain.Length < Stall.CluesMax && LastChange(named, chain) is { } change ? [.. chain, change] : chain;
+        if (chain.Length == 0 || named.Length == 0 || named.Length == _run.GroupOf(named[0]).Count())
+            return chain;
+        return [new($"The scenario has waited for {_words.Names(named)} since {When(expected)}", expected) { IsAside = true }, .. chain];
     }
 
     // A server gets what it lacks from its leader. Without a leader, it asks for it, or another server tells it.
@@ -34,8 +32,11 @@ internal sealed partial class WaitChain
                 return Link($"{_words.Name(leader)}, which leads,", leader, reached);
         }
 
-        var own = _run.Calls.Where(call => late.Contains(call.Caller) && _run.IsDue(call)).ToList();
-        if (own is [.., var mine] && Own(mine) is { } working)
+        // A server whose peers disagree has come further than one that all of them refuse. So its obstacle is the one that counts.
+        var own = _run.Calls.Where(call => late.Contains(call.Caller) && _run.IsDue(call)).GroupBy(call => call.Caller)
+            .OrderBy(calls => calls.Where(call => call.Answer is not null && _run.IsRecent(call.Send)).DistinctBy(FormOf).Count())
+            .ThenBy(calls => calls.Last().Send.Id).LastOrDefault();
+        if (own is not null && Own(own.Last()) is { } working)
             return working;
         var theirs = _run.Calls.LastOrDefault(call => late.Contains(call.Target) && call.Receive is not null && _run.IsCurrent(call.Send));
         if (theirs is null || !_run.Calls.Any(call => call.Caller == theirs.Caller && _run.IsRecent(call.Send)))
@@ -90,7 +91,7 @@ internal sealed partial class WaitChain
         var steps = EffectsAtNode(end).Where(effect => effect.Activity == last.Send.Activity).ToList();
         if (Thrown(steps) is { } thrown)
             return thrown;
-        if (steps.Find(step => step is { Event: EventKind.Waits, Wait.Lasted: null }) is not { } wait)
+        if (steps.Find(step => step is { Event: EventKind.Waits, Wait.Lasted: null } && _run.LengthOf(step) >= _run.Long) is not { } wait)
             return [];
         return [new($"The code that made this call has waited for {_words.What(wait)} since {When(wait)}", wait)];
     }
@@ -114,31 +115,4 @@ internal sealed partial class WaitChain
             + $"{Message(last.Send)} to {_words.Names(batch.Select(call => call.Target))}";
         return [new(text, last.Send), .. Outcome([.. batch]), .. batch.Select(After).FirstOrDefault(after => after.Any()) ?? []];
     }
-
-    // If calls still get answers, but a late server has changed its state after all others, that change should have ended the wait.
-    private StallClue? LastChange(string[] late, StallClue[] told)
-    {
-        bool isAnswered = told is [.., { Event: { Event: EventKind.Send } sent }, { Event.Event: EventKind.Reply }] && _run.IsRecent(sent);
-        if (!isAnswered || State.LastChange(_run.GroupOf(late[0])) is not var (value, change) || !late.Contains(change.Node))
-            return null;
-        var input = InputOf(change);
-        string how = input switch
-        {
-            { Event: EventKind.Start } => ", when it started",
-            { Peer: { } peer } => $", when it got {Message(input)} from {_words.Name(peer)}",
-            _ => "",
-        };
-        string text = $"The last change of {value.Name} was on {_words.Name(change.Node)} at {When(change)}{how}";
-        return new StallClue(text, change) { Source = input?.Event == EventKind.Start ? null : LineOf(change) };
-    }
-
-    // Returns the message or the start that has changed a node's state at once; null for a timer or a call of the scenario.
-    private TraceEvent? InputOf(TraceEvent change) => _run.Index.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
-        .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer or EventKind.Start);
-
-    // A change has no line itself, but the save or the reply that follows it is usually in the same method.
-    private SourceLine? LineOf(TraceEvent change) => change.Source ?? EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)
-        .Where(effect => effect.Event != EventKind.Waits)
-        .Select(effect => effect.Event == EventKind.Save ? effect.Caller ?? effect.Source : effect.Source)
-        .FirstOrDefault(line => line is not null) ?? _run.Index.CallOf(change)?.Send.Source;
 }

@@ -70,7 +70,11 @@ internal sealed partial class WaitChain
         string text = operation is null
             ? $"The scenario has waited for its call of {_words.Name(call.Node)} since {When(call)}"
             : $"{_words.Name(call.Node)} has waited for {what} since {When(call)}";
-        return Activity(operation is null ? _words.Name(call.Node) : "It", call).Prepend(new StallClue(text, operation ?? call));
+        StallClue[] chain = [.. Activity(operation is null ? _words.Name(call.Node) : "It", call)];
+        // The calls often come from a shared method. The pause between two of them shows the loop that doesn't end.
+        var pause = _run.ActivityOf(call).LastOrDefault(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null }
+            && _run.IsRecent(wait) && chain.All(clue => clue.Source != wait.Source));
+        return chain.Prepend(new StallClue(text, operation ?? call) { Source = pause?.Source, Caller = pause?.Caller });
     }
 
     // The scenario's calls return, but not with the result that it waits for, or too slowly.
@@ -80,16 +84,16 @@ internal sealed partial class WaitChain
         if (calls.Length == 0)
             return FromServers(expected);
         var begin = new StallClue($"The scenario has waited since {When(expected)}, although its single calls return", expected);
-        var chain = Questions(calls);
-        return chain.Length > 3 ? chain : chain.Prepend(begin);
+        return Questions(calls).Prepend(begin with { IsAside = true });
     }
 
     private StallClue[] Questions(TracedCall[] calls)
     {
         StallClue[] chain = [.. Calls(_words.Name(calls[0].Caller), calls)];
-        return chain is [_, { Event.Event: EventKind.Reply } answer] && !calls.Any(call => call.IsWithinGroup)
-            ? [.. chain, .. Informant(answer.Event.Node, calls[0].Caller)]
-            : chain;
+        if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
+            return chain;
+        var told = Informant(answer.Event.Node, calls[0].Caller);
+        return told is [.., var last] && last.Source == answer.Source ? [question, .. told] : [.. chain, .. told];
     }
 
     // A server's answer depends on what the others tell it. Of these, the one that has fallen silent matters, or else the one that leads.

@@ -171,7 +171,8 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     private static TrialResult Result(TrialReport report)
     {
         if (report.Rejected is { } rejected) throw new InputException(rejected);
-        return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
+        var result = report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
+        return report.Stall is { } facts ? result with { Run = facts.AddTo(result.Run) } : result;
     }
 }
 

@@ -12,8 +12,8 @@ public sealed class StallTests
     public void The_chains_have_the_approved_text() =>
         Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}: {string.Join('\n', Stall.In(Run(bug))!.Lines())}\n\n")), "Chains");
 
-    [TestCase("declines", "calls declines")]
-    [TestCase("hurries", "calls calls")]
+    [TestCase("declines", "pauses calls declines")]
+    [TestCase("hurries", "pauses calls calls")]
     [TestCase("sleeps", "sleeps")]
     [TestCase("polls", "polls")]
     [TestCase("drops", "drops")]

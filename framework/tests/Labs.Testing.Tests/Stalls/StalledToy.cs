@@ -54,7 +54,7 @@ internal static class StalledToy
                 var server = _node.Connect(_bug == "asks-dead" ? "toy/2" : "toy/0");
                 var patience = _bug == "hurries" ? 1.Milliseconds() : 300.Milliseconds();
                 while (await server.CallAsync(new Put(7), patience) is not { Done: true }) // calls
-                    await _node.Delay(50.Milliseconds());
+                    await _node.Delay(50.Milliseconds()); // pauses
             }
 
             private async Task HoldAsync()
