@@ -49,7 +49,7 @@ internal static class ImportFigures
         using (var zip = ZipFile.OpenRead(download)) bytes = zip.Entries.Sum(entry => entry.Length);
         var before = Environment.CpuUsage.TotalTime;
         var catalog = new LabCatalog(Installation.Folder);
-        var settings = new ImportSettings { Roster = Roster.Read(roster) }.For(
+        var settings = new ImportSettings { Roster = RosterFile.Read(roster) }.For(
             catalog, catalog.Labs().Select(catalog.LabOf).First(lab => lab.BuildsOn.Count == 0), withReference: []);
         var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.FullName, "out")), settings);
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 100 };

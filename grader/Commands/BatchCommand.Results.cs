@@ -80,7 +80,7 @@ internal sealed partial class BatchCommand
             .ExceptBy(GradeFiles(parsed).Select(file => Path.GetFullPath(file)), file => Path.GetFullPath(file));
         return new ClassFiles(request, results)
         {
-            GradeFile = GradeFile.ReadIfGiven(PathOf(parsed, _gradeFile), LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn)),
+            GradeFile = GradeFile.Read(PathOf(parsed, _gradeFile), LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn)),
             Feedback = PathOf(parsed, _feedback),
             Inputs = BatchInputs.Of(results.Folder, inputs),
         };

@@ -75,10 +75,8 @@ internal sealed partial class BatchCommand(CommandContext context)
 
         var kept = new KeptResults(request, results);
         kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
-        results.WriteInputs(BatchInputs.Unfinished);
-        // Without a deadline, the time zone doesn't matter.
-        var facts = request.Rules.Deadline is null ? import.Facts() : matching.Facts;
-        foreach (string line in facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
+        results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
+        foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
         if (kept.Plan() is { } note) report.Print(note);
         if (request.Shard is null) matching.Write(results);
         import.Listing.Unpacker.Write();
@@ -172,14 +170,12 @@ internal sealed partial class BatchCommand(CommandContext context)
         return new BatchRequest
         {
             Suite = suite,
-            Catalog = Catalog,
+            Course = course,
             Scenarios = scenarios,
             Submissions = import.Submissions,
             Only = Only(parsed, import),
             Rules = Rules(parsed, suite.Suite, scenarios, import.Authorship),
             Regrade = parsed.GetValue(_regrade),
-            WithReference = course.WithReference,
-            Models = course.ModelsOf(suite.Suite.Lab),
             ReferenceHash = SubmissionCheck.HashOfReferences(Catalog, course.WithReference),
             BaseSeed = secret?.SetId ?? parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Suite.Lab.Name),
             Secret = secret,

@@ -68,8 +68,8 @@ internal sealed class ClassOptions
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var others = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).ToList();
         var roster = others.Aggregate(
-            file is null ? Roster.None : Roster.Read(file, options with { TakesScores = others.Count < gradeFiles.Count() }),
-            (known, other) => known.With(Roster.Read(other, options with { Columns = columns, Sheet = null, TakesScores = true })));
+            file is null ? Roster.None : RosterFile.Read(file, options with { TakesScores = others.Count < gradeFiles.Count() }),
+            (known, other) => known.With(RosterFile.Read(other, options with { Columns = columns, Sheet = null, TakesScores = true })));
         return new ImportSettings
         {
             Roster = roster,

@@ -43,7 +43,7 @@ internal sealed class CourseCommand(CommandContext context)
         var labs = CourseLab.ReadAll(course);
         string[] names = [.. labs.Select(lab => lab.Name)];
         // The total of several labs must not overwrite the scores of one.
-        var gradeFile = GradeFile.ReadIfGiven(export, new LabNames("labs", names.Length > 1 ? names : []), parsed.GetValue(_gradeColumn));
+        var gradeFile = GradeFile.Read(export, new LabNames("labs", names.Length > 1 ? names : []), parsed.GetValue(_gradeColumn));
         var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(lab => lab.WithExcused(export, names))], lateDays);
         var filled = gradeFile?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);

@@ -1,27 +1,21 @@
-using Labs.Grader.Submissions;
-using Labs.Reporting;
+using System.Diagnostics.CodeAnalysis;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
 /// <summary>A submission to grade, with all options.</summary>
-internal sealed record GradeRequest
+internal sealed record GradeRequest : GradeSettings
 {
-    public required BuiltSuite Suite { get; init; }
+    public GradeRequest()
+    {
+    }
 
-    /// <summary>The scenarios to run, in the suite's order.</summary>
-    public required IReadOnlyList<Scenario> Scenarios { get; init; }
+    /// <summary>Makes the request for one submission of a class, whose trials run one at a time.</summary>
+    [SetsRequiredMembers]
+    public GradeRequest(GradeSettings settings, LoadedSubmission submission)
+        : base(settings) => (Submission, Jobs) = (submission, 1);
 
     public required LoadedSubmission Submission { get; init; }
-
-    /// <summary>The seed from which all trial seeds are derived, or the id of the set of seeds if there is a secret.</summary>
-    public required ulong BaseSeed { get; init; }
-
-    /// <summary>The secret from which the seeds are derived; null to derive them from <see cref="BaseSeed"/>.</summary>
-    public SeedSecret? Secret { get; init; }
-
-    /// <summary>The number of trials of each scenario; null for the number in <c>lab.json</c>.</summary>
-    public int? Trials { get; init; }
 
     /// <summary>The numbers of trials of single scenarios, by name, which replace all other numbers.</summary>
     public IReadOnlyDictionary<string, int>? TrialsByScenario { get; init; }
@@ -40,15 +34,6 @@ internal sealed record GradeRequest
 
     /// <summary>The journal that stores finished trials, so that an interrupted grading can resume; null for none.</summary>
     public TrialJournal? Journal { get; init; }
-
-    /// <summary>The limits at which the host ends a trial.</summary>
-    public required WorkerLimits Limits { get; init; }
-
-    /// <summary>The parts of the sandbox that are required to run the submission.</summary>
-    public SandboxFeatures RequiredSandbox { get; init; }
-
-    /// <summary>A hash of the reference solutions that replace the submission's own; empty if there are none.</summary>
-    public string ReferenceHash { get; init; } = "";
 
     /// <summary>Returns the number of a scenario's trials.</summary>
     public int TrialsOf(Scenario scenario) =>

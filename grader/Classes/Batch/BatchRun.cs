@@ -9,8 +9,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>A submission that fails doesn't affect the others.</remarks>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
-    // The submissions with newer sources that this run was not asked to grade.
-    private IReadOnlyList<ClassSubmission> _outdated = [];
+    private readonly KeptResults _kept = new(request, results);
 
     /// <summary>The students for whom the grader itself failed, with the error; they have no result.</summary>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
@@ -50,23 +49,23 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         cancel);
 
     /// <summary>Lists the submissions with their results, including results of earlier runs.</summary>
-    /// <remarks>An older result doesn't count if the grader failed, or if the sources have changed.</remarks>
-    public IReadOnlyList<GradedSubmission> Rows() =>
-    [
-        .. from submission in request.Only is null ? request.Share : request.Submissions
-           let folder = results.Of(submission)
-           select Failed.ContainsKey(submission.Name)
-               ? request.Rules.Apply(submission, null, absence: GradeState.Failed)
-               : request.Rules.Apply(submission, _outdated.Contains(submission) ? null : folder.Find(), folder.Find, GradeState.NotGraded),
-    ];
+    public IReadOnlyList<GradedSubmission> Rows() => [.. (request.Only is null ? request.Share : request.Submissions).Select(RowOf)];
+
+    // An older result doesn't count if the grader failed, or if this run was not asked to grade sources that have changed.
+    private GradedSubmission RowOf(ClassSubmission submission)
+    {
+        if (Failed.ContainsKey(submission.Name)) return request.Rules.Apply(submission, null, absence: GradeState.Failed);
+        var folder = results.Of(submission);
+        var row = request.Rules.Apply(submission, folder.Find(), folder.Find, GradeState.NotGraded);
+        bool isOutdated = request.Only?.Contains(submission) == false && row.Result is { } old && !_kept.HasSources(old, row.Counted);
+        return isOutdated ? request.Rules.Apply(submission, null, folder.Find, GradeState.NotGraded) : row;
+    }
 
     // One thread grades a student from start to end, so that the worker starts only once.
     private void Each(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)
     {
         using var compiler = new Compiler(CompilerLimits.Default);
         var grading = new SubmissionGrading(request, results, compiler);
-        if (request.Only is { } only)
-            _outdated = [.. request.Submissions.Except(only).Where(submission => grading.IsOutdated(submission))];
         Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }
 

@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
@@ -6,8 +7,6 @@ namespace Labs.Grader.Classes;
 /// <remarks>They depend only on the students' results, so interrupting and resuming the batch doesn't change them.</remarks>
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
-    private const string PageName = "index.html";
-
     private readonly KeptResults _kept = new(request, results);
 
     /// <summary>The platform's grade file to fill; null if there is none.</summary>
@@ -25,14 +24,14 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>Writes the preliminary page of a class after a few trials.</summary>
     public void WritePreview(int trials, IReadOnlyList<GradedSubmission> rows)
     {
-        string notice = $"Preliminary: {(trials == 1 ? "1 trial" : $"{trials} trials")} of each scenario. Points may still be lost.";
+        string notice = $"Preliminary: {Count(trials, "trial")} of each scenario. Points may still be lost.";
         foreach (var row in rows.Where(row => row.Result is not null && !results.Of(row.Submission).HasResult))
         {
             var report = request.Report(row);
-            Write(row, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
+            Write(row.Submission, report with { Terms = [notice, .. report.Terms] }, new Dictionary<string, string>());
         }
 
-        results.Write(PageName, Overview(rows, Others(rows), [notice], filled: null));
+        results.Write(ResultsLayout.PageName, Overview(rows, Others(rows), [notice], filled: null));
     }
 
     /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
@@ -48,17 +47,16 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook));
-        results.Write(PageName, Overview(rows, others, notices: [], filled));
-        foreach (var row in rows.Where(row => row.Result is not null))
-            Write(row, request.Report(row), results.Of(row.Submission).PicturesOf(row.Result!));
-
+        results.Write(ResultsLayout.PageName, Overview(rows, others, notices: [], filled));
+        var reports = rows.Where(row => row.Result is not null).Select(row => (row.Submission, Report: request.Report(row))).ToList();
+        foreach (var (submission, report) in reports) Write(submission, report, results.Of(submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);
         notes.AddRange(GradeSheet.FileNames.Where(name => name != filled?.Name && File.Exists(Path.Combine(results.Folder, name)))
             .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points."));
-        if (Feedback is not null) notes.Add(WriteFeedback(Feedback, rows));
+        if (Feedback is not null) notes.Add(new FeedbackFolder(Feedback, results).Write(reports));
         // The gradebook is written last. If this is interrupted, the next run can still find all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
-        results.WriteInputs(Inputs);
+        results.WriteShared(ResultsLayout.Inputs, Inputs);
         return notes;
     }
 
@@ -85,19 +83,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             Problems = filled?.Problems ?? [],
         }.Write();
 
-    private void Write(GradedSubmission row, StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    private void Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
-        results.Of(row.Submission).Write(report);
-        results.Write(Path.Combine(row.Submission.Name, FailuresPage.Name), FailuresPage.Write(report, pictures));
-    }
-
-    private string WriteFeedback(UserPath feedback, IReadOnlyList<GradedSubmission> rows)
-    {
-        var reports = rows.Where(row => row.Result is not null)
-            .Select(row => (row.Submission, request.Report(row)))
-            .ToList();
-        int comments = new FeedbackFolder(feedback).Write(reports, (submission, result) => results.Of(submission).PicturesOf(result));
-        string canvas = comments == 0 ? "" : $" {feedback.Combine(FeedbackFolder.CommentsName)} has those for Canvas: {comments}.";
-        return $"Reports to hand back in {feedback}: {reports.Count}.{canvas}";
+        results.Of(submission).Write(report);
+        results.Write(Path.Combine(submission.Name, FailuresPage.Name), FailuresPage.Write(report, pictures));
     }
 }

@@ -7,6 +7,7 @@ namespace Labs.Grader.Classes;
 internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadOnlyList<GradedSubmission> rows)
 {
     private const int CasesMax = 20;
+    private const string OfMachine = "from this machine; a zone in --deadline gives the same points on all machines";
 
     /// <summary>The table of all entries and rows.</summary>
     public MatchingTable Table => field ??= new(import, rows);
@@ -14,9 +15,10 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     /// <summary>All that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions { get; } = rules.Questions(rows);
 
-    /// <summary>Sentences that name the platform, the encodings, the columns, the time zone and the deadline.</summary>
-    public IEnumerable<string> Facts =>
-        import.Facts().Append($"Times without a zone are in {rules.ZoneInWords}.").Concat(rules.Deadline is null ? [] : [$"{rules.Deadline}"]);
+    /// <summary>Sentences that name the platform, the encodings and the columns, and the deadline with its time zone.</summary>
+    public IEnumerable<string> Facts => rules.Deadline is not { } deadline
+        ? import.Facts()
+        : [.. import.Facts(), $"Times without a zone are in {deadline.Zone.Id}, {(deadline.Due.Zone is null ? OfMachine : "from the deadline")}.", $"{deadline}"];
 
     /// <summary>Lists what the instructor should check, apart from the unresolved cases, one sentence each.</summary>
     public IEnumerable<string> Warnings() =>
@@ -43,8 +45,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
                 .SelectMany(same => same.Select(one => $"  {one.Problem}.").Append($"    To decide, {same.Key}.")),
             .. Questions.Skip(CasesMax).Take(1).Select(_ => $"  And {Questions.Count - CasesMax:N0} more."),
             folder is null
-                ? $"With --out DIR, that folder gets the files {Decisions.FileName} and {AdjustmentFile.Name}, for your answers."
-                : $"{Decisions.FileName} and {AdjustmentFile.Name} are in {folder}. After you have answered, repeat the command, with --resume if it has graded.",
+                ? $"With --out DIR, that folder gets the files {Decisions.FileName} and {ResultsLayout.Adjustments}, for your answers."
+                : $"{Decisions.FileName} and {ResultsLayout.Adjustments} are in {folder}. After you have answered, repeat the command, with --resume if it has graded.",
         ];
     }
 
@@ -56,8 +58,8 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (!results.HasBatch && files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name)))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
         results.Write(MatchingTable.FileName, Table.Write(Facts));
-        if (rules.KnownTimes.With(rows) is { } times) results.Write(KnownTimes.FileName, times);
-        if (!File.Exists(results.Folder.Combine(AdjustmentFile.Name))) results.Write(AdjustmentFile.Name, AdjustmentFile.Empty);
+        if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);
+        if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
         // The instructor may have edited the file during the grading.
         if (Decisions.Read(results.Folder).With(Questions.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
             results.Write(Decisions.FileName, decisions);

@@ -1,3 +1,4 @@
+using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
@@ -8,9 +9,6 @@ namespace Labs.Grader.Classes;
 internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
 {
     private readonly BatchSettings _now = request.Settings();
-
-    /// <summary>Whether a result doesn't say which files it is about, as in release 1.0.0 if they could not be run.</summary>
-    public static bool HasUnknownSources(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 
     /// <summary>Starts a new batch in the folder, or resumes the one that it has.</summary>
     /// <param name="resume">Whether the folder may have results.</param>
@@ -28,11 +26,18 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
         results.Add(_now);
     }
 
-    /// <summary>Whether a result needs no new trials, if the sources are still the same.</summary>
-    public bool Keeps(LabResult result) => (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && (IsCurrent(result)
-        ? result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(scenario => scenario.Name))
-            && (result.Refusal is not null || result.Tests.Zip(request.Scenarios).All(pair => IsComplete(pair.First, pair.Second)))
-        : !request.Regrade && results.Batches.Any(batch => IsOf(result, batch)));
+    /// <summary>Whether a version of a submission needs no new trials, because a stored result is for it.</summary>
+    /// <remarks>This release tries again to read a submission that it couldn't read.</remarks>
+    public bool Keeps(LabResult result, Candidate candidate) =>
+        (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && HasSources(result, candidate) && (IsCurrent(result)
+            ? candidate.Hash.Length > 0 && result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(one => one.Name))
+                && (result.Refusal is not null || result.Tests.Zip(request.Scenarios).All(pair => IsComplete(pair.First, pair.Second)))
+            : !request.Regrade && results.Batches.Any(batch => IsOf(result, batch)));
+
+    /// <summary>Whether a result is for the sources of a version. Older releases had other hashes for the same sources.</summary>
+    public bool HasSources(LabResult result, Candidate candidate) => result.SubmissionHash == candidate.Hash || HasUnknownSources(result)
+        || (candidate.Refusal is null && !IsCurrent(result) && SubmissionCheck
+            .HashesOf(request.Course with { Given = candidate.Path }, request.Suite.Suite.Lab).Contains(result.SubmissionHash));
 
     /// <summary>Whether a result was graded by this release, with this suite.</summary>
     public bool IsCurrent(LabResult result) => results.Batches.Append(_now).Any(batch => IsOf(result, batch) && batch.HasSameGrader(_now));
@@ -53,20 +58,20 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     public IEnumerable<string> Describe(IReadOnlyList<GradedSubmission> rows)
     {
         GradedSubmission[] graded = [.. rows.Where(row => row.Result is not null)];
-        if (graded.All(row => IsCurrent(row.Result!))) yield break;
+        if (graded.All(row => IsCurrent(row.Result!))) return [];
         var graders = graded.GroupBy(row => GraderOf(row.Result!)).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
-        yield return graders is [var only]
+        string mixture = graders is [var only]
             ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
             : "These results are mixed, so the students were not all graded alike: "
                 + string.Join(", and ", graders.Select(same => $"{same.Key} graded {NameList.Of(same.Select(row => row.Submission.Name))}"))
                 + $". --regrade grades all of them with release {Release.Current}.";
-        foreach (string note in NameList.Note(
+        return NameList.Note(
             "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have handed in again, add --only NAME",
-            graded.Where(row => HasUnknownSources(row.Result!)).Select(row => row.Submission.Name)))
-        {
-            yield return note;
-        }
+            graded.Where(row => HasUnknownSources(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
     }
+
+    // Release 1.0.0 recorded no hash if a submission could not be run.
+    private static bool HasUnknownSources(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 
     private static bool IsOf(LabResult result, BatchSettings batch) => (result.Framework, result.SuiteHash) == (batch.Release, batch.Suite);
 

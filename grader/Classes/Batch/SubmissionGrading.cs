@@ -21,8 +21,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
-        if (existed) folder.Write(ReportOn(own.Result));
-        else Write(own);
+        if (!existed) Write(own);
         File.Delete(journal);
         return own.Result;
 
@@ -32,16 +31,12 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             if (graded.TryGetValue(key, out var done)) return done;
             var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
             var kept = new[] { known, other }
-                .FirstOrDefault(result => request.Only is null && result is not null && IsOf(result, candidate));
-            done = kept is not null
-                ? new Graded(kept)
-                : Grade(submission, candidate, grade => Run(grade, Open(journal, grade.Identity), cancel), cancel);
+                .FirstOrDefault(result => request.Only is null && result is not null && _kept.Keeps(result, candidate));
+            done = kept is not null ? new Graded(kept) : Grade(submission, candidate, previewTrials: null, cancel);
             if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !ReferenceEquals(done.Result, other))
                 folder.Write(candidate, done.Result);
             return graded[key] = done;
         }
-
-        StudentReport ReportOn(LabResult result) => request.Report(request.Rules.Apply(submission, result, folder.Find));
 
         void Write(Graded one)
         {
@@ -50,7 +45,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             folder.WritePictures(
                 grade is null || !_kept.IsCurrent(result) ? new Dictionary<string, byte[]>() : FailurePictures.Make(grade, result, cancel));
             if (known is not null && known.Framework != result.Framework) folder.KeepCopy(known);
-            folder.Write(result, ReportOn(result), [.. Log(counted, result, grade)]);
+            folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
         }
     }
 
@@ -59,29 +54,11 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The preliminary result of the first version, or its final one if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
-        var (folder, candidate) = (results.Of(submission), request.Rules.Choose(submission, _ => null).Counted);
-        string journal = folder.Journal();
-        if (folder.Find() is { } known && IsOf(known, candidate)) return known;
-        return Grade(submission, candidate, grade => RunFew(journal, grade with { Trials = trials }, cancel), cancel).Result;
+        var candidate = request.Rules.Choose(submission, _ => null).Counted;
+        return results.Of(submission).Find() is { } known && _kept.Keeps(known, candidate)
+            ? known
+            : Grade(submission, candidate, trials, cancel).Result;
     }
-
-    /// <summary>Whether a submission's result is for older sources.</summary>
-    public bool IsOutdated(ClassSubmission submission) =>
-        results.Of(submission).Find() is { } known
-        && !HasSources(known, request.Rules.Choose(submission, results.Of(submission).Find).Counted);
-
-    // This release tries again to read a submission that it couldn't read.
-    private bool IsOf(LabResult known, Candidate candidate) =>
-        _kept.Keeps(known) && HasSources(known, candidate) && (candidate.Hash.Length > 0 || !_kept.IsCurrent(known));
-
-    // Older releases had other hashes for the same sources.
-    private bool HasSources(LabResult known, Candidate candidate) =>
-        known.SubmissionHash == candidate.Hash || KeptResults.HasUnknownSources(known)
-        || (candidate.Refusal is null && !_kept.IsCurrent(known)
-            && SubmissionCheck.HashesOf(ChoiceOf(candidate), request.Suite.Suite.Lab).Contains(known.SubmissionHash));
-
-    private SubmissionChoice ChoiceOf(Candidate candidate) =>
-        new(request.Catalog, candidate.Path, request.WithReference) { WithModel = request.Models };
 
     // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
     private static LabResult WithTime(LabResult result, Candidate candidate) => result with
@@ -91,63 +68,44 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
-    private Graded Grade(ClassSubmission submission, Candidate candidate, Func<GradeRequest, LabResult> run, CancellationToken cancel)
+    private Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
     {
         try
         {
             if (candidate.Refusal is { } refusal) throw new InputException(refusal);
             var grade = Load(submission, candidate, cancel);
-            return new Graded(run(grade), grade);
+            using var journal = Open(results.Of(submission).Journal(), grade.Identity);
+            journal.IsForPreview = previewTrials is not null;
+            // Trials that hang in a preview get their full time limit in the full grading.
+            var limits = grade.Limits with { Time = new[] { grade.Limits.Time, TimeLimits.TrialInPreview }.Min() };
+            var planned = previewTrials is null ? grade : grade with { Trials = previewTrials, Limits = limits };
+            using var run = new GradingRun(planned with { Journal = journal }, (_, _) => { });
+            run.Run(cancel);
+            return new Graded(run.Result, grade);
         }
         catch (InputException error)
         {
             string reason =
                 PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
             var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
-            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Models });
+            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Course.ModelsOf(request.Suite.Suite.Lab) });
         }
     }
 
-    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel) => new()
+    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel)
     {
-        Suite = request.Suite,
-        Scenarios = request.Scenarios,
-        Submission = LoadedSubmission.Load(compiler, request.Suite, ChoiceOf(candidate), cancel) with { Name = submission.Name },
-        BaseSeed = request.BaseSeed,
-        Secret = request.Secret,
-        Trials = request.Trials,
-        Jobs = 1,
-        Limits = request.Limits,
-        RequiredSandbox = request.RequiredSandbox,
-        ReferenceHash = request.ReferenceHash,
-    };
+        var loaded = LoadedSubmission.Load(compiler, request.Suite, request.Course with { Given = candidate.Path }, cancel);
+        return new GradeRequest(request, loaded with { Name = submission.Name });
+    }
 
     private IEnumerable<string> Log(Candidate candidate, LabResult result, GradeRequest? grade)
     {
         yield return $"submission: {PlainText.Line(Path.GetFileName(candidate.Path))}";
         yield return $"graded as: {request.Settings()}";
         if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";
-        foreach (string line in result.Tests.SelectMany(test => test.Failures.Select(failure => Line(test, failure)))) yield return line;
+        foreach (var (test, failure) in result.Tests.SelectMany(test => test.Failures, (test, failure) => (test, failure)))
+            yield return $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
         yield return result.Refusal is { } reason ? $"not run: {reason}" : $"trials: {result.Tests.Sum(test => test.Trials)}";
-    }
-
-    // Trials that hang get their full time limit in the full grading.
-    private LabResult RunFew(string path, GradeRequest grade, CancellationToken cancel)
-    {
-        var journal = Open(path, grade.Identity);
-        journal.IsForPreview = true;
-        var time = request.Limits.Time < TimeLimits.TrialInPreview ? request.Limits.Time : TimeLimits.TrialInPreview;
-        return Run(grade with { Limits = grade.Limits with { Time = time } }, journal, cancel);
-    }
-
-    private static LabResult Run(GradeRequest grade, TrialJournal journal, CancellationToken cancel)
-    {
-        using (journal)
-        {
-            using var run = new GradingRun(grade with { Journal = journal }, (_, _) => { });
-            run.Run(cancel);
-            return run.Result;
-        }
     }
 
     // If the submission has changed, its journal starts again. Problems with a journal are never the student's fault.
@@ -164,9 +122,6 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
                 : throw new GraderException($"{error.Message}; does another batch write to the same folder?");
         }
     }
-
-    private static string Line(TestResult test, TrialFailure failure) =>
-        $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
 
     // The request is null if the result was kept, or if nothing ran.
     private sealed record Graded(LabResult Result, GradeRequest? Request = null);

@@ -30,15 +30,12 @@ internal sealed class CourseGradebook
         $"{Count(_lines.Length, "student")} can have {PointsText.Write(_labs.Sum(lab => lab.Weight))} points: "
             + $"{string.Join(", ", _labs.Select(lab => $"{PointsText.Write(lab.Weight)} for {lab.Name}"))}. "
             + $"Each has {Count(_lateDays, "shared late day")}.",
-        .. _labs.Where(lab => lab.Releases.Count > 1).Select(lab => $"The results of {lab.Name} are mixed from the releases {string.Join(" and ", lab.Releases)}."),
+        .. _labs.SelectMany(lab => lab.Notes),
         .. _labs.SelectMany(lab => NameList.Note($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
         .. _labs.Index().SelectMany(lab =>
-            NameList.Note($"Not in the gradebook of {lab.Item.Name}", NamesOf(line => line.Labs[lab.Index].Score is null))),
+            NameList.Note($"Not in the gradebook of {lab.Item.Name}", NamesOf(line => line.Labs[lab.Index].Note == LabScore.Absent))),
         .. NameList.Note("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
         .. NameList.Note("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
-        .. NameList.Note(
-            "An earlier release wrote the gradebooks of these labs, so they show neither later changes nor excused students; 'labs batch --resume' renews them",
-            _labs.Where(lab => !lab.IsChecked).Select(lab => lab.Name)),
     ];
 
     /// <summary>Writes the table, with one line for each student.</summary>
@@ -56,15 +53,15 @@ internal sealed class CourseGradebook
     [
         line.Member.Numbers.Count > 0 ? line.Member.Numbers[0] : "",
         line.Member.Login, line.Member.Name, line.Member.Email, line.Member.Section,
-        Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Labs.Sum(lab => lab.LateDays)),
+        Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Days.Sum()),
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}")),
-        .. line.Labs.SelectMany(lab => (string[])[Text(lab.Points), Text(lab.LateDays)]),
-        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", line.Labs.Zip(_labs, Term).OfType<string>())}",
+        .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.With(lab.Second)), Text(lab.Second)]),
+        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", line.Labs.Zip(line.Days, _labs).Where(lab => !lab.First.IsExcused).Select(Term))}",
     ];
 
-    private static string? Term(Entry entry, CourseLab lab) => entry.IsExcused ? null
-        : $"{(entry.Score is { MaxScore: > 0 } own ? $"{Text(entry.Points)}/{Text(own.MaxScore)}" : "0")} x {Text(lab.Weight)} ({lab.Name})";
+    private static string Term((LabScore Score, int Days, CourseLab Lab) one) =>
+        $"{(one.Score.MaxScore > 0 ? $"{Text(one.Score.With(one.Days))}/{Text(one.Score.MaxScore)}" : "0")} x {Text(one.Lab.Weight)} ({one.Lab.Name})";
 
     private IEnumerable<string> NamesOf(Func<Line, bool> fits) => _lines.Where(fits).Select(line => line.Name);
 
@@ -103,37 +100,20 @@ internal sealed class CourseGradebook
         && known.Member.Person.Ids
             .Count(id => score.Member.Person.IdOf(id.Kind)?.Equals(id.Value, StringComparison.OrdinalIgnoreCase) == false) > 1;
 
-    private Line Add(LabScore?[] scores)
+    private Line Add(LabScore?[] found)
     {
-        IReadOnlyList<decimal>[] values =
-        [
-            .. scores.Zip(_labs, (score, lab) => score is { MaxScore: > 0, IsExcused: false }
-                ? [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)]
-                : new decimal[1]),
-        ];
+        var member = found.OfType<LabScore>().Select(score => score.Member).Reverse().MaxBy(one => one.Person.Ids.Count)!;
+        // A student who is missing in a lab's gradebook may be the author of an unresolved submission.
+        LabScore[] labs = [.. found.Zip(_labs, (own, lab) => own ?? new(member, lab.Unresolved.Count > 0 ? [] : [0], 0, LabScore.Absent))];
+        IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, (own, lab) =>
+            own.MaxScore > 0 ? [.. own.Scores.Select(points => points * lab.Weight / own.MaxScore)] : new decimal[1])];
         var days = LateDays.Spend(values, _lateDays);
-        Entry[] labs = [.. scores.Select((score, i) => new Entry(score, days[i], MayHaveWork: _labs[i].Unresolved.Count > 0))];
         decimal max = _labs.Where((_, i) => !labs[i].IsExcused).Sum(lab => lab.Weight);
-        bool isSettled = max > 0 && labs.All(lab => lab.IsExcused || lab.Points is not null);
-        decimal? total = isSettled ? values.Index().Sum(lab => lab.Item[days[lab.Index]]) : null;
-        var members = scores.OfType<LabScore>().Select(score => score.Member).Reverse();
-        return new Line(members.MaxBy(member => member.Person.Ids.Count)!, labs, total, max);
+        bool isSettled = max > 0 && labs.All(lab => lab.IsExcused || lab.Scores.Count > 0);
+        return new Line(member, labs, days, isSettled ? values.Zip(days, (lab, spent) => lab[spent]).Sum() : null, max);
     }
 
-    // A student who is missing in a lab's gradebook may be the author of an unresolved submission.
-    private sealed record Entry(LabScore? Score, int LateDays, bool MayHaveWork)
-    {
-        public bool IsExcused => Score?.IsExcused == true;
-
-        public decimal? Points => Score is null ? MayHaveWork ? null : 0
-            : IsExcused || Score.Scores.Count == 0 ? null : Score.Scores[LateDays];
-
-        public string Note => Score is null ? "not in the gradebook"
-            : Points is null ? IsExcused ? GradeState.Excused : "no final score"
-            : Score.MaxScore == 0 ? GradeState.NoSubmission : "";
-    }
-
-    private sealed record Line(RosterStudent Member, Entry[] Labs, decimal? Total, decimal MaxTotal)
+    private sealed record Line(RosterStudent Member, LabScore[] Labs, IReadOnlyList<int> Days, decimal? Total, decimal MaxTotal)
     {
         public string Name =>
             new[] { Member.Name, Member.Login, Member.Email }.Concat(Member.Numbers).FirstOrDefault(name => name.Length > 0, "");

@@ -15,17 +15,14 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The submissions whose authors are not settled.</summary>
     public IReadOnlyList<string> Unresolved { get; init; } = [];
 
-    /// <summary>The releases that graded the lab.</summary>
-    public IReadOnlyList<string> Releases { get; init; } = [];
-
-    /// <summary>Whether it is known that nothing has changed since the gradebook was written.</summary>
-    public bool IsChecked { get; init; }
+    /// <summary>What the instructor should know about its gradebook, one sentence each.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>Excuses the students whom a platform's grade file excuses from this lab.</summary>
     public CourseLab WithExcused(UserPath gradeFile, IReadOnlyList<string> labs)
     {
-        var roster = Roster.Read(gradeFile, new RosterOptions { Labs = new(Name, labs) });
-        return this with { Scores = [.. Scores.Select(score => score with { IsExcused = score.IsExcused || IsExcused(score) })] };
+        var roster = RosterFile.Read(gradeFile, new RosterOptions { Labs = new(Name, labs) });
+        return this with { Scores = [.. Scores.Select(one => IsExcused(one) ? new(one.Member, [], 0, GradeState.Excused) : one)] };
 
         bool IsExcused(LabScore score) => roster.Index.Find(score.Member.Person) is { IsCertain: true, Rows: [{ IsExcused: true }] };
     }
@@ -53,8 +50,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             if (columns.IndexOf("weight", "weights") is not null
                 && (given is not >= 0 || row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Length > 0)))
                 throw Wrong($"the weight '{PlainText.Line(weight)}' is not one number; write one such as 20 or 12.5");
-            var lab = Read(results, given);
-            if (columns.Cell(row, "name") is { Length: > 0 } name) lab = lab with { Name = PlainText.Line(name) };
+            var lab = Read(results, columns.Cell(row, "name") is { Length: > 0 } name ? PlainText.Line(name) : results.Batches[0].Lab, given);
             if (labs.Any(other => other.Name == lab.Name)) throw Wrong($"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
             labs.Add(lab);
         }
@@ -65,23 +61,23 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             && column.Item.Trim().Length > 0 && rows.Any(row => PointsText.Read(row[column.Index].TrimEnd('%', ' ')) is not null);
     }
 
-    private static CourseLab Read(ResultsFolder results, decimal? weight)
+    private static CourseLab Read(ResultsFolder results, string name, decimal? weight)
     {
         var path = results.Folder.Combine(ResultsLayout.GradebookName);
         var columns = (File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null)
             ?? throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
         if (BatchInputs.ChangeIn(results.Folder) is { } change)
             throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
-        string lab = results.Batches[0].Lab;
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
-        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, lab, columns, row))];
-        return new CourseLab(lab, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
+        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, results.Batches[0].Lab, columns, row))];
+        string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""]).Order()];
+        List<string> notes = releases.Length > 1 ? [$"The results of {name} are mixed from the releases {string.Join(" and ", releases)}."] : [];
+        if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
+            notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
+        return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {
-            IsChecked = File.Exists(results.Folder.Combine(ResultsLayout.Inputs)),
-            Unresolved = [.. rows[false].Where(row => LabScore.StateOf(columns, row) == GradeState.Unresolved)
-                .Select(row => PlainText.Line(columns.Cell(row, "student")))],
-            Releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework")))
-                .Where(release => release.Length > 0).Distinct().Order()],
+            Unresolved = [.. rows[false].Select(row => PlainText.Line(columns.Cell(row, "student")))],
+            Notes = notes,
         };
     }
 }

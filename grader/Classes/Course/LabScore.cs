@@ -7,21 +7,23 @@ namespace Labs.Grader.Classes;
 /// <param name="Member">The student.</param>
 /// <param name="Scores">The final score without a shared late day, with one, and so on; none if the score is not settled.</param>
 /// <param name="MaxScore">The maximum points; 0 if there is no submission.</param>
-internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore)
+/// <param name="Note">Why no work counts, such as <see cref="GradeState.Excused"/>; empty if the student has a final score.</param>
+internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore, string Note = "")
 {
+    /// <summary>The note on a student who has no line.</summary>
+    public const string Absent = "not in the gradebook";
+
     private static readonly string[] Ids = ["login", "email", "id"];
 
     /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
-    public bool IsExcused { get; init; }
+    public bool IsExcused => Note == GradeState.Excused;
 
-    /// <summary>Reads why a line has a final score, or none.</summary>
-    public static string StateOf(NamedColumns columns, TableRow row) =>
-        columns.IndexOf("state") is null ? StateInRelease120(columns.Cell(row, "note")) : columns.Cell(row, "state");
+    /// <summary>Returns the final score with some shared late days; null if it is not settled.</summary>
+    public decimal? With(int lateDays) => Scores.Count > 0 ? Scores[lateDays] : null;
 
     /// <summary>Whether a line belongs to a student. Without a roster, the submission's name stands for the student.</summary>
     public static bool HasStudent(NamedColumns columns, TableRow row) =>
-        Ids.Any(id => columns.Cell(row, id).Length > 0) || columns.Cell(row, "final_score").Length > 0
-        || (columns.Cell(row, "score").Length == 0 && StateOf(columns, row) != GradeState.Unresolved);
+        Ids.Append("final_score").Any(name => columns.Cell(row, name).Length > 0) || StateOf(columns, row) != GradeState.Unresolved;
 
     /// <summary>Reads a line.</summary>
     /// <exception cref="InputException">A number is wrong.</exception>
@@ -35,7 +37,11 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             Numbers = Cell("id").Length == 0 ? [] : [Cell("id")],
         };
         if (Cell("final_score").Length == 0)
-            return new LabScore(member, StateOf(columns, row) == GradeState.NoSubmission ? [0] : [], MaxScore: 0) { IsExcused = Cell("state") == GradeState.Excused };
+        {
+            string note = StateOf(columns, row) is (GradeState.NoSubmission or GradeState.Excused) and var state ? state : "no final score";
+            return new LabScore(member, note == GradeState.NoSubmission ? [0] : [], MaxScore: 0, note);
+        }
+
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")));
 
@@ -46,8 +52,9 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             : throw new InputException($"{path}, line {row.Line}: '{text}' is not a number of points; 'labs batch --resume' writes the file again");
     }
 
-    // That release had no column for the state. These are its words, so they must not follow changes of today's notes.
-    private static string StateInRelease120(string note) => note == "no submission" ? GradeState.NoSubmission
-        : note.StartsWith("unresolved", StringComparison.Ordinal) ? GradeState.Unresolved
+    // Release 1.2.0 had no column for the state. These are its words, so they must not follow changes of today's notes.
+    private static string StateOf(NamedColumns columns, TableRow row) => columns.IndexOf("state") is not null ? columns.Cell(row, "state")
+        : columns.Cell(row, "note") == "no submission" ? GradeState.NoSubmission
+        : columns.Cell(row, "note").StartsWith("unresolved", StringComparison.Ordinal) ? GradeState.Unresolved
         : GradeState.Graded;
 }

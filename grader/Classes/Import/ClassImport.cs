@@ -64,7 +64,7 @@ internal sealed record ImportSettings
     public CancellationToken Cancel { get; init; }
 
     /// <summary>Adds what is needed to open the submissions of a lab.</summary>
-    /// <inheritdoc cref="SourceInspector(LabCatalog, Testing.Lab, IReadOnlyList{string})"/>
+    /// <inheritdoc cref="SourceInspector"/>
     public ImportSettings For(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
     {
         Lab = lab.Name,

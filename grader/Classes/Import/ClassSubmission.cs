@@ -7,12 +7,6 @@ namespace Labs.Grader.Classes;
 /// <param name="Candidates">The versions that may count: the latest attempt first, and in each attempt the usual folder first.</param>
 internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Candidates)
 {
-    /// <summary>Makes a submission that is one folder or archive.</summary>
-    public ClassSubmission(string name, UserPath path)
-        : this(name, [new Candidate(name, path)])
-    {
-    }
-
     /// <summary>The version that counts if nothing speaks against it.</summary>
     public Candidate First => Candidates[0];
 
@@ -54,23 +48,17 @@ internal sealed record Candidate : Inspection
     /// <summary>The number of later attempts.</summary>
     public int Age { get; init; }
 
-    /// <summary>The names of the attempt's files and folders at the top of the download.</summary>
-    public IReadOnlyList<string> Entries { get; init; } = [];
+    /// <summary>The attempt's files and folders at the top of the download.</summary>
+    public IReadOnlyList<Upload> Uploads { get; init; } = [];
 
-    /// <summary>The files as Canvas named them; empty if they are not from Canvas.</summary>
-    public IReadOnlyList<CanvasDownload> Downloads { get; init; } = [];
+    /// <summary>The names of these files and folders.</summary>
+    public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
     /// <summary>Whether the platform marks the attempt as late; null if it has no such mark.</summary>
-    public bool? IsLate => Downloads.Count == 0 ? null : Downloads.Any(file => file.IsLate);
+    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate);
 
     /// <summary>The time of the attempt, if the download has it.</summary>
     public Moment? At { get; init; }
-
-    /// <summary>The time in the platform's receipt; null if there is none.</summary>
-    public Moment? ReceiptAt { get; init; }
-
-    /// <summary>The time as the download has it, if it can't be read; null for most.</summary>
-    public string? UnreadTime { get; init; }
 
     /// <summary>The time that the instructor has decided, which replaces all others.</summary>
     public Moment? DecidedAt { get; init; }

@@ -6,17 +6,14 @@ namespace Labs.Grader.Classes;
 /// <summary>The table in a results folder in which the instructor changes scores and the points of scenarios.</summary>
 internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Rows)
 {
-    /// <summary>The file's name.</summary>
-    public const string Name = ResultsLayout.Adjustments;
-
     /// <summary>The content of a new file. Without the byte order mark, Excel would save it in a code page.</summary>
     public const string Empty = $"\uFEFF{Header}\r\n";
 
     /// <summary>The names that the file may have, because spreadsheets like to save it as a workbook.</summary>
-    public static readonly string[] Names = [Name, "adjustments.xlsx"];
+    public static readonly string[] Names = [ResultsLayout.Adjustments, "adjustments.xlsx"];
 
     /// <summary>No adjustments.</summary>
-    public static readonly AdjustmentFile None = new(Name, []);
+    public static readonly AdjustmentFile None = new(ResultsLayout.Adjustments, []);
 
     private const string Header = "student,add,set,reason,scenario";
     private const int PointsMax = 100_000;
@@ -78,7 +75,7 @@ internal sealed record Adjustment(int Line, string Student, string Scenario, dec
     public bool Excuses { get; init; }
 
     /// <summary>The change with its reason and its source, as a clause.</summary>
-    public string Fact => $"{ToString().TrimEnd('.')} ({AdjustmentFile.Name}, line {Line})";
+    public string Fact => $"{ToString().TrimEnd('.')} ({ResultsLayout.Adjustments}, line {Line})";
 
     /// <summary>Describes the change of a score, with its reason.</summary>
     public override string ToString()

@@ -7,9 +7,9 @@ namespace Labs.Grader.Classes;
 internal sealed class CourseRules
 {
     private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
-        + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {AdjustmentFile.Name}";
+        + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
-    private const string CheckOut = $"check out the branch that counts, or set its score in {AdjustmentFile.Name}";
+    private const string CheckOut = $"check out the branch that counts, or set its score in {ResultsLayout.Adjustments}";
 
     private readonly bool _haveTimes;
     private readonly ILookup<string?, Recipient> _recipients;
@@ -38,15 +38,10 @@ internal sealed class CourseRules
     public KnownTimes KnownTimes { get; init; } = KnownTimes.None;
 
     /// <summary>The points of the scenarios.</summary>
-    public Rubric Rubric { get; init; } = new();
+    public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
 
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
-
-    /// <summary>Names the zone of all times that have none, and where it comes from.</summary>
-    public string ZoneInWords => Deadline?.Due.Zone is { } zone
-        ? $"{zone.Id}, from the deadline"
-        : $"{Zones.OfMachine.Id}, from this machine; a zone in --deadline gives the same points on all machines";
 
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="submission">The submission.</param>
@@ -82,8 +77,8 @@ internal sealed class CourseRules
             Authors = Authorship.Of(submission),
             Lateness = lateness,
             Absence = result is null ? absence : null,
-            Facts = question is null && Authorship.CaseOf(submission) is null ? [.. FactsOf(submission, counted, lateness, score)] : [],
-            Hold = Authorship.CaseOf(submission) is { } open ? OpenQuestion.Of(open) : isSet ? null : question,
+            Facts = question is null && Authorship.CaseOf(submission.Name) is null ? [.. FactsOf(submission, counted, lateness, score)] : [],
+            Hold = Authorship.CaseOf(submission.Name) ?? (isSet ? null : question),
         };
         string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
         int? points = question is null ? result?.Score : null;
@@ -108,7 +103,7 @@ internal sealed class CourseRules
     /// <summary>Lists all that the instructor must decide.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        .. Authorship.Unresolved.Where(one => !IsSettled(one)).Select(OpenQuestion.Of),
+        .. Authorship.Unresolved.Where(one => !IsSettled(one)),
         .. rows.Select(row => row.Hold).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
     ];
@@ -152,8 +147,8 @@ internal sealed class CourseRules
     }
 
     // A case that holds back no submission is only about the scores of its students.
-    private bool IsSettled(UnresolvedCase open) =>
-        open.Submissions.All(submission => Authorship.CaseOf(submission) is null)
+    private bool IsSettled(OpenQuestion open) =>
+        open.Rows.All(name => Authorship.CaseOf(name) is null)
         && _recipients[null].All(recipient => !ReferenceEquals(recipient.Case, open) || recipient.IsSet);
 
     // No points is a final score only if the student's work can't be anywhere else.
@@ -164,7 +159,7 @@ internal sealed class CourseRules
             return new(QuestionKind.Score, $"{zero} its branch {branch} has later work", CheckOut, []);
         if (Authorship.OtherWorkOf(submission) is not { } other) return null;
         string problem = $"{zero} {other.Name} may be from the same student";
-        return Authorship.CaseOf(other) is { } open
+        return Authorship.CaseOf(other.Name) is { } open
             ? new(QuestionKind.Author, problem, open.Fix, [])
             : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);
     }

@@ -34,28 +34,3 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The names of the authors, for display.</summary>
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
 }
-
-/// <summary>Something that the instructor must decide before points can count.</summary>
-/// <param name="Kind">What it is about.</param>
-/// <param name="Problem">What is unclear, as a sentence without the full stop.</param>
-/// <param name="Fix">What the instructor can do, in the same form.</param>
-/// <param name="Rows">The names for which the file of decisions gets a row.</param>
-internal sealed record OpenQuestion(QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> Rows)
-{
-    /// <summary>Makes the question about whose submissions these are.</summary>
-    public static OpenQuestion Of(UnresolvedCase open) =>
-        new(QuestionKind.Author, open.Problem, open.Fix, [.. open.Submissions.Select(submission => submission.Name)]);
-}
-
-/// <summary>The things that can be unclear about a submission.</summary>
-internal enum QuestionKind
-{
-    /// <summary>The author.</summary>
-    Author,
-
-    /// <summary>The content, because the submission can't be opened.</summary>
-    Content,
-
-    /// <summary>The score: which version counts, or how late it is.</summary>
-    Score,
-}

@@ -4,26 +4,18 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Remembers which sources each time in the roster and the decisions was first read with.</summary>
-internal sealed class KnownTimes
+internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> stored)
 {
-    /// <summary>The file's name in the results.</summary>
-    public const string FileName = ResultsLayout.Times;
-
     /// <summary>The record of a class that is read for the first time.</summary>
-    public static readonly KnownTimes None = new([], []);
+    public static readonly KnownTimes None = new([]);
 
     private static readonly string[] Header = ["student", "handed_in", "source", "submission_hash"];
 
-    private readonly ILookup<WrittenTime, string> _hashes;
-    private readonly ILookup<WrittenTime, string> _graded;
-
-    private KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> stored, IEnumerable<(WrittenTime Time, string Hash)> graded) =>
-        (_hashes, _graded) = (stored.ToLookup(one => one.Time, one => one.Hash), graded.ToLookup(one => one.Time, one => one.Hash));
+    private readonly ILookup<WrittenTime, string> _hashes = stored.ToLookup(one => one.Time, one => one.Hash);
 
     /// <summary>Reads the record of a results folder. Before release 1.4.0, only the gradebook had the times with their sources.</summary>
-    public static KnownTimes Read(UserPath folder) => new(
-        RowsOf(folder.Combine(FileName)),
-        File.Exists(folder.Combine(ResultsLayout.Inputs)) ? [] : RowsOf(folder.Combine(ResultsLayout.GradebookName)));
+    public static KnownTimes Read(UserPath folder) => new(RowsOf(folder.Combine(ResultsLayout.Times))
+        .Concat(File.Exists(folder.Combine(ResultsLayout.Inputs)) ? [] : RowsOf(folder.Combine(ResultsLayout.GradebookName))));
 
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
@@ -37,12 +29,13 @@ internal sealed class KnownTimes
             from hash in HashesOf(time) is [_, ..] known ? known : row.Submission.Candidates.Select(one => one.Hash)
             where hash.Length > 0
             select (Time: time, Hash: hash);
-        var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Union(current)
+        var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Where(one => one.Time.Source.Length > 0)
+            .Union(current)
             .Select(one => (string[])[CsvFile.Plain(one.Time.Submission), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
-    private string[] HashesOf(WrittenTime time) => [.. _hashes.Contains(time) ? _hashes[time] : _graded[time with { Source = "" }]];
+    private string[] HashesOf(WrittenTime time) => [.. _hashes[_hashes.Contains(time) ? time : time with { Source = "" }]];
 
     private static IEnumerable<(WrittenTime, string)> RowsOf(UserPath path) =>
         File.Exists(path) && NamedColumns.Find(Table.Read(path), head => head.IndexOf("handed_in") is not null) is { } columns
@@ -56,7 +49,7 @@ internal sealed class KnownTimes
 /// <summary>A time that was written down for a submission.</summary>
 /// <param name="Submission">The submission's name.</param>
 /// <param name="Clock">The date and the time of day, to the minute.</param>
-/// <param name="Source">The word "roster" or "decision".</param>
+/// <param name="Source">The word "roster" or "decision"; empty if the time is from a gradebook.</param>
 internal sealed record WrittenTime(string Submission, string Clock, string Source)
 {
     /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>

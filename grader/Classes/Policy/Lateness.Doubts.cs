@@ -19,7 +19,7 @@ internal sealed partial class Lateness
         bool isConfirmed = candidate.DecidedAt is null && (candidate is { At: not null } or { IsLate: false } || Commit is not null);
         if (!isConfirmed && Written.FirstOrDefault(time => known.IsOutdated(time, candidate.Hash)) is { } old)
         {
-            string fix = $"{WriteTime}; if the old time is still right, delete the submission's lines in {KnownTimes.FileName}";
+            string fix = $"{WriteTime}; if the old time is still right, delete the submission's lines in {ResultsLayout.Times}";
             return new(QuestionKind.Score, $"{name} has changed since its time {old.Clock} was read from the {old.Source}", fix, [name]);
         }
 
@@ -87,7 +87,7 @@ internal sealed partial class Lateness
         var unread = _rows.SelectMany(row => row.UnreadTimes)
             .FirstOrDefault(cell => cell.Value is null || Differs(score, cell.Value.In(Zone)));
         string? problem = candidate.IsLate is { } isLate ? isLate ? "is marked as late, but the time is unknown" : null
-            : candidate.UnreadTime is { } text ? $"has the time '{text}', which can't be read"
+            : candidate.Uploads is [{ UnreadTime: { } text }, ..] ? $"has the time '{text}', which can't be read"
             : unread is not null ? $"has no known time, but {unread.Problem}"
             : candidate.Git is not null ? "has no known time, because its clone has no commit with these sources that Git can read"
             : othersHaveTimes ? "has no known time, although most submissions have one"

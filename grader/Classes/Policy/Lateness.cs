@@ -94,7 +94,7 @@ internal sealed partial class Lateness(
     {
         var times = Listed.ToList();
         if (candidate.At is { } own) times.Add((own, "the download"));
-        if (candidate.ReceiptAt is { } receipt) times.Add((receipt, "its receipt"));
+        if (candidate.Uploads is [{ ReceiptAt: { } receipt }, ..]) times.Add((receipt, "its receipt"));
         if (Commit is { At: { } committed } clone) times.Add((Moment.Of(committed), $"commit {clone.FirstCommit}"));
         // The same sources were handed in again, or the history was rewritten.
         if (GradedAt < (candidate.At?.In(Zone) ?? Commit?.At)) times.Add((Moment.Of(GradedAt.Value), "when these sources were graded"));

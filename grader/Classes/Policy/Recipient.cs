@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubmission? Submission)
 {
     /// <summary>The case that must be decided before a submission can count; null if there is none.</summary>
-    public UnresolvedCase? Case { get; init; }
+    public OpenQuestion? Case { get; init; }
 
     /// <summary>The instructor's changes of the student's score.</summary>
     public IReadOnlyList<Adjustment> Adjustments { get; init; } = [];
@@ -30,9 +30,8 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
         var submissions = authorship.Submissions;
         Recipient[] all =
         [
-            .. submissions.Where(submission => authorship.CaseOf(submission) is null).SelectMany(submission => Of(authorship, submission)),
-            .. authorship.Waiting.Select(one => new Recipient(one.Member.Person, one.Member, Submission: null) { Case = one.Case }),
-            .. authorship.WithoutSubmission.Select(member => new Recipient(member.Person, member, Submission: null)),
+            .. submissions.Where(one => authorship.CaseOf(one.Name) is null).SelectMany(one => Of(one, [.. authorship.ClaimsOf(one)])),
+            .. authorship.Others.Select(one => new Recipient(one.Member.Person, one.Member, Submission: null) { Case = one.Case }),
         ];
         Adjustment[] rows = [.. adjustments.Rows.Where(row => row.Student.Length > 0)];
         if (rows.Length == 0) return all;
@@ -71,12 +70,11 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
         }
     }
 
-    private static IEnumerable<Recipient> Of(Authorship authorship, ClassSubmission submission)
-    {
-        var members = authorship.Of(submission);
-        var people = authorship.PeopleOf(submission);
-        return people.Select((person, i) => new Recipient(person, members.Count == people.Count ? members[i] : null, submission));
-    }
+    // Without a roster, only the download names the authors. With one, it may add its own ids, which the platform's file needs.
+    private static IEnumerable<Recipient> Of(ClassSubmission submission, Claim[] claims) => claims.Length == 0
+        ? submission.Authors.Select(author => new Recipient(author, Member: null, submission))
+        : claims.Select(claim => new Recipient(
+            claim.Member.Person.With(new Person("", [.. claim.Author?.Ids.Where(id => id.IsOfPlatform) ?? []])), claim.Member, submission));
 
     private static bool Is(string? name, Adjustment row) => row.Student.Equals(name, StringComparison.OrdinalIgnoreCase);
 }

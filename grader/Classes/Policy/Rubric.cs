@@ -7,13 +7,8 @@ namespace Labs.Grader.Classes;
 /// <summary>The points of each scenario. They are applied to stored verdicts, so changing them needs no new trials.</summary>
 internal sealed class Rubric
 {
-    private readonly Dictionary<string, int> _today = [];
+    private readonly Dictionary<string, int> _today;
     private readonly Dictionary<string, Adjustment> _changes = [];
-
-    /// <summary>Makes the rubric that keeps the points of each result.</summary>
-    public Rubric()
-    {
-    }
 
     /// <summary>Makes the rubric of a lab.</summary>
     /// <param name="scenarios">Each scenario's name, its former names, and its points in <c>lab.json</c>.</param>

@@ -7,22 +7,22 @@ namespace Labs.Grader.Classes;
 internal static class Standing
 {
     /// <summary>Describes everything unusual about a submission, including its time; empty for most.</summary>
-    public static string Of(GradedSubmission graded) => Joined(
-        [HoldOf(graded), graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words, NotesOn(graded),
-            .. graded.Facts.Where(fact => fact.Reason is not null).Select(fact => fact.Text)]);
+    public static string Of(GradedSubmission graded) => Of(
+        graded,
+        graded.Hold?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,
+        graded.Facts.Where(fact => fact.Reason is not null).Select(fact => fact.Text));
+
+    /// <summary>Joins a submission's open question, its state, the notes on how it was read, and the facts behind its score.</summary>
+    public static string Of(GradedSubmission graded, string state, IEnumerable<string> facts)
+    {
+        string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
+        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", state, notes, .. facts];
+        return string.Join("; ", texts.Where(text => text.Length > 0));
+    }
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
     public static string Of(Grade grade) => grade is { State: GradeState.Unresolved, Recipient.Case: { } open } ? $"unresolved: {open.Problem}"
         : grade.State == GradeState.Excused ? grade.State : GradeState.NoSubmission;
-
-    /// <summary>Says why a submission's points don't count yet; empty if they do.</summary>
-    public static string HoldOf(GradedSubmission graded) => graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}";
-
-    /// <summary>Describes how a submission was read; empty for most.</summary>
-    public static string NotesOn(GradedSubmission graded) => PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
-
-    /// <summary>Joins the texts that are not empty.</summary>
-    public static string Joined(IEnumerable<string> texts) => string.Join("; ", texts.Where(text => text.Length > 0));
 
     /// <summary>Explains the result as a whole, for example that the student has not started.</summary>
     /// <returns>A name that all submissions in this state share, and the explanation; both are empty for most.</returns>

@@ -12,7 +12,7 @@ internal static class BatchInputs
 
     /// <summary>Makes the record of a results folder's decisions and adjustments, and of other files.</summary>
     public static string Of(UserPath folder, IEnumerable<UserPath> files) => Unfinished + CsvFile.Write(
-        files.Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')).Prepend(AdjustmentFile.Name).Prepend(Decisions.FileName)
+        files.Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName)
             .Select(name => (string[])[CsvFile.Plain(name), HashOf(folder, name) ?? ""]));
 
     /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
@@ -33,7 +33,7 @@ internal static class BatchInputs
         byte[]? content = name switch
         {
             Decisions.FileName => Bytes(Decisions.Read(folder).All.Select(one => $"{one.Submission}|{one.Students}|{one.At}")),
-            AdjustmentFile.Name => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
+            ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ => file is { Exists: true, Length: > 0 } ? File.ReadAllBytes(file.FullName) : null,
         };
         return content is null ? null : SourceHash.Of([new SourceFile("", content)]);

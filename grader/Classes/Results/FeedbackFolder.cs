@@ -6,40 +6,32 @@ namespace Labs.Grader.Classes;
 /// <summary>A folder with the reports for students, which contains nothing that only instructors may see.</summary>
 /// <remarks>It has a subfolder to push to each student's repository, and an archive that attaches the reports in Canvas.</remarks>
 /// <param name="folder">The folder.</param>
-internal sealed class FeedbackFolder(UserPath folder)
+/// <param name="results">The results, which have the pictures.</param>
+internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {
-    /// <summary>The name of the archive for Canvas.</summary>
-    public const string CommentsName = "canvas-comments.zip";
+    private const string CommentsName = "canvas-comments.zip";
 
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Writes the reports.</summary>
-    /// <param name="reports">Each submission with its report.</param>
-    /// <param name="pictures">Finds the pictures of a submission's failures, by scenario.</param>
-    /// <returns>The number of submissions with a report in the archive for Canvas.</returns>
+    /// <summary>Writes the report of each submission, and returns a sentence that says where they are.</summary>
     /// <exception cref="InputException">A file can't be written, or the folder contains something else.</exception>
-    public int Write(
-        IEnumerable<(ClassSubmission Submission, StudentReport Report)> reports,
-        Func<ClassSubmission, LabResult, IReadOnlyDictionary<string, string>> pictures) =>
+    public string Write(IReadOnlyList<(ClassSubmission Submission, StudentReport Report)> reports) =>
         InputException.OnFileError($"{folder} can't be written", () =>
         {
             Directory.CreateDirectory(folder);
-            int count = 0;
-            using var comments = new MemoryStream();
-            using (var zip = new ZipArchive(comments, ZipArchiveMode.Create, leaveOpen: true))
+            var comments = new List<(string, byte[])>();
+            foreach (var (submission, report) in reports)
             {
-                foreach (var (submission, report) in reports)
-                {
-                    var files = Write(submission, report, report.Visible(pictures(submission, report.Result)));
-                    if (submission.First.Downloads.Where(file => file.Number > 0).MinBy(RankOf) is not { } download) continue;
-                    Add(zip, download.Name, CommentOf(download, files));
-                    count++;
-                }
+                var files = Write(submission, report, report.Visible(results.Of(submission).PicturesOf(report.Result)));
+                var downloads = submission.First.Uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>();
+                if (downloads.Where(file => file.Number > 0).MinBy(RankOf) is { } download)
+                    comments.Add((download.Name, CommentOf(download, files)));
             }
 
-            if (count > 0) File.WriteAllBytes(Path.Combine(folder, CommentsName), comments.ToArray());
-            return count;
+            if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CommentsName), Zip(comments));
+            string canvas = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
+            return $"Reports to hand back in {folder}: {reports.Count}.{canvas}";
         });
 
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
@@ -76,21 +68,25 @@ internal sealed class FeedbackFolder(UserPath folder)
     };
 
     // Canvas matches a comment to the student's file by its name, so the comment on an archive must be an archive.
-    private static byte[] CommentOf(CanvasDownload download, List<string> files)
-    {
-        if (!download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase))
-            return File.ReadAllBytes(files.Single(file => Path.GetFileName(file) == "report.md"));
-        using var content = new MemoryStream();
-        using (var zip = new ZipArchive(content, ZipArchiveMode.Create, leaveOpen: true))
-            foreach (string file in files) Add(zip, Path.GetFileName(file), File.ReadAllBytes(file));
-        return content.ToArray();
-    }
+    private static byte[] CommentOf(CanvasDownload download, List<string> files) =>
+        download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
+            ? Zip(files.Select(file => (Path.GetFileName(file), File.ReadAllBytes(file))))
+            : File.ReadAllBytes(files.Single(file => Path.GetFileName(file) == "report.md"));
 
-    private static void Add(ZipArchive zip, string name, byte[] content)
+    private static byte[] Zip(IEnumerable<(string Name, byte[] Content)> files)
     {
-        var entry = zip.CreateEntry(name);
-        entry.LastWriteTime = Epoch;
-        using var stream = entry.Open();
-        stream.Write(content);
+        using var bytes = new MemoryStream();
+        using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create))
+        {
+            foreach (var (name, content) in files)
+            {
+                var entry = zip.CreateEntry(name);
+                entry.LastWriteTime = Epoch;
+                using var stream = entry.Open();
+                stream.Write(content);
+            }
+        }
+
+        return bytes.ToArray();
     }
 }

@@ -43,13 +43,14 @@ internal sealed partial class GradeFile
 
     private string Heading => PlainText.Line(_column.Heading);
 
-    /// <summary>Reads a grade file of any platform.</summary>
-    /// <param name="path">The file.</param>
+    /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
+    /// <param name="path">The file, or null.</param>
     /// <param name="labs">The lab whose column to find, and the others.</param>
     /// <param name="column">The assignment's name or number; null to look for the lab's.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
-    public static GradeFile Read(UserPath path, LabNames labs, string? column)
+    public static GradeFile? Read(UserPath? path, LabNames labs, string? column)
     {
+        if (path is null) return column is null ? null : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
         var table = Table.Read(path);
         var sheet = GradeSheet.Of(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
@@ -58,11 +59,6 @@ internal sealed partial class GradeFile
         sheet.Check(path.Shown, chosen);
         return new GradeFile(path.Shown, sheet, chosen);
     }
-
-    /// <summary>Reads a grade file like <see cref="Read"/>, if the instructor named one.</summary>
-    public static GradeFile? ReadIfGiven(UserPath? path, LabNames labs, string? column) => path is not null ? Read(path, labs, column)
-        : column is null ? null
-        : throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
 
     /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores)
@@ -81,28 +77,28 @@ internal sealed partial class GradeFile
             .. NameList.Note(
                 $"Scores in {_sheet.Platform} that were replaced",
                 entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
-                    .Select(one => $"{one.Key.Name} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
+                    .Select(one => $"{one.Key.Person.Label} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
             .. NameList.Note(
                 $"{_sheet.Platform} accepts no score above the maximum, so these students got the maximum",
-                capped.Select(student => student.Name)),
+                capped.Select(student => student.Person.Label)),
             .. locks.Where(same => same.Key is not null)
-                .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Name))),
+                .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
             .. NameList.Note(
                 "No final score, so the old entry was kept",
                 _students.Where(student => !owned.Contains(student) && _sheet.LockOf(student.Rows[0], _column) is null)
-                    .Select(student => student.Name)),
+                    .Select(student => student.Person.Label)),
         ];
         string[] problems =
         [
             .. NameList.Note(
                 $"Several submissions fit each of these students, so {Name} has no score for them; add a roster with their ids",
-                owned.Where(own => own.Count() > 1).Select(own => own.Key.Name)),
+                owned.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
             .. NameList.Note(
                 $"It is not certain which row of {Name} these students have, so their scores were not entered; add a roster with their ids",
-                found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Name)),
+                found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Person.Label)),
             .. NameList.Note(
                 $"Not found in the file from {_sheet.Platform}, so their scores were not entered",
-                found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Name)),
+                found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
@@ -152,18 +148,11 @@ internal sealed partial class GradeFile
     [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Fraction();
 
-    private sealed record Enrolled(Person Person, TableRow[] Rows)
-    {
-        public string Name => Person.Name.Length > 0 ? Person.Name : PlainText.Line(Person.Ids[0].Value);
-    }
+    private sealed record Enrolled(Person Person, TableRow[] Rows);
 }
 
 /// <summary>A student's points, to enter in a grade file.</summary>
-internal sealed record FinalScore(Person Person, decimal Score, decimal MaxScore)
-{
-    /// <summary>The student's name, or else an id.</summary>
-    public string Name => Person.Name.Length > 0 || Person.Ids.Count == 0 ? Person.Name : Person.Ids[0].Value;
-}
+internal sealed record FinalScore(Person Person, decimal Score, decimal MaxScore);
 
 /// <summary>A grade file that is ready to be imported.</summary>
 /// <param name="Name">The file's name.</param>

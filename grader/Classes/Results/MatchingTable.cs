@@ -32,7 +32,7 @@ internal sealed class MatchingTable
                 select new MatchingRow(OfDownload, entry, Outcome.Replaced) { Note = authorship.Replaced[submission.Name] });
         var others = import.Listing.LeftOut.Select(entry => RowOf(OfDownload, entry));
         var claims = import.Submissions.SelectMany(authorship.ClaimsOf).ToDictionary(claim => claim.Member.Login);
-        var waiting = authorship.Waiting.ToDictionary(one => one.Member.Login, one => one.Case);
+        var waiting = authorship.Others.ToDictionary(one => one.Member.Login, one => one.Case);
         var roster = import.Settings.Roster;
         Rows =
         [
@@ -43,7 +43,7 @@ internal sealed class MatchingTable
 
         MatchingRow FateOf(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim) ? submissions[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
-            : waiting.TryGetValue(member.Login, out var open) ? new("", "", Outcome.Unresolved) { Note = open.Problem }
+            : waiting.GetValueOrDefault(member.Login) is { } open ? new("", "", Outcome.Unresolved) { Note = open.Problem }
             : member.Rows().Any(row => row.IsExcused) ? new("", "", Outcome.Ignored) { Note = GradeState.Excused }
             : member.IsEnrolled ? new("", "", Outcome.Missing)
             : new("", "", Outcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
@@ -71,15 +71,13 @@ internal sealed class MatchingTable
             ["outcome", "entry or row", "students", "matched by", "handed in", "note"],
             .. from row in Rows
                where !row.IsRoutine
-               select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
+               select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], one => PlainText.Line(one)),
         ];
         int[] widths =
             [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= PaddingMax).Max())];
         var sums = Rows.GroupBy(row => row.Source).Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {Sums(rows)}.");
         return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', sums));
     }
-
-    private static string Plain(string cell) => PlainText.Line(cell);
 
     private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - cell.GetCellWidth()));
 

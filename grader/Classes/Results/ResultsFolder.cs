@@ -6,8 +6,6 @@ namespace Labs.Grader.Classes;
 /// <remarks>Each file is written atomically, even if the grader is killed.</remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
-    private const string SettingsFile = ResultsLayout.SettingsFile;
-
     private IReadOnlyList<BatchSettings>? _batches;
 
     /// <summary>The folder's path.</summary>
@@ -17,7 +15,7 @@ internal sealed class ResultsFolder(UserPath path)
     public ResultsLayout Layout { get; } = new(path);
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
-    public bool HasBatch => File.Exists(Path.Combine(path, SettingsFile));
+    public bool HasBatch => File.Exists(Path.Combine(path, ResultsLayout.SettingsFile));
 
     /// <summary>The settings of the batch: one entry for each release and each version of the suite that has run it.</summary>
     /// <exception cref="InputException">The file with the settings is damaged.</exception>
@@ -37,23 +35,30 @@ internal sealed class ResultsFolder(UserPath path)
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
         if (!hasBatch && !isEmpty) throw new InputException($"{path} contains other files; name an empty folder for the results");
-        if (!hasBatch) WriteSettings($"{settings}\n");
+        if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
-    public void Add(BatchSettings settings) => WriteSettings($"{string.Join('\n', Batches.Append(settings))}\n");
-
-    /// <summary>Records what the gradebook was computed from; see <see cref="BatchInputs"/>. Shares may do so at the same time.</summary>
-    public void WriteInputs(string record) => Write(ResultsLayout.Inputs, Encoding.UTF8.GetBytes(record), ending: null);
+    public void Add(BatchSettings settings) => WriteShared(ResultsLayout.SettingsFile, $"{string.Join('\n', Batches.Append(settings))}\n");
 
     /// <summary>Returns the folder of a submission.</summary>
     public SubmissionFolder Of(ClassSubmission submission) => new(this, submission.Name);
 
-    /// <summary>Writes a file atomically.</summary>
+    /// <summary>Writes a file atomically. The next run overwrites the incomplete file of a grader that was killed.</summary>
+    public void Write(string name, Action<Stream> write) => Write(path.Combine(name), write, OutputFile.PartEnding);
+
+    /// <inheritdoc cref="Write(string, Action{Stream})"/>
+    public void Write(string name, byte[] content) => Write(name, stream => stream.Write(content));
+
+    /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public void Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
 
-    /// <inheritdoc cref="Write(string, string)"/>
-    public void Write(string name, byte[] content) => Write(name, content, OutputFile.PartEnding);
+    /// <summary>Writes a file that several shares may write at the same time.</summary>
+    public void WriteShared(string name, string text)
+    {
+        Write(path.Combine(name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), ending: null);
+        _batches = null;
+    }
 
     /// <summary>Reads the gradebook of the last complete run; returns null if there is none.</summary>
     public string? LastGradebook() =>
@@ -67,30 +72,13 @@ internal sealed class ResultsFolder(UserPath path)
 
     private BatchSettings[] ReadBatches()
     {
-        var file = path.Combine(SettingsFile);
+        var file = path.Combine(ResultsLayout.SettingsFile);
         var lines = InputFile.ReadText(file).Split('\n').Where(line => line.Trim().Length > 0).Select(BatchSettings.Parse).ToList();
         return lines.Count > 0 && !lines.Contains(null)
             ? [.. lines.OfType<BatchSettings>()]
             : throw new InputException($"{file} is damaged, or from a later release; restore it, or name another folder for the results");
     }
 
-    // Several shares may write the file at the same time.
-    private void WriteSettings(string lines)
-    {
-        Write(SettingsFile, Encoding.UTF8.GetBytes(lines), ending: null);
-        _batches = null;
-    }
-
-    private void Write(string name, byte[] content, string? ending)
-    {
-        var file = path.Combine(name);
-        try
-        {
-            OutputFile.Replace(file, stream => stream.Write(content), ending);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new GraderException($"{file} can't be written: {error.Message}; solve this, then continue with --resume");
-        }
-    }
+    private static void Write(UserPath file, Action<Stream> write, string? ending) =>
+        ResultsLayout.Change($"{file} can't be written", () => OutputFile.Replace(file, write, ending));
 }

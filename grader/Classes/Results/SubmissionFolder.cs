@@ -7,8 +7,6 @@ namespace Labs.Grader.Classes;
 /// <summary>The folder of one submission in the results: its result, report and pictures.</summary>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
-    private const string ResultName = ResultsLayout.ResultName;
-
     /// <summary>Whether the submission has a result.</summary>
     public bool HasResult => results.Layout.HasResult(name);
 
@@ -19,38 +17,32 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     /// <summary>Reads the result that counts; null if there is none.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
-    public LabResult? Find() => Read(ResultName);
+    public LabResult? Find() => Read(ResultsLayout.ResultName);
 
     /// <summary>Reads the result of one of several candidates; null if it was not graded.</summary>
     /// <inheritdoc cref="Find()"/>
     public LabResult? Find(Candidate candidate) => candidate.Hash.Length == 0 ? null : Read(NameOf(candidate));
 
     /// <summary>Writes the result of one of several candidates.</summary>
-    public void Write(Candidate candidate, LabResult result) => Write(NameOf(candidate), Json(result));
+    public void Write(Candidate candidate, LabResult result) => Write(NameOf(candidate), result);
 
     /// <summary>Writes the files of the result that counts.</summary>
     /// <remarks>The result comes last, so it proves that the others exist.</remarks>
-    public void Write(LabResult result, StudentReport report, IReadOnlyList<string> log)
+    public void Write(LabResult result, StudentReport report, IEnumerable<string> log)
     {
         Write(report);
         results.Write(Path.Combine(name, "log.txt"), string.Join('\n', log) + "\n");
-        Write(ResultName, Json(result));
+        Write(ResultsLayout.ResultName, result);
     }
 
-    /// <summary>Writes the student's report, unless it is up to date.</summary>
-    public void Write(StudentReport report)
-    {
-        using var text = new MemoryStream();
-        TextFile.Write(text, report);
-        string file = Path.Combine(Folder, "report.txt");
-        if (!File.Exists(file) || !File.ReadAllBytes(file).AsSpan().SequenceEqual(text.ToArray())) Write("report.txt", text.ToArray());
-    }
+    /// <summary>Writes the student's report.</summary>
+    public void Write(StudentReport report) => results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
 
     /// <summary>Keeps a copy of the result, which another release is about to replace.</summary>
     public void KeepCopy(LabResult result)
     {
         if (Release.IsVersion(result.Framework))
-            Write($"result-{result.Framework}.json", File.ReadAllBytes(Path.Combine(Folder, ResultName)));
+            Write($"result-{result.Framework}.json", File.ReadAllBytes(Path.Combine(Folder, ResultsLayout.ResultName)));
     }
 
     /// <summary>Replaces the pictures of the failures.</summary>
@@ -67,12 +59,8 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private static string NameOf(Candidate candidate) => $"candidate-{candidate.Hash[..16]}.json";
 
-    private static byte[] Json(LabResult result)
-    {
-        using var json = new MemoryStream();
-        ResultFile.Write(json, result);
-        return json.ToArray();
-    }
+    private void Write(string file, LabResult result) =>
+        results.Write(Path.Combine(name, file), stream => ResultFile.Write(stream, result));
 
     private void Write(string file, byte[] content) => results.Write(Path.Combine(name, file), content);
 

@@ -26,9 +26,6 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Things that the instructor should check, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <inheritdoc cref="RosterFile.Read"/>
-    public static Roster Read(UserPath path, RosterOptions? options = null) => RosterFile.Read(path, options ?? new RosterOptions());
-
     /// <summary>Returns the members of a group; none if there is no such group.</summary>
     public IReadOnlyList<RosterStudent> Group(string name) =>
         _groups.Count == 0 ? [] : _groups.GetValueOrDefault(Names.Slug(name)) ?? _groups.GetValueOrDefault(Names.Letters(name)) ?? [];

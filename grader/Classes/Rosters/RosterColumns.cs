@@ -8,9 +8,6 @@ namespace Labs.Grader.Classes;
 /// <summary>The header of a roster, and the meaning of its columns.</summary>
 internal sealed partial class RosterColumns
 {
-    /// <summary>The most rows above the header.</summary>
-    public const int TitleRowsMax = 50;
-
     /// <summary>The fields that identify a student.</summary>
     public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
 
@@ -79,7 +76,7 @@ internal sealed partial class RosterColumns
     public static RosterColumns Find(string path, IReadOnlyList<TableRow> rows, RosterOptions options, GradeSheet? sheet)
     {
         if (rows.Count == 0) throw new InputException($"{path} is empty; write login,name,email in its first line, and a line for each student");
-        var best = sheet is not null ? Of(sheet, options) : rows.Take(TitleRowsMax)
+        var best = sheet is not null ? Of(sheet, options) : rows.Take(NamedColumns.TitleRowsMax)
             .Select((row, i) => new RosterColumns(row, rows.ElementAtOrDefault(i + 1), options))
             .MaxBy(columns => (Ids.Any(columns.Has), columns._columns.Count(field => field.Value.Length > 0)))!;
         string found = $"line {best.Header.Line} has {NameList.Of(best.Header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";

@@ -12,8 +12,9 @@ internal static class RosterFile
 
     /// <summary>Reads a table with a header, and a row for each student.</summary>
     /// <exception cref="InputException">The file is not such a table, its ids are damaged, or two rows contradict each other.</exception>
-    public static Roster Read(UserPath file, RosterOptions options)
+    public static Roster Read(UserPath file, RosterOptions? options = null)
     {
+        options ??= new RosterOptions();
         string path = file.Shown;
         var table = Table.Read(file, options.Encoding, options.Sheet);
         // A workbook may begin with a cover sheet. If several later sheets may be the roster, the instructor must choose.
@@ -50,7 +51,7 @@ internal static class RosterFile
             ],
         };
 
-        bool HasIds(Table sheet) => sheet.Rows.Take(RosterColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options));
+        bool HasIds(Table sheet) => sheet.Rows.Take(NamedColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options));
     }
 
     // Only a few students have an extension. A gradebook's other columns have points.

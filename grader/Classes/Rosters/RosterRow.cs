@@ -13,8 +13,6 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
 
     private readonly string[]?[] _cells = new string[(int)RosterField.Submitted + 1][];
 
-    private static RosterField[] Ids => RosterColumns.Ids;
-
     /// <summary>The line in the file.</summary>
     public int Line => row.Line;
 
@@ -22,7 +20,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     public string Place => $"{Path.GetFileName(path)}, line {Line}";
 
     /// <summary>The first id that a spreadsheet has rounded or replaced by an error; null if there is none.</summary>
-    public string? DamagedId => Ids.SelectMany(id => columns[id]).Select(column => Exact(row[column].Trim()))
+    public string? DamagedId => RosterColumns.Ids.SelectMany(id => columns[id]).Select(column => Exact(row[column].Trim()))
         .FirstOrDefault(Damaged().IsMatch);
 
     /// <summary>The first cell of a field that is not empty.</summary>
@@ -36,7 +34,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     public LeftOut? WhyNot()
     {
         string[] cells = [.. row.Cells.Select(cell => cell.Trim()).Where(cell => cell.Length > 0)];
-        string[] ids = [.. Ids.SelectMany(All)];
+        string[] ids = [.. RosterColumns.Ids.SelectMany(All)];
         if (Line < columns.Header.Line) return new LeftOut(Place, "it is above the header") { IsRoutine = true };
         if (columns.IsHeader(row)) return new LeftOut(Place, "it repeats the header") { IsRoutine = true };
         // 'sum' may be a login, but then the row has a name or an address, too.
@@ -152,7 +150,8 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     ];
 
     private string[] All(RosterField field) => _cells[(int)field] ??= Array.FindAll(
-        Array.ConvertAll(columns[field], column => Ids.Contains(field) ? Id(row[column]) : Text(row[column])), cell => cell.Length > 0);
+        Array.ConvertAll(columns[field], column => RosterColumns.Ids.Contains(field) ? Id(row[column]) : Text(row[column])),
+        cell => cell.Length > 0);
 
     private string FullName() => (this[RosterField.Name], this[RosterField.FirstName], this[RosterField.LastName]) switch
     {

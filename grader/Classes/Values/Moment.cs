@@ -23,9 +23,6 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     public static Moment Of(DateTimeOffset time, DateTimeZone zone) =>
         new(Instant.FromDateTimeOffset(time).InZone(zone).LocalDateTime, zone);
 
-    /// <summary>Makes a time without a zone.</summary>
-    public static Moment Of(DateTime clock) => new(LocalDateTime.FromDateTime(clock), Zone: null);
-
     /// <summary>Parses a date with an optional time of day and zone. A date without a time means 23:59.</summary>
     /// <exception cref="FormatException">The text is wrong or ambiguous. The message names the part, and the fix.</exception>
     public static Moment Parse(string text, DateOrder order = DateOrder.Unknown) => new MomentParser(text, order).Parse();

@@ -50,8 +50,8 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     }
 
     private static Moment OfSpreadsheet(double days) => double.IsInteger(days)
-        ? Moment.Of(DateTime.FromOADate(days).AddMinutes((23 * 60) + 59)) with { IsDateOnly = true }
-        : Moment.Of(DateTime.FromOADate(Math.Floor(days)).AddSeconds(Math.Round((days - Math.Floor(days)) * 86_400)));
+        ? new(LocalDateTime.FromDateTime(DateTime.FromOADate(days).AddMinutes((23 * 60) + 59)), Zone: null) { IsDateOnly = true }
+        : new(LocalDateTime.FromDateTime(DateTime.FromOADate(Math.Floor(days)).AddSeconds(Math.Round(days % 1 * 86_400))), Zone: null);
 
     private static int SecondsOf(Match time)
     {

@@ -5,7 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>The header of a table, in which columns are found by name, whatever their order, case, spaces and punctuation.</summary>
 internal sealed record NamedColumns(Table Table, TableRow Head)
 {
-    private const int TitleRowsMax = 50;
+    /// <summary>The most rows above the header.</summary>
+    public const int TitleRowsMax = 50;
 
     private readonly string[] _names = [.. Head.Cells.Select(Names.Letters)];
 

@@ -5,29 +5,17 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Opens what a student has handed in, and finds all sets of sources that may be the work. It compiles nothing.</summary>
-internal sealed class SourceInspector
+/// <param name="catalog">The course.</param>
+/// <param name="lab">The lab.</param>
+/// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
+internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
     private const int VersionsMax = 10;
 
-    private readonly LabCatalog _catalog;
-    private readonly Lab _lab;
-    private readonly IReadOnlyList<string> _labs;
-    private readonly Lab[] _below;
-    private readonly HashSet<string> _skeleton;
-    private readonly SourceFolders _folders;
-
-    /// <summary>Makes the inspector of a lab.</summary>
-    /// <param name="catalog">The course.</param>
-    /// <param name="lab">The lab.</param>
-    /// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
-    public SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
-    {
-        (_catalog, _lab, _labs) = (catalog, lab, catalog.Labs());
-        _below = [.. catalog.LabsBelow(lab, except: withReference)];
-        var skeleton = SubmissionLocator.ReadSkeleton(catalog, lab);
-        _skeleton = [.. skeleton.Select(KeyOf)];
-        _folders = new SourceFolders(lab.Name, _labs, [.. skeleton.Select(file => Path.GetFileName(file.Path))]);
-    }
+    private readonly IReadOnlyList<string> _labs = catalog.Labs();
+    private readonly Lab[] _below = [.. catalog.LabsBelow(lab, except: withReference)];
+    private readonly ILookup<string, string> _skeleton =
+        SubmissionLocator.ReadSkeleton(catalog, lab).ToLookup(KeyOf, file => Path.GetFileName(file.Path));
 
     /// <summary>Lists the different sets of sources, with the one that the usual rules choose first.</summary>
     /// <param name="name">The submission's name, for messages.</param>
@@ -56,7 +44,7 @@ internal sealed class SourceInspector
 
     private List<SourceVersion> Inspect(string name, HandedInFiles files)
     {
-        var locator = new SubmissionLocator(_catalog, _lab, _labs);
+        var locator = new SubmissionLocator(catalog, lab, _labs);
         var found = locator.Find(files);
         List<SourceVersion> usual = [.. found.Select(sources => VersionOf(sources, name, files)).DistinctBy(version => version.Hash)];
         List<SourceEntry> all = [];
@@ -66,7 +54,7 @@ internal sealed class SourceInspector
         // Most submissions have one folder with sources, and perhaps the course's other folders.
         if (alone is not null && all.Count == alone.Own.Count && all.DistinctBy(file => Path.GetDirectoryName(file.Path)).Count() == 1)
             return [alone];
-        var folders = _folders.Among(all);
+        var folders = new SourceFolders(lab.Name, _labs, [.. _skeleton.SelectMany(names => names)]).Among(all);
         if (alone is not null && folders is [var own] && own.Files.Count == alone.Own.Count) return [alone];
         if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
 
@@ -95,7 +83,7 @@ internal sealed class SourceInspector
     // A copy of a file that is graded, or of one of the skeleton, loses nothing.
     private string[] Ignored(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keys)
     {
-        var known = version.Own.Select(KeyOf).Concat(_skeleton).ToHashSet();
+        var known = version.Own.Select(KeyOf).Concat(_skeleton.Select(same => same.Key)).ToHashSet();
         return [.. folders.SelectMany(folder => folder.Files).Select(file => file.Path)
             .Where(path => !known.Contains(keys.GetValueOrDefault(path, "")))];
     }
@@ -120,7 +108,7 @@ internal sealed class SourceInspector
     {
         try
         {
-            string source = $"{_lab.Name}/{_lab.Owns[0].Split('/')[0]}/";
+            string source = $"{lab.Name}/{lab.Owns[0].Split('/')[0]}/";
             var sources = new SubmissionSources(
                 folder.Path, folder.Files.Select(file => file with { Path = source + file.Path[folder.Path.Length..] }));
             // A copy of the whole repository has its own lower labs.
@@ -146,10 +134,10 @@ internal sealed class SourceInspector
         List<SourceFile> all = [.. sources.Files];
         foreach (var below in _below)
         {
-            var locator = new SubmissionLocator(_catalog, below, _labs) { NeedsLabFolder = true };
+            var locator = new SubmissionLocator(catalog, below, _labs) { NeedsLabFolder = true };
             var found = locator.Find(files).DistinctBy(one => SourceHash.Of(one.Files)).ToList();
             if (found.Count == 1) all.AddRange(found[0].Files);
-            else return version with { Refusal = $"{_lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
+            else return version with { Refusal = $"{lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
         }
 
         return version with { Files = all, Hash = SourceHash.Of(all) };

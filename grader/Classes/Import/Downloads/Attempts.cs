@@ -88,29 +88,22 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             return [new("") { Refusal = reason, IsEmpty = uploads.All(upload => upload.Aside is not null) }];
         if (settings.Inspector is not { } inspector)
             return [new("") { IsUsual = true, IsEmpty = files?.Any(file => ClassEntry.IsCode(file.Entry.Path)) == false }];
-        return inspector.Inspect(
-            name, files is null ? uploads[0].Entry.OpenOnDisk : () => Unpacker.Open(name, files, IsOneArchive(uploads)));
+        return inspector.Inspect(name, files is null ? uploads[0].Entry.OpenOnDisk : () => Unpacker.Open(name, uploads, files));
     }
-
-    // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
-    private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
 
     private Candidate CandidateOf(Found found, string copy, string? submission)
     {
         var (label, uploads, age, version, number) = found;
         var path = version is { IsUsual: false, Refusal: null } ? unpacker.Plan($"{copy}~folder-{number + 1}", version.Files)
             : IsOnDisk(uploads) ? uploads[0].Entry.Path
-            : unpacker.Plan(copy, uploads, IsOneArchive(uploads));
+            : unpacker.Plan(copy, uploads);
         var folder = uploads[0].Entry;
         return new Candidate(label, path, version)
         {
             Age = age,
-            Entries = found.Entries,
-            Downloads = [.. uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>()],
+            Uploads = uploads,
             // A receipt names the zone of the time in a file's name.
             At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
-            ReceiptAt = uploads[0].ReceiptAt,
-            UnreadTime = uploads[0].UnreadTime,
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
             Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))

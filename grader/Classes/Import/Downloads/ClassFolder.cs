@@ -35,13 +35,8 @@ internal static class ClassFolder
             select new LeftOut(upload.Entry.Name, settings.Decisions.Ignoring(one.Name)!) { IsRoutine = true });
         ClassSubmission[] submissions = [.. named[false].Select(one => Open(one.Name, one.Attempts))];
         string names = download.NamesEncoding is { } encoding ? $", with names in {encoding}" : "";
-        return new ClassListing(submissions, leftOut)
-        {
-            Platform = platform,
-            Fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.",
-            IgnoredNames = [.. named[true].Select(one => one.Name)],
-            Unpacker = unpacker,
-        };
+        string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
+        return new ClassListing(submissions, leftOut, [.. named[true].Select(one => one.Name)], fact, unpacker);
 
         ClassSubmission Open(string name, IReadOnlyList<Upload[]> own)
         {
@@ -75,17 +70,8 @@ internal static class ClassFolder
 /// <summary>The content of a download. Each of its entries is part of one submission, or is left out.</summary>
 /// <param name="Submissions">The submissions, sorted by name.</param>
 /// <param name="LeftOut">The entries that are not graded.</param>
-internal sealed record ClassListing(IReadOnlyList<ClassSubmission> Submissions, IReadOnlyList<LeftOut> LeftOut)
-{
-    /// <summary>The platform that the download is from.</summary>
-    public required Platform Platform { get; init; }
-
-    /// <summary>A sentence that says how the download was read.</summary>
-    public required string Fact { get; init; }
-
-    /// <summary>The names of the submissions that a decision leaves out.</summary>
-    public required IReadOnlyList<string> IgnoredNames { get; init; }
-
-    /// <summary>The files that must be copied before the submissions can be read.</summary>
-    public required Unpacker Unpacker { get; init; }
-}
+/// <param name="IgnoredNames">The names of the submissions that a decision leaves out.</param>
+/// <param name="Fact">A sentence that says how the download was read.</param>
+/// <param name="Unpacker">The files that must be copied before the submissions can be read.</param>
+internal sealed record ClassListing(
+    IReadOnlyList<ClassSubmission> Submissions, IReadOnlyList<LeftOut> LeftOut, string[] IgnoredNames, string Fact, Unpacker Unpacker);

@@ -23,6 +23,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file that says what the gradebook was computed from.</summary>
     public const string Inputs = "inputs.csv";
 
+    /// <summary>The name of the class's page.</summary>
+    public const string PageName = "index.html";
+
     private const int DepthMax = 4;
     private const int SettingsBytesMax = 10_000;
     private const string CopiesName = "submissions";
@@ -31,7 +34,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved =
-        [SettingsFile, Inputs, "index.html", GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
+        [SettingsFile, Inputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
 
     /// <summary>The folder for copies of submissions that have no separate folder.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
@@ -42,6 +45,20 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>Whether a name is that of a file that is still being written.</summary>
     public static bool IsPart(string name) => name.EndsWith(OutputFile.PartEnding, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Changes a file of the results, and says how to continue if that fails.</summary>
+    /// <exception cref="GraderException">It fails.</exception>
+    public static void Change(string problem, Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new GraderException($"{problem}: {error.Message}; solve this, then continue with --resume");
+        }
+    }
 
     /// <summary>Whether a submission has a result.</summary>
     public bool HasResult(string submission) => File.Exists(Path.Combine(path, submission, ResultName));

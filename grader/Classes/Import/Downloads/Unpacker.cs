@@ -22,7 +22,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     private const int NameBytesMax = 230;
     private const int PathBytesMax = 700;
 
-    private readonly List<(string Name, IReadOnlyList<Upload> Uploads, bool IsArchive)> _attempts = [];
+    private readonly List<(string Name, Upload[] Uploads)> _attempts = [];
     private readonly Dictionary<string, byte[]> _contents = [];
     private readonly List<string> _folders = [];
 
@@ -43,26 +43,37 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     }
 
     /// <summary>Opens the files of an attempt as if they were copied.</summary>
-    /// <param name="name">The submission's name.</param>
-    /// <param name="files">The files.</param>
-    /// <param name="isArchive">Whether the only file is the whole submission.</param>
-    public static HandedInFiles Open(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files, bool isArchive) => isArchive
-        ? HandedInFiles.Open(files[0].Entry.AsOnDisk())
-        : HandedInFiles.Of(name, [.. files.Select(file => file.Entry.AsOnDisk() with { Path = file.Path })]);
+    public static HandedInFiles Open(string name, Upload[] uploads, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
+        IsOneArchive(uploads)
+            ? HandedInFiles.Open(files[0].Entry.AsOnDisk())
+            : HandedInFiles.Of(name, [.. files.Select(file => file.Entry.AsOnDisk() with { Path = file.Path })]);
 
     /// <summary>Says why the files of an attempt can't be copied; null if they can.</summary>
-    public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
-        Refusal([.. files.Where(file => ClassEntry.IsCode(file.Entry.Path))
-            .Select(file => (file.Entry, $"{name}/{file.Path}".TrimEnd('/')))]);
-
-    /// <summary>Plans the copy of an attempt, and returns its path.</summary>
-    /// <param name="name">The name of its folder among the copies.</param>
-    /// <param name="uploads">The uploads.</param>
-    /// <param name="isArchive">Whether the only upload is the whole submission, so that it needs no folder.</param>
-    public UserPath Plan(string name, IReadOnlyList<Upload> uploads, bool isArchive)
+    public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files)
     {
-        if (isArchive) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
-        _attempts.Add((name, uploads, isArchive));
+        const string Fix = "hand in only the lab's sources";
+        var code = files.Where(file => ClassEntry.IsCode(file.Entry.Path)).ToList();
+        double megabytes = Math.Ceiling(code.Sum(file => (double)file.Entry.Length) / (1024 * 1024));
+        if (megabytes > MegabytesMax) return $"the submission has {megabytes:N0} MB, but the limit is {MegabytesMax} MB; {Fix}";
+        if (code.Count > FilesMax) return $"the submission has {code.Count:N0} files, but the limit is {FilesMax:N0}; {Fix}";
+        var targets = code.Select(file => $"{name}/{file.Path}".TrimEnd('/')).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (string target in targets)
+        {
+            string[] parts = target.Split('/');
+            if (Encoding.UTF8.GetByteCount(target) > PathBytesMax || parts.Any(part => Encoding.UTF8.GetByteCount(part) > NameBytesMax))
+                return $"the name {PlainText.Line(target, most: 100)} is too long; rename it";
+            var folders = Enumerable.Range(1, parts.Length - 1).Select(count => string.Join('/', parts[..count]));
+            if (folders.FirstOrDefault(targets.Contains) is { } both) return $"{both} is both a file and a folder; rename one";
+        }
+
+        return null;
+    }
+
+    /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
+    public UserPath Plan(string name, Upload[] uploads)
+    {
+        if (IsOneArchive(uploads)) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
+        _attempts.Add((name, uploads));
         return PathOf(name);
     }
 
@@ -80,13 +91,13 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     public void Write()
     {
         var targets = new Dictionary<string, string>();
-        foreach (var (name, uploads, isArchive) in _attempts)
+        foreach (var (name, uploads) in _attempts)
         {
             var files = FilesOf(uploads);
             if (RefusalOf(name, files) is not null) continue;
             foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path)))
                 targets[file.Path] = PathOf($"{name}/{path}");
-            if (!isArchive) _folders.Add(PathOf(name));
+            if (!IsOneArchive(uploads)) _folders.Add(PathOf(name));
         }
 
         DeleteOld(kept: targets.Values.Concat(_contents.Keys));
@@ -101,42 +112,16 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
 
     private UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
 
-    private static string? Refusal(List<(SourceEntry File, string Target)> files)
+    // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
+    private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
+
+    private void DeleteOld(IEnumerable<string> kept) => ResultsLayout.Change($"an old copy in {folder} can't be deleted", () =>
     {
-        const string Fix = "hand in only the lab's sources";
-        double megabytes = Math.Ceiling(files.Sum(one => (double)one.File.Length) / (1024 * 1024));
-        if (megabytes > MegabytesMax) return $"the submission has {megabytes:N0} MB, but the limit is {MegabytesMax} MB; {Fix}";
-        if (files.Count > FilesMax) return $"the submission has {files.Count:N0} files, but the limit is {FilesMax:N0}; {Fix}";
-        var targets = files.Select(one => one.Target).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (string target in targets)
-        {
-            string[] parts = target.Split('/');
-            if (Encoding.UTF8.GetByteCount(target) > PathBytesMax || parts.Any(part => Encoding.UTF8.GetByteCount(part) > NameBytesMax))
-                return $"the name {PlainText.Line(target, most: 100)} is too long; rename it";
-            var folders = Enumerable.Range(1, parts.Length - 1).Select(count => string.Join('/', parts[..count]));
-            if (folders.FirstOrDefault(targets.Contains) is { } both) return $"{both} is both a file and a folder; rename one";
-        }
+        var files = _folders.Where(Directory.Exists).SelectMany(own => Directory.GetFiles(own, "*", SearchOption.AllDirectories));
+        foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
+    });
 
-        return null;
-    }
-
-    private void DeleteOld(IEnumerable<string> kept)
-    {
-        try
-        {
-            var old = _folders.Where(Directory.Exists)
-                .SelectMany(own => Directory.GetFiles(own, "*", SearchOption.AllDirectories))
-                .Where(ClassEntry.IsCode)
-                .Except(kept);
-            foreach (string file in old) File.Delete(file);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new GraderException($"an old copy in {folder} can't be deleted: {error.Message}; solve this, then continue with --resume");
-        }
-    }
-
-    private static void Write(SourceEntry file, string target)
+    private static void Write(SourceEntry file, string target) => ResultsLayout.Change($"{target} can't be written", () =>
     {
         try
         {
@@ -149,11 +134,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         {
             throw new InputException($"{file.Path} in the archive of the class can't be read ({error.Message}); download or pack the archive again");
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new GraderException($"{target} can't be written: {error.Message}; solve this, then continue with --resume");
-        }
-    }
+    });
 
     // A pipe has no size, and opening it might block forever.
     private static Stream Open(SourceEntry file) => file.Length == 0 ? Stream.Null : file.Open();

@@ -13,7 +13,7 @@ internal sealed class Authorship
     private readonly ILookup<string, string> _replacedOf;
     private readonly ILookup<string, Claim> _counted;
     private readonly ClassSubmission? _stranger;
-    private readonly Dictionary<string, UnresolvedCase> _cases = [];
+    private readonly Dictionary<string, OpenQuestion> _cases = [];
 
     /// <summary>Matches the submissions of a class with its roster.</summary>
     /// <param name="roster">The roster.</param>
@@ -40,7 +40,7 @@ internal sealed class Authorship
             .GroupBy(one => string.Join('/', one.Claims.Select(claim => claim.Submission.Name).Order(StringComparer.Ordinal)))
             .Select(same => CaseOf(same.First().Claims, [.. same.Select(one => one.Member)], teams))
             .ToList();
-        var open = cases.SelectMany(one => one.Submissions).Select(submission => submission.Name).ToHashSet();
+        var open = cases.SelectMany(one => one.Rows);
         foreach (var left in submissions.ExceptBy([.. _counted.Select(same => same.Key), .. open, .. replaced.Keys], one => one.Name))
         {
             if (!left.MayHaveWork && named[left.Name].Any(claim => claim.Kind != ClaimKind.Guess))
@@ -52,16 +52,15 @@ internal sealed class Authorship
         (Replaced, Submissions) = (replaced, [.. submissions.Where(submission => !replaced.ContainsKey(submission.Name))]);
         _replacedOf = replaced.Keys.SelectMany(name => named[name]).ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
         foreach (var one in cases)
-            foreach (var submission in one.Submissions.Where(submission => !_counted.Contains(submission.Name)))
-                _cases.TryAdd(submission.Name, one);
-        var unknown = cases.SelectMany(one => one.Submissions)
-            .Where(submission => submission.MayHaveWork && named[submission.Name].All(claim => claim.Kind == ClaimKind.Guess)).ToList();
+            foreach (string name in one.Rows.Where(name => !_counted.Contains(name))) _cases.TryAdd(name, one);
+        var unknown = submissions.Where(one => _cases.ContainsKey(one.Name) && one.MayHaveWork)
+            .Where(one => named[one.Name].All(claim => claim.Kind == ClaimKind.Guess)).ToList();
         (MayHaveWork, _stranger) = (unknown.Count > 0, unknown.Find(submission => !named.Contains(submission.Name)));
         RosterStudent[] absent = [.. rivals.Where(one => one.Claims.Count == 0 && one.Member.IsEnrolled).Select(one => one.Member)];
         if (!MayHaveWork && (teams.CaseOf(absent) ?? CaseOf(absent)) is { } missing) cases.Add(missing);
         Unresolved = cases;
-        Waiting = [.. cases.SelectMany(one => one.Members, (one, member) => (member, one))];
-        WithoutSubmission = [.. absent.ExceptBy(Waiting.Select(one => one.Member.Login), member => member.Login)];
+        var waiting = cases.SelectMany(one => one.Members ?? [], (one, member) => (Member: member, Case: (OpenQuestion?)one));
+        Others = [.. waiting.UnionBy(absent.Select(member => (Member: member, Case: (OpenQuestion?)null)), one => one.Member.Login)];
         Notes = [.. NotesOn(named), .. teams.Notes()];
     }
 
@@ -74,23 +73,20 @@ internal sealed class Authorship
     /// <summary>The names of the submissions that are not graded because another one counts, each with the reason.</summary>
     public IReadOnlyDictionary<string, string> Replaced { get; }
 
-    /// <summary>The students of the roster who have handed in nothing.</summary>
-    public IReadOnlyList<RosterStudent> WithoutSubmission { get; }
+    /// <summary>The students of the roster for whom no submission counts, each with the case that they wait for, if any.</summary>
+    public IReadOnlyList<(RosterStudent Member, OpenQuestion? Case)> Others { get; }
 
     /// <summary>Whether a submission's author is unknown, so that it may be that of any student without one.</summary>
     public bool MayHaveWork { get; }
 
     /// <summary>The cases that the instructor must decide.</summary>
-    public IReadOnlyList<UnresolvedCase> Unresolved { get; }
-
-    /// <summary>The students of the roster who get no points until a case is decided.</summary>
-    public IReadOnlyList<(RosterStudent Member, UnresolvedCase Case)> Waiting { get; }
+    public IReadOnlyList<OpenQuestion> Unresolved { get; }
 
     /// <summary>Other things that the instructor should check before the class is graded, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>Returns the case that keeps a submission's points from counting; null if there is none.</summary>
-    public UnresolvedCase? CaseOf(ClassSubmission submission) => _cases.GetValueOrDefault(submission.Name);
+    public OpenQuestion? CaseOf(string submission) => _cases.GetValueOrDefault(submission);
 
     /// <summary>Returns the students who get the submission's points, in the order of the roster.</summary>
     public IReadOnlyList<RosterStudent> Of(ClassSubmission submission) => [.. _counted[submission.Name].Select(claim => claim.Member)];
@@ -114,15 +110,6 @@ internal sealed class Authorship
 
     /// <summary>Returns the reasons why a submission counts for its students.</summary>
     public IEnumerable<Claim> ClaimsOf(ClassSubmission submission) => _counted[submission.Name];
-
-    /// <summary>Returns all that is known about the students who get the submission's points.</summary>
-    public IReadOnlyList<Person> PeopleOf(ClassSubmission submission) =>
-        _counted.Contains(submission.Name) || CaseOf(submission) is not null
-        ? [.. _counted[submission.Name].Select(PersonOf)]
-        : submission.Authors;
-
-    private static Person PersonOf(Claim claim) =>
-        claim.Member.Person.With(new Person("", [.. claim.Author?.Ids.Where(id => id.IsOfPlatform) ?? []]));
 
     private static bool Counts(List<Claim> claims) => claims is [{ Kind: < ClaimKind.Classmate }];
 
@@ -171,36 +158,35 @@ internal sealed class Authorship
     }
 
     // The download may be older than the roster, or incomplete.
-    private static UnresolvedCase? CaseOf(RosterStudent[] absent)
+    private static OpenQuestion? CaseOf(RosterStudent[] absent)
     {
         var listed = Array.FindAll(absent, member => member.ListedTime() is not null);
         string names = NameList.Of(listed.Select(member => member.Label));
-        return listed.Length == 0 ? null : new UnresolvedCase(
+        return listed.Length == 0 ? null : new OpenQuestion(
+            QuestionKind.Author,
             $"the roster has the time of a submission, but the download has no submission, for {names}",
             $"download the submissions again, or set these students' scores in {ResultsLayout.Adjustments}",
             [],
             listed);
     }
 
-    private static UnresolvedCase CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members, Teams teams)
+    private static OpenQuestion CaseOf(List<Claim> claims, IReadOnlyList<RosterStudent> members, Teams teams)
     {
-        ClassSubmission[] submissions = [.. claims.Select(claim => claim.Submission)];
+        string[] names = [.. claims.Select(claim => claim.Submission.Name)];
         string who = NameList.Of(members.Select(member => member.Label), " and ");
-        if (claims.Find(claim => claim.Kind == ClaimKind.Classmate) is { } classmate)
-            return new UnresolvedCase(
-                $"{who} may share the points of {classmate.Submission.Name}, but {classmate.By}", teams.Fix, submissions, members);
-        if (claims is [var guess]) return new UnresolvedCase(guess.By, Confirm, submissions, members);
         string has = claims.Exists(claim => claim.Kind >= ClaimKind.Teammate) ? "may have" : members.Count == 1 ? "has" : "have";
-        string problem = $"{who} {has} several submissions: {NameList.Of(submissions.Select(submission => submission.Name))}";
-        return new UnresolvedCase(problem, Choose, submissions, members);
+        var (problem, fix) = claims.Find(claim => claim.Kind == ClaimKind.Classmate) is { } classmate
+            ? ($"{who} may share the points of {classmate.Submission.Name}, but {classmate.By}", teams.Fix)
+            : claims is [var guess] ? (guess.By, Confirm) : ($"{who} {has} several submissions: {NameList.Of(names)}", Choose);
+        return new OpenQuestion(QuestionKind.Author, problem, fix, names, members);
     }
 
-    private static UnresolvedCase CaseOf(ClassSubmission submission, List<Claim> claims)
+    private static OpenQuestion CaseOf(ClassSubmission submission, List<Claim> claims)
     {
         string problem = submission.Doubt is { } doubt ? $"{submission.Name} {doubt}"
             : claims.Count == 0 ? $"{submission.Name} is not on the roster"
             : claims.Find(claim => claim.Kind == ClaimKind.Guess)?.By ?? $"{submission.Name} counts for no student, because each of its authors has another submission";
-        return new UnresolvedCase(problem, claims.Count == 0 ? $"add the student to the roster, or, {Confirm}" : Confirm, [submission], []);
+        return new(QuestionKind.Author, problem, claims.Count == 0 ? $"add the student to the roster, or, {Confirm}" : Confirm, [submission.Name]);
     }
 
     private IEnumerable<string> NotesOn(ILookup<string, Claim> named)
@@ -222,11 +208,3 @@ internal sealed class Authorship
             + $"files into a folder that is named after the login, as in class/{Roster.Members[0].Login}, and grade the folder class.");
     }
 }
-
-/// <summary>Submissions whose points count for no student until the instructor decides.</summary>
-/// <param name="Problem">What is unclear, as a sentence without the full stop.</param>
-/// <param name="Fix">What the instructor can do, in the same form.</param>
-/// <param name="Submissions">The submissions.</param>
-/// <param name="Members">The students who may be their authors.</param>
-internal sealed record UnresolvedCase(
-    string Problem, string Fix, IReadOnlyList<ClassSubmission> Submissions, IReadOnlyList<RosterStudent> Members);

@@ -76,20 +76,21 @@ internal sealed class Teams
 
     /// <summary>Returns the case of the students who may be in a team that the roster lacks; null if there is none.</summary>
     /// <param name="absent">The students without a submission.</param>
-    public UnresolvedCase? CaseOf(IEnumerable<RosterStudent> absent)
+    public OpenQuestion? CaseOf(IEnumerable<RosterStudent> absent)
     {
         bool areAll = _hasTeams == true && _roster.Members.All(member => member.Group.Length == 0);
         // Moodle repeats a group's files for each member.
-        ClassSubmission[] teams =
+        string[] teams =
         [
             .. from claim in _claims
                where _hasTeams != false && claim is { Kind: ClaimKind.Own, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
                where areAll || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
-               select claim.Submission,
+               select claim.Submission.Name,
         ];
         RosterStudent[] members = [.. absent.Where(member => member.Group.Length == 0)];
-        return teams.Length == 0 || members.Length == 0 ? null : new UnresolvedCase(
-            $"the roster has no teams for {NameList.Of(teams.Select(team => team.Name))}, whose members may include "
+        return teams.Length == 0 || members.Length == 0 ? null : new OpenQuestion(
+            QuestionKind.Author,
+            $"the roster has no teams for {NameList.Of(teams)}, whose members may include "
                 + NameList.Of(members.Select(member => member.Label)),
             $"name the teams in a column 'team' of the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
             teams,

@@ -4,7 +4,7 @@ using Labs.Grader.Files;
 namespace Labs.Grader.Classes;
 
 /// <summary>Blackboard's <i>Assignment File Download</i>: the files and the receipt of each attempt, all in one folder.</summary>
-internal sealed partial class BlackboardPlatform()
+internal sealed partial record BlackboardPlatform()
     : Platform("blackboard", "a download from Blackboard", "Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip")
 {
     private const int ReceiptBytesMax = 64 * 1024;

@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Brightspace's download of an assignment: a folder for each attempt, or the files of all attempts in one folder.</summary>
 /// <remarks>A name has the author's and the assignment's number, the author, the time, and perhaps a file's name.</remarks>
-internal sealed partial class BrightspacePlatform()
+internal sealed partial record BrightspacePlatform()
     : Platform("brightspace", "a download from Brightspace", "1101-5501 - Ana Rivera - Oct 15, 2026 1024 PM")
 {
     private const string Separator = " - ";

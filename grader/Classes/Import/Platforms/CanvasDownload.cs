@@ -21,10 +21,7 @@ internal sealed partial record CanvasDownload(string Name, string Author, string
     /// <summary>The author; an anonymous one has an id that no gradebook contains.</summary>
     public Person Person => new(Author, [new(IdKind.Canvas, AuthorId)]) { IsFamilyFirst = true };
 
-    /// <summary>Parses a name in the most likely way; null if it has another form.</summary>
-    public static CanvasDownload? Read(string name) => Readings(name) is [var first, ..] ? first : null;
-
-    /// <summary>Parses a name in all possible ways, of which there are at most two.</summary>
+    /// <summary>Parses a name in all possible ways, the most likely first. There are at most two.</summary>
     /// <remarks>
     /// A group's name may end in a number, and a file's may begin with one: <c>team_1_123_456_lab.zip</c> is from user 123, or from user 1.
     /// Canvas removes other numbers between underscores from the author's name.

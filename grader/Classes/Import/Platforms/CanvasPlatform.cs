@@ -4,7 +4,7 @@ using Labs.Grader.Submissions;
 namespace Labs.Grader.Classes;
 
 /// <summary>Canvas's <i>Download Submissions</i>: the files of each student's latest attempt, all in one folder.</summary>
-internal sealed partial class CanvasPlatform() : Platform("canvas", "a download from Canvas", "riveraana_11_2210_lab.zip")
+internal sealed partial record CanvasPlatform() : Platform("canvas", "a download from Canvas", "riveraana_11_2210_lab.zip")
 {
     private const int ArchivesOfOneMax = 2;
 
@@ -30,8 +30,7 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
             .Where(file => file.Readings.Count > 0)
             .Select(file => (file.Entry, Download: file.Readings[0], IsClear: file.Readings.Count == 1))
             .ToList();
-        if (files.Count == 0 || files.Count < entries.Count(entry => entry.IsContainer && CanvasDownload.Read(entry.Name) is null))
-            return 0;
+        if (files.Count == 0 || files.Count < entries.Except(files.Select(file => file.Entry)).Count(entry => entry.IsContainer)) return 0;
         // Canvas has loose sources, marks and texts, which no folder of archives has.
         if (files.Exists(file => !file.Entry.IsContainer && (file.Download.Number == 0 || ClassEntry.IsCode(file.Entry.Name))))
             return files.Count;
@@ -40,7 +39,7 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
         bool hasNamesakes = users.Count(own => own.DistinctBy(file => file.Author).Count() > 1) * 2 > users.Count;
         bool hasOwnNames = files.Count(file => file.IsClear && IsOwnName(file.Download, settings.Roster)) * 2 > files.Count;
         bool isOneUser = users is [var only] && only.Count() == files.Count
-            && (files.Count(file => file.Entry.IsContainer) > ArchivesOfOneMax || (files.Count > 1 && Year().IsMatch(only.Key)));
+            && (files.Count(file => file.Entry.IsContainer) > ArchivesOfOneMax || (files.Count > 1 && only.Key is ['2', '0', _, _]));
         return hasNamesakes || hasOwnNames || isOneUser ? 0 : files.Count;
     }
 
@@ -112,9 +111,6 @@ internal sealed partial class CanvasPlatform() : Platform("canvas", "a download 
 
     [GeneratedRegex(@"-[0-9]+(?=\.[^.]+$|\.tar\.gz$)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex CopyNumber();
-
-    [GeneratedRegex("^20[0-9]{2}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Year();
 
     [GeneratedRegex(
         "^20[0-9]{2}(0[1-9]|1[0-2])[0-3][0-9]([0-9]{4}|[0-9]{6})?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Folders, archives or clones that are named after their authors, such as <c>alice.zip</c> or <c>cs1-raft-alice</c>.</summary>
-internal sealed class FolderPlatform(string name, string title, string example) : Platform(name, title, example)
+internal sealed record FolderPlatform(string Name, string Title, string Example) : Platform(Name, Title, Example)
 {
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
@@ -24,7 +24,4 @@ internal sealed class FolderPlatform(string name, string title, string example) 
         static Upload UploadOf(ClassEntry entry, string name, string author) =>
             new(entry, name, [Person.Called(author)]) { Key = entry.Path + "/" + entry.IsFolder };
     }
-
-    /// <inheritdoc/>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => 0;
 }

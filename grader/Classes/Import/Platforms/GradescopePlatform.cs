@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Gradescope's <i>Export Submissions</i>: numbered folders, and a file with their authors and times.</summary>
-internal sealed class GradescopePlatform() : Platform("gradescope", "an export from Gradescope", GradescopeMetadata.FileName)
+internal sealed record GradescopePlatform() : Platform("gradescope", "an export from Gradescope", GradescopeMetadata.FileName)
 {
     /// <inheritdoc/>
     public override string IndexName => GradescopeMetadata.FileName;

@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// A name begins with the student's name and participant number. For a group, Moodle 3 repeats the files for each member and puts the
 /// group's name first, as in <c>Team 1-Cy Fox_504</c>. Later versions have the files once, with the group's name and number.
 /// </remarks>
-internal sealed partial class MoodlePlatform() : Platform("moodle", "a download from Moodle", "Ana Rivera_501_assignsubmission_file")
+internal sealed partial record MoodlePlatform() : Platform("moodle", "a download from Moodle", "Ana Rivera_501_assignsubmission_file")
 {
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)

@@ -1,7 +1,10 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>A source of submissions, with the reader of its names.</summary>
-internal abstract class Platform(string name, string title, string example)
+/// <param name="Name">The name for the option <c>--platform</c>.</param>
+/// <param name="Title">The words for a download in a sentence.</param>
+/// <param name="Example">A name in a download.</param>
+internal abstract record Platform(string Name, string Title, string Example)
 {
     /// <summary>Folders and archives that are named after their authors.</summary>
     public static Platform Folders { get; } = new FolderPlatform("folders", "one folder or archive for each student", "alice");
@@ -15,15 +18,6 @@ internal abstract class Platform(string name, string title, string example)
         new GradescopePlatform(), new MoodlePlatform(), new BlackboardPlatform(), new BrightspacePlatform(), new CanvasPlatform(),
         Git, Folders,
     ];
-
-    /// <summary>The name for the option <c>--platform</c>.</summary>
-    public string Name => name;
-
-    /// <summary>The words for a download in a sentence.</summary>
-    public string Title => title;
-
-    /// <summary>A name in a download.</summary>
-    public string Example => example;
 
     /// <summary>The name of the file that lists a download's submissions; null if there is none.</summary>
     public virtual string? IndexName => null;
@@ -42,7 +36,7 @@ internal abstract class Platform(string name, string title, string example)
     public abstract IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings);
 
     /// <summary>Counts the entries that show that a download is from this platform.</summary>
-    protected abstract int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings);
+    protected virtual int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => 0;
 }
 
 /// <summary>An entry of a download, with the authors and the time that its name shows.</summary>
@@ -57,10 +51,10 @@ internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList
     /// <summary>The time, which is the same for all uploads of one attempt; null if the download has none.</summary>
     public Moment? At { get; init; }
 
-    /// <inheritdoc cref="Candidate.ReceiptAt"/>
+    /// <summary>The time in the platform's receipt; null if there is none.</summary>
     public Moment? ReceiptAt { get; init; }
 
-    /// <inheritdoc cref="Candidate.UnreadTime"/>
+    /// <summary>The time as the download has it, if it can't be read; null for most.</summary>
     public string? UnreadTime { get; init; }
 
     /// <summary>The kind of entry, if it isn't the student's work, such as "a receipt"; otherwise null.</summary>

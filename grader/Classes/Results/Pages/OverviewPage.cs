@@ -30,7 +30,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     public string Write()
     {
         var scenarios = ScenarioColumn.Of(_graded.Select(row => row.Result!));
-        var alike = FailureGroup.Among(_run);
+        var alike = Alike().ToList();
         var model = new
         {
             Unresolved = rules.Questions(rows).Select(open => $"{open.Problem}. To decide, {open.Fix}.").Concat(Problems).ToArray(),
@@ -45,7 +45,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Histogram = Histogram(),
             Scenarios = scenarios,
             Students = new StudentTable(rows, others, scenarios).Model(),
-            Alike = alike.Take(AlikeMax).Select(Alike).ToArray(),
+            Alike = alike.Take(AlikeMax).ToArray(),
             AlikeLeftOut = alike.Count - AlikeMax,
             Identical = _run.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
                 .Select(same => same.Select(result => _names[result.Submission]).ToArray()).ToArray(),
@@ -89,43 +89,25 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         });
     }
 
-    private object Alike(FailureGroup group) => new
-    {
-        group.Kind,
-        group.Reason,
-        group.Students.Count,
-        Scenario = group.Scenarios[0].Replace('_', ' '),
-        OtherScenarios = group.Scenarios.Count - 1,
-        Students = group.Students.Take(NamesMax)
-            .Select(one => new { Name = _names[one.Name], Link = FailuresPage.Link(one.Name, one.Test) }),
-    };
-}
-
-/// <summary>Failures of several students that probably have the same bug.</summary>
-/// <param name="Kind">The failures' kind.</param>
-/// <param name="Reason">The reason of the first failure.</param>
-/// <param name="Scenarios">The names of the scenarios that failed.</param>
-/// <param name="Students">The submissions, each with the index of the first scenario that fails in this way.</param>
-internal sealed record FailureGroup(
-    string Kind, string Reason, IReadOnlyList<string> Scenarios, IReadOnlyList<(string Name, int Test)> Students)
-{
-    /// <summary>Groups the failures of a class, and sorts the groups by their number of students.</summary>
-    public static IReadOnlyList<FailureGroup> Among(IReadOnlyList<LabResult> results) =>
-    [
-        .. results
-            .SelectMany(result => result.Tests.Index(), (result, test) => (result.Submission, test.Index, Test: test.Item))
-            .Where(one => !one.Test.IsLeftOut)
-            .SelectMany(one => one.Test.Failures, (one, failure) => (one.Submission, one.Index, one.Test.Name, Failure: failure))
-            .GroupBy(found => FailureCause.MarkOf(found.Failure))
-            .Select(alike => new FailureGroup(
-                alike.Key.Kind,
-                alike.First().Failure.Reason,
-                [.. alike.Select(found => found.Name).Distinct()],
-                [.. alike.Select(found => (found.Submission, found.Index)).DistinctBy(found => found.Submission)]))
-            .Where(alike => alike.Students.Count > 1)
-            .OrderByDescending(alike => alike.Students.Count)
-            .ThenByDescending(alike => alike.Scenarios.Count)
-            .ThenBy(alike => alike.Kind, StringComparer.Ordinal)
-            .ThenBy(alike => alike.Reason, StringComparer.Ordinal),
-    ];
+    // Failures of several students that probably have the same bug. Each student links to the first scenario that fails in this way.
+    private IEnumerable<object> Alike() =>
+        from result in _run
+        from test in result.Tests.Index()
+        where !test.Item.IsLeftOut
+        from failure in test.Item.Failures
+        group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into same
+        let students = same.DistinctBy(one => one.Submission).ToList()
+        let scenarios = same.DistinctBy(one => one.Name).Count()
+        where students.Count > 1
+        orderby students.Count descending, scenarios descending, same.Key.Kind, students[0].Reason
+        select new
+        {
+            same.Key.Kind,
+            students[0].Reason,
+            students.Count,
+            Scenario = students[0].Name.Replace('_', ' '),
+            OtherScenarios = scenarios - 1,
+            Students = students.Take(NamesMax)
+                .Select(one => new { Name = _names[one.Submission], Link = FailuresPage.Link(one.Submission, one.Index) }),
+        };
 }

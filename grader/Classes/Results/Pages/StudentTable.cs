@@ -20,97 +20,70 @@ internal sealed class StudentTable(
     /// <summary>Returns what the template shows.</summary>
     public object Model()
     {
-        Row[] all = [.. rows.Select(RowOf).Concat(others.Select(RowOf)).OrderBy(row => row.Name, StringComparer.OrdinalIgnoreCase)];
+        Line[] lines = [.. rows.Select(row => new Line(row, row.Grades)).Concat(others.Select(grade => new Line(Work: null, [grade])))
+            .OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
         return new
         {
-            Rows = all,
+            Rows = lines.Select(RowOf),
             Parts = _parts,
-            Sections = rows.SelectMany(row => row.Authors).Select(author => author.Section).Concat(all.Select(row => row.Section))
-                .Where(section => section.Length > 0).Distinct().Order().ToArray(),
-            States = all.Where(row => row.State.Length > 0).CountBy(row => row.State)
+            Sections = lines.SelectMany(line => line.Sections).Where(section => section.Length > 0).Distinct().Order().ToArray(),
+            States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
                 .OrderByDescending(state => state.Value).Take(StatesMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
-            HasDays = all.Any(row => row.DaysLate > 0),
-            HasReleases = all.Select(row => row.Release).Where(release => release.Length > 0).Distinct().Count() > 1,
+            HasDays = rows.Any(row => row.Lateness.Days > 0),
+            HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
     }
 
-    private Row RowOf(Grade other) => new(other.Recipient.Name, other.Recipient.Member?.Section ?? "", [.. _parts.Select(_ => "")])
+    private object RowOf(Line line)
     {
-        State = other.State == GradeState.Graded ? GradeState.NoSubmission : other.State,
-        Share = other.Score is null ? "" : $"{ShareOf(other)}",
-        Words = Standing.Of(other),
-        Points = other.Score is { } score ? PointsText.Write(score) : "",
-        Notes = other.Score is null ? "" : other.Arithmetic,
+        var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
+        Grade[] final = [.. line.Grades.Where(grade => grade.Score is not null)];
+        var sums = final.Where(grade => grade.Reason is not null).Select(grade => grade.Arithmetic).Distinct();
+        var tests = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
+        return new
+        {
+            line.Name,
+            line.State,
+            Section = line.Sections.FirstOrDefault(""),
+            Points = final.Max(grade => grade.Score) is { } score ? PointsText.Write(score) : "",
+            Parts = _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}"),
+            Share = string.Join(' ', final.Select(ShareOf).Distinct()),
+            DaysLate = work?.Lateness.Days ?? 0,
+            Release = result?.Framework ?? "",
+            Report = result is null ? "" : HtmlPage.Link(folder, "report.txt"),
+            Failures = result is null ? "" : HtmlPage.Link(folder, FailuresPage.Name),
+            Fails = scenarios.Index().Where(one => result?.Refusal is null && tests[one.Item.Test.Name].Any(test => test.Item.IsOpen))
+                .Select(one => one.Index).ToArray(),
+            Cells = scenarios.Select(scenario => CellOf(folder, scenario, tests[scenario.Test.Name].FirstOrDefault())),
+            // These are shown in place of the cells.
+            Words = work is null ? Standing.Of(line.Grades[0]) : Standing.StateOf(work).Words,
+            Notes = work is null ? string.Concat(sums) : Standing.Of(work, state: "", sums),
+        };
+    }
+
+    private static object CellOf(string folder, ScenarioColumn scenario, (int Index, TestResult? Test) found) => new
+    {
+        Scenario = scenario,
+        Link = FailuresPage.Link(folder, found.Index),
+        Outcome = found.Test switch
+        {
+            null => "missing",
+            { Verdict: TestVerdict.Passed } => "passed",
+            { Verdict: TestVerdict.Inconclusive } => "inconclusive",
+            var test => test.Failures.All(failure => failure.IsUnwritten) ? "not written yet" : "failed",
+        },
     };
 
-    private Row RowOf(GradedSubmission graded)
+    // A submission with its authors, or a student without one.
+    private sealed record Line(GradedSubmission? Work, IReadOnlyList<Grade> Grades)
     {
-        var (submission, result) = graded;
-        var (state, words) = Standing.StateOf(graded);
-        var lines = graded.Grades.Where(one => one is { Score: not null, Reason: not null }).Select(one => one.Arithmetic).Distinct();
-        string[] parts = [.. _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}")];
-        var row = new Row(graded.Names, graded.Authors.Count > 0 ? graded.Authors[0].Section : "", parts)
-        {
-            State = graded.Hold is null ? state : GradeState.Unresolved,
-            Words = words,
-            DaysLate = graded.Lateness.Days,
-            Notes = Standing.Joined([Standing.HoldOf(graded), Standing.NotesOn(graded), .. lines]),
-            Points = graded.FinalScore is { } score ? PointsText.Write(score) : "",
-        };
-        if (result is null) return row;
-        var tests = result.Tests.Index().ToLookup(test => test.Item.Name);
-        int[] fails = [.. scenarios.Index()
-            .Where(one => result.Refusal is null && tests[one.Item.Test.Name].Any(test => test.Item.IsOpen))
-            .Select(one => one.Index)];
-        return row with
-        {
-            Report = HtmlPage.Link(submission.Name, "report.txt"),
-            Failures = HtmlPage.Link(submission.Name, FailuresPage.Name),
-            Share = string.Join(' ', graded.Grades.Where(grade => grade.Score is not null).Select(ShareOf).Distinct()),
-            Release = result.Framework,
-            Fails = fails,
-            Cells = [.. scenarios.Select(scenario => CellOf(submission, scenario, tests[scenario.Test.Name].FirstOrDefault()))],
-        };
-    }
+        public string Name => Work?.Names ?? Grades[0].Recipient.Name;
 
-    private static Cell CellOf(ClassSubmission submission, ScenarioColumn scenario, (int Index, TestResult? Test) found) =>
-        found.Test switch
-        {
-            null => new(scenario, "missing", ""),
-            { Verdict: TestVerdict.Passed } => new(scenario, "passed", ""),
-            var test => new(
-                scenario,
-                test.Verdict == TestVerdict.Inconclusive ? "inconclusive" : test.Failures.All(failure => failure.IsUnwritten) ? "not written yet" : "failed",
-                FailuresPage.Link(submission.Name, found.Index)),
-        };
+        public IEnumerable<string> Sections => Grades.Select(grade => grade.Recipient.Member?.Section ?? "");
 
-    private sealed record Cell(ScenarioColumn Scenario, string Outcome, string Link);
-
-    private sealed record Row(string Name, string Section, string[] Parts)
-    {
-        public string Report { get; init; } = "";
-
-        public string Failures { get; init; } = "";
-
-        public string Points { get; init; } = "";
-
-        public string Share { get; init; } = "";
-
-        public string Release { get; init; } = "";
-
-        public string State { get; init; } = "";
-
-        // Shown in place of the map.
-        public string Words { get; init; } = "";
-
-        public string Notes { get; init; } = "";
-
-        public int DaysLate { get; init; }
-
-        public int[] Fails { get; init; } = [];
-
-        public Cell[] Cells { get; init; } = [];
+        public string State => Work is not null ? Work.Hold is null ? Standing.StateOf(Work).Name : GradeState.Unresolved
+            : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
     }
 }
 

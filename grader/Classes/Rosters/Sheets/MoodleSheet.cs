@@ -8,7 +8,6 @@ namespace Labs.Grader.Classes;
 internal sealed partial class MoodleSheet : GradeSheet
 {
     private static readonly string[] Identifiers = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
-    private static readonly string[] Names = ["Full name", "Vollständiger Name", "Nom complet", "Nombre completo", "Nome completo", "全名", "姓名"];
     private static readonly string[] Grades = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
     private static readonly string[] Maximums = ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
     private static readonly string[] Locks = ["Grade can be changed", "Bewertung kann geändert werden"];
@@ -40,7 +39,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
     [
         (RosterField.Id, _id),
-        (RosterField.Name, Columns.IndexOf(Names) ?? (_email == _id + 2 ? _id + 1 : null)),
+        (RosterField.Name, _email == _id + 2 ? _id + 1 : null),
         (RosterField.Email, _email),
         (RosterField.Group, Columns.IndexOf("Groupe", "Grupo", "Gruppo", "Groep")),
         (RosterField.Submitted, Times is [.., var submitted, _] ? submitted : null),

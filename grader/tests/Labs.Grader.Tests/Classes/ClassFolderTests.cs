@@ -44,7 +44,7 @@ public sealed class ClassFolderTests
     {
         new ResultsFolder(At("class/old")).Open("echo suite 1 framework 1", resume: false);
 
-        var (students, ignored) = ClassFolder.List(At("class"), new ResultsFolder(At("new")).Layout);
+        var (students, ignored, _, _, _) = ClassFolder.List(At("class"), new ResultsFolder(At("new")).Layout);
 
         Assert.That(students.Select(student => student.Name), Is.EqualTo(new[] { "alice" }));
         Assert.That(ignored, Is.EqualTo(new[] { new LeftOut("old", "it contains the results of another batch") }));

@@ -13,7 +13,7 @@ public sealed class CourseRulesTests
     private const string OnTime = "on time: the sources are of 15 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
     private const string Late = "2 days late: the sources are of 17 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
 
-    private static readonly ClassSubmission Ana = new("ana", "");
+    private static readonly ClassSubmission Ana = Work("ana");
     private static readonly Lab AnyLab = new("any", "Any", "", [], [], [new LabPart("A", "All")], []);
 
     [TestCase("2026-10-15 22:10", "30 of 30 points")]
@@ -47,10 +47,8 @@ public sealed class CourseRulesTests
     public void Late_work_without_a_time_gets_no_score_until_the_instructor_decides(
         string deadline, string submitted, string adjustment, string score)
     {
-        var late = Ana with
-        {
-            Candidates = [Ana.First with { Downloads = [new("ana_LATE_11_2210_lab.zip", "ana", "11", 2210, IsLate: true, "lab.zip")] }],
-        };
+        var uploads = new CanvasPlatform().Read([new("ana_LATE_11_2210_lab.zip", "", IsFolder: false)], new ImportSettings());
+        var late = Ana with { Candidates = [Ana.First with { Uploads = [.. uploads] }] };
 
         var sample = new SampleGradebook([Member("ana", submitted)], [late], deadline, adjustment);
 
@@ -82,7 +80,7 @@ public sealed class CourseRulesTests
     {
         RosterStudent[] members = [Member("ana", group: "Reds"), Member("ben", group: "Reds"), Member("cy"), Member("di")];
 
-        var sample = new SampleGradebook(members, [new("reds", "")], adjustments: "Reds,-2,,Both.\nben,-8,,One.\ncy,,12,By mail.");
+        var sample = new SampleGradebook(members, [Work("reds")], adjustments: "Reds,-2,,Both.\nben,-8,,One.\ncy,,12,By mail.");
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { "28", "20", "12", "" }));
         Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points for ANA; 20 of 30 points for BEN"));
@@ -133,7 +131,7 @@ public sealed class CourseRulesTests
             Member("gus", "2026-10-15 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
             Member("hal", "2026-10-15 10:00") with { IsUnsent = true }, Member("ida") with { IsExcused = true },
         ];
-        var sample = new SampleGradebook(members, [Ana, new("ben", ""), new("flo", ""), new("gus", ""), new("hal", "")], Due);
+        var sample = new SampleGradebook(members, [Ana, Work("ben"), Work("flo"), Work("gus"), Work("hal")], Due);
 
         Assert.That(string.Join('\n', new Checklist(sample.Rows, sample.Rules.Others()).Lines()), Is.EqualTo($"""
             Check before you upload:
@@ -169,7 +167,7 @@ public sealed class CourseRulesTests
     [TestCase("stranger", "ana gets no points, but stranger may be from the same student")]
     public void No_points_is_no_final_score_if_another_submission_may_have_the_work(string other, string problem)
     {
-        var sample = new SampleGradebook([Member("ana", group: "Reds"), Member("ben", group: "Reds")], [Ana, new(other, "")]);
+        var sample = new SampleGradebook([Member("ana", group: "Reds"), Member("ben", group: "Reds")], [Ana, Work(other)]);
 
         var row = sample.Rules.Apply(Ana, SampleResult.Of("", points: 10));
 
@@ -179,7 +177,7 @@ public sealed class CourseRulesTests
 
     [Test]
     public void A_bonus_is_no_final_score_while_a_submission_has_no_author() => Assert.That(
-        new SampleGradebook([Member("ana")], [new("stranger", "")], adjustments: "ana,2,,Found a bug.").Column("final_score"),
+        new SampleGradebook([Member("ana")], [Work("stranger")], adjustments: "ana,2,,Found a bug.").Column("final_score"),
         Is.All.Empty);
 
     [Test]
@@ -194,7 +192,7 @@ public sealed class CourseRulesTests
     [Test]
     public void The_page_shows_results_of_releases_with_different_scenarios()
     {
-        var sample = new SampleGradebook([], [Ana, new("ben", "")]);
+        var sample = new SampleGradebook([], [Ana, Work("ben")]);
         var old = SampleResult.Of("b", points: 7);
         old = old with { Submission = "ben", Framework = "1.0.0", Tests = [old.Tests[1], old.Tests[0] with { Name = "gone" }] };
 

@@ -42,7 +42,7 @@ public sealed class CourseTests
     {
         AddLab("one", new([Member("ana"), Member("ben")], Submissions("ana ben")));
         AddLab("two",
-            new([Member("ana"), Member("ben")], [.. Submissions("ana ben"), new ClassSubmission("ana", "") with { Name = "two-ana" }]));
+            new([Member("ana"), Member("ben")], [.. Submissions("ana ben"), Work("ana") with { Name = "two-ana" }]));
         _folder.Write("course.csv", "results\none\ntwo\n");
 
         var outcome = Run();
@@ -165,7 +165,7 @@ public sealed class CourseTests
             Assert.That(labs.Zip(spent, (lab, used) => lab[used]).Sum(), Is.EqualTo(totals.Max()));
         });
 
-    private static ClassSubmission[] Submissions(string names) => [.. names.Split(' ').Select(name => new ClassSubmission(name, ""))];
+    private static ClassSubmission[] Submissions(string names) => [.. names.Split(' ').Select(name => Work(name))];
 
     private void AddLab(string name, SampleGradebook gradebook)
     {

@@ -55,10 +55,9 @@ internal sealed partial class EchoClass : IDisposable
         var request = new BatchRequest
         {
             Suite = suite,
-            Catalog = catalog,
+            Course = new(catalog, Given: null, WithReference: []),
             Scenarios = suite.Suite.Scenarios,
             Submissions = [],
-            WithReference = [],
             BaseSeed = 1,
             ShowsSeeds = true,
             Trials = 12,
@@ -66,7 +65,7 @@ internal sealed partial class EchoClass : IDisposable
             Limits = WorkerLimits.Default,
         };
         var grading = new SubmissionGrading(request, new ResultsFolder(PathOf(results)), compiler);
-        return grading.Run(new ClassSubmission(name, PathOf($"class/{name}")), out _, CancellationToken.None);
+        return grading.Run(SampleGradebook.Work(name, PathOf($"class/{name}")), out _, CancellationToken.None);
     }
 
     /// <summary>Returns the text of all result files, without the times that they contain.</summary>

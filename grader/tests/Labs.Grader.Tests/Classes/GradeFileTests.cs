@@ -180,7 +180,7 @@ public sealed class GradeFileTests
     {
         string path = Path.Combine(_folder.Path, "export.csv");
         File.WriteAllBytes(path, export);
-        var filled = GradeFile.Read(path, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column).Fill(scores);
+        var filled = GradeFile.Read(path, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column)!.Fill(scores);
         return (Encoding.UTF8.GetString(filled.Content), filled);
     }
 }

@@ -75,7 +75,7 @@ internal sealed class ImportedClass : IDisposable
     {
         if (text is null) return Classes.Roster.None;
         _folder.Write(name, text);
-        return Classes.Roster.Read(PathOf(name));
+        return RosterFile.Read(PathOf(name));
     }
 
     private void Write(string download, string[][] files)

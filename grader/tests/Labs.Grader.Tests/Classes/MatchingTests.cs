@@ -56,8 +56,8 @@ public sealed class MatchingTests
 
         var import = imported.Read([$"{folder}.zip"]);
 
-        Assert.That(import.Authorship.PeopleOf(import.Submissions.Single()), Is.Empty);
-        Assert.That(import.Authorship.CaseOf(import.Submissions[0])?.Problem, Is.EqualTo(problem));
+        Assert.That(Recipient.All(import.Authorship, AdjustmentFile.None).Select(one => one.Submission), Is.All.Null);
+        Assert.That(import.Authorship.CaseOf(import.Submissions[0].Name)?.Problem, Is.EqualTo(problem));
     }
 
     [TestCase("hw3-ana hw3-wei hw3-li-wei", "ana: hw3-ana | wei: hw3-wei | bo: no submission")]
@@ -100,7 +100,7 @@ public sealed class MatchingTests
 
         var import = imported.Read(["s1.zip"]);
 
-        Assert.That(import.Authorship.WithoutSubmission, Has.Exactly(8).Items);
+        Assert.That(import.Authorship.Others.Select(one => one.Case), Has.Exactly(8).Items.And.All.Null);
         Assert.That(import.Warnings(), Has.One.StartsWith("These groups are not teams, "));
     }
 
@@ -118,7 +118,8 @@ public sealed class MatchingTests
     [Test]
     public void Without_a_roster_submissions_of_several_authors_are_reported()
     {
-        ClassSubmission[] students = [new("ana", "") { Authors = [Person.Called("ana"), Person.Called("bo")] }, new("cleo", "")];
+        ClassSubmission[] students =
+            [SampleGradebook.Work("ana") with { Authors = [Person.Called("ana"), Person.Called("bo")] }, SampleGradebook.Work("cleo")];
 
         var authorship = new Authorship(Roster.None, students);
 

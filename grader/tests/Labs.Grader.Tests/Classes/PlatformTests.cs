@@ -40,7 +40,7 @@ public sealed class PlatformTests
 
         var import = imported.Read([first, second]);
 
-        Assert.That((import.Listing.Platform.Name, import.Submissions.Count), Is.EqualTo((platform, 2)));
+        Assert.That(import.Listing.Fact, Does.EndWith($" is read as {Classes.Platform.All.Single(one => one.Name == platform).Title}: 2 submissions."));
     }
 
     [Test]
@@ -68,8 +68,8 @@ public sealed class PlatformTests
 
         var import = imported.Read(["team_1_123_456_lab.zip"]);
 
-        Assert.That(import.Authorship.PeopleOf(import.Submissions[0])
-            .Select(person => person.IdOf(IdKind.Canvas)), Is.EqualTo(new[] { "11", "123" }));
+        Assert.That(Recipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null)
+            .Select(one => one.Person.IdOf(IdKind.Canvas)), Is.EqualTo(new[] { "11", "123" }));
     }
 
     [Test]

@@ -48,7 +48,7 @@ public sealed class RosterTests
         string path = Path.Combine(_folder.Path, "roster.csv");
         File.WriteAllBytes(path, [.. encoding.GetPreamble(), .. encoding.GetBytes($"login;name\r\nbo;{student}\r\n")]);
 
-        var roster = Roster.Read(path);
+        var roster = RosterFile.Read(path);
 
         Assert.That(roster.Members.Single().Name, Is.EqualTo(student));
         Assert.That(roster.Facts.Single(), Does.Contain(Encodings.NameOf(encoding)));
@@ -60,7 +60,7 @@ public sealed class RosterTests
         string path = Path.Combine(_folder.Path, "roster.xlsx");
         File.WriteAllBytes(path, TableTests.Book(Row(1, "login") + Row(2, "ana"), cover: Row(1, "Distributed systems")));
 
-        var roster = Roster.Read(path);
+        var roster = RosterFile.Read(path);
 
         Assert.That(roster.Members.Single().Login, Is.EqualTo("ana"));
         Assert.That(roster.Facts.Single(), Does.Contain("sheet 'Class'"));
@@ -148,6 +148,6 @@ public sealed class RosterTests
     private Roster Read(string table, RosterOptions? options = null)
     {
         _folder.Write("roster.csv", table);
-        return Roster.Read(Path.Combine(_folder.Path, "roster.csv"), options);
+        return RosterFile.Read(Path.Combine(_folder.Path, "roster.csv"), options);
     }
 }

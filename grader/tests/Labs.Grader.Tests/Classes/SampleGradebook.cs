@@ -33,6 +33,9 @@ internal sealed class SampleGradebook
     public static RosterStudent Member(string login, string submitted = "", string group = "") =>
         new(login, login.ToUpperInvariant(), $"{login}@example.edu", "", group) { HandedInAt = Moment.TryParse(submitted), Place = "roster.csv" };
 
+    /// <summary>Makes a submission that is one folder.</summary>
+    public static ClassSubmission Work(string name, string path = "") => new(name, [new Candidate(name, path)]);
+
     /// <summary>Returns the cells of a table's column.</summary>
     public static string[] Column(string text, string name)
     {

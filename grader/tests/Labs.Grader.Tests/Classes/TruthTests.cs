@@ -77,13 +77,13 @@ public sealed class TruthTests
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", truth.Roster);
         var options = new RosterOptions { Labs = new LabNames("echo", Catalog.Labs()) };
-        var roster = Roster.Read(Path.Combine(folder.Path, "roster.csv"), options);
+        var roster = RosterFile.Read(Path.Combine(folder.Path, "roster.csv"), options);
         var settings = Settings with { Roster = roster, HasTeams = truth.HasTeams ? true : null };
         if (truth.EarlierFiles.Count > 0)
         {
             var (earlier, itsRules) = Read("earlier", truth.EarlierFiles);
             folder.Write(
-                KnownTimes.FileName, itsRules.KnownTimes.With(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
+                ResultsLayout.Times, itsRules.KnownTimes.With(earlier.Submissions.Select(one => itsRules.Apply(one, stored: null))) ?? "");
         }
 
         var (import, rules) = Read("class", truth.Files);
