@@ -74,15 +74,12 @@ internal sealed partial class BatchCommand
     // Reports problems with the grade file now, not after hours of grading.
     private ClassFiles FilesOf(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
-        // A grade file is exported again before each upload, so that it changes says nothing.
-        var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline) }.OfType<UserPath>()
-            .Where(file => File.Exists(file))
-            .ExceptBy(GradeFiles(parsed).Select(file => Path.GetFullPath(file)), file => Path.GetFullPath(file));
+        var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline) }.OfType<UserPath>();
         return new ClassFiles(request, results)
         {
             GradeFile = GradeFile.Read(PathOf(parsed, _gradeFile), LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn)),
             Feedback = PathOf(parsed, _feedback),
-            Inputs = BatchInputs.Of(results.Folder, inputs),
+            Inputs = BatchInputs.Of(results.Folder, inputs.Where(file => File.Exists(file)), PathOf(parsed, _gradeFile)),
         };
     }
 }

@@ -86,7 +86,10 @@ internal sealed class CopiesCommand(CommandContext context)
 
             var authors = authorship.Of(submission);
             string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
-            string? group = authors.Select(author => author.Group).FirstOrDefault(one => one.Length > 0);
+            // Each section may have a team of the same name.
+            string? group = authors.Where(author => author.Group.Length > 0)
+                .Select(author => authorship.Roster.TeamsCalled(author.Group).Count > 1 ? $"{author.Section}/{author.Group}" : author.Group)
+                .FirstOrDefault();
             yield return new ComparedSubmission(
                 submission.Name + names, group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, known))
             {

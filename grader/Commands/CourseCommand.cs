@@ -41,9 +41,10 @@ internal sealed class CourseCommand(CommandContext context)
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
         var labs = CourseLab.ReadAll(course);
-        string[] names = [.. labs.Select(lab => lab.Name)];
-        // The total of several labs must not overwrite the scores of one.
-        var gradeFile = GradeFile.Read(export, new LabNames("labs", names.Length > 1 ? names : []), parsed.GetValue(_gradeColumn));
+        string[] names = export is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
+        // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
+        string[] others = [.. names.Where(name => labs is not [var only] || name != only.Name)];
+        var gradeFile = GradeFile.Read(export, new LabNames("labs", others), parsed.GetValue(_gradeColumn));
         var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(lab => lab.WithExcused(export, names))], lateDays);
         var filled = gradeFile?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);

@@ -7,7 +7,6 @@ namespace Labs.Grader.Classes;
 internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadOnlyList<GradedSubmission> rows)
 {
     private const int CasesMax = 20;
-    private const string OfMachine = "from this machine; a zone in --deadline gives the same points on all machines";
 
     /// <summary>The table of all entries and rows.</summary>
     public MatchingTable Table => field ??= new(import, rows);
@@ -16,9 +15,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     public IReadOnlyList<OpenQuestion> Questions { get; } = rules.Questions(rows);
 
     /// <summary>Sentences that name the platform, the encodings and the columns, and the deadline with its time zone.</summary>
-    public IEnumerable<string> Facts => rules.Deadline is not { } deadline
-        ? import.Facts()
-        : [.. import.Facts(), $"Times without a zone are in {deadline.Zone.Id}, {(deadline.Due.Zone is null ? OfMachine : "from the deadline")}.", $"{deadline}"];
+    public IEnumerable<string> Facts => rules.Deadline is { } deadline
+        ? import.Facts().Append($"Times without a zone are in {ZoneOf(deadline)}.").Append($"{deadline}")
+        : import.Facts();
 
     /// <summary>Lists what the instructor should check, apart from the unresolved cases, one sentence each.</summary>
     public IEnumerable<string> Warnings() =>
@@ -64,6 +63,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         if (Decisions.Read(results.Folder).With(Questions.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
             results.Write(Decisions.FileName, decisions);
     }
+
+    private static string ZoneOf(Deadline deadline) => $"{deadline.Zone.Id}, from "
+        + (deadline.Due.Zone is null ? "this machine; a zone in --deadline gives the same points on all machines" : "the deadline");
 
     // Null if the decision does what it says.
     private string? FaultOf(Decision decision)

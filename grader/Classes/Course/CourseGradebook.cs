@@ -57,11 +57,12 @@ internal sealed class CourseGradebook
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}")),
         .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.With(lab.Second)), Text(lab.Second)]),
-        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", line.Labs.Zip(line.Days, _labs).Where(lab => !lab.First.IsExcused).Select(Term))}",
+        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => Term(line, i)).OfType<string>())}",
     ];
 
-    private static string Term((LabScore Score, int Days, CourseLab Lab) one) =>
-        $"{(one.Score.MaxScore > 0 ? $"{Text(one.Score.With(one.Days))}/{Text(one.Score.MaxScore)}" : "0")} x {Text(one.Lab.Weight)} ({one.Lab.Name})";
+    private string? Term(Line line, int i) => line.Labs[i] is { IsExcused: false } own
+        ? $"{(own.MaxScore > 0 ? $"{Text(own.With(line.Days[i]))}/{Text(own.MaxScore)}" : "0")} x {Text(_labs[i].Weight)} ({_labs[i].Name})"
+        : null;
 
     private IEnumerable<string> NamesOf(Func<Line, bool> fits) => _lines.Where(fits).Select(line => line.Name);
 

@@ -50,7 +50,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             if (columns.IndexOf("weight", "weights") is not null
                 && (given is not >= 0 || row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Length > 0)))
                 throw Wrong($"the weight '{PlainText.Line(weight)}' is not one number; write one such as 20 or 12.5");
-            var lab = Read(results, columns.Cell(row, "name") is { Length: > 0 } name ? PlainText.Line(name) : results.Batches[0].Lab, given);
+            var lab = Read(results, PlainText.Line(columns.Cell(row, "name")) is [_, ..] name ? name : results.Batches[0].Lab, given);
             if (labs.Any(other => other.Name == lab.Name)) throw Wrong($"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
             labs.Add(lab);
         }
@@ -71,7 +71,8 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
         LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, results.Batches[0].Lab, columns, row))];
         string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""]).Order()];
-        List<string> notes = releases.Length > 1 ? [$"The results of {name} are mixed from the releases {string.Join(" and ", releases)}."] : [];
+        List<string> notes = [];
+        if (releases.Length > 1) notes.Add($"The results of {name} are mixed from the releases {string.Join(" and ", releases)}.");
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
             notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
         return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)

@@ -101,25 +101,29 @@ internal static class Clone
 
         // The repository has all labs, so the latest commit may be work on the next one. And a late change may have been undone.
         var changes = Log(CommitsMax, [commit, "--", .. paths]);
-        var different = git(["diff-tree", "--stdin", "-r", "-s", "--", .. paths], string.Concat(changes.Skip(1).Select(one => $"{one.Id} {commit}\n")))
-            .Select(line => line[0]).ToHashSet();
-        var first = (changes.Count > 0 ? changes : Log(1, ["--no-walk", commit]))
+        // Another branch may have later work, or the same sources before they were merged as a single commit.
+        var others = references.Where(branch => branch.Length == 2 && branch[0] != commit).DistinctBy(branch => branch[0]).Take(BranchesMax)
+            .ToList();
+        string[] work = changes.Count == 0 ? [.. paths, "*.cs"] : paths;
+        var aside = others.Count == 0 ? []
+            : Log(CommitsMax, ["--ignore-missing", .. others.Select(one => one[0]), $"^{commit}", "--", .. work]);
+        string pairs = string.Concat(changes.Skip(1).Concat(aside).Select(one => $"{one.Id} {commit}\n"));
+        var different = git(["diff-tree", "--stdin", "-r", "-s", "--", .. work], pairs).Select(line => line[0]).ToHashSet();
+        var first = (changes.Count > 0 ? changes.Concat(aside) : Log(1, ["--no-walk", commit]))
             .Where(one => !different.Contains(one.Id)).MinBy(one => one.At)
             ?? throw new IOException();
+        var before = changes.SkipWhile(one => one != first).MaxBy(one => one.At);
         var state = new CloneState(commit, first.At)
         {
             FirstCommit = first.Id[..IdLength],
             Doubt = isShallow && !first.HasParent ? (DateTimeOffset.UnixEpoch, "the clone is shallow, so its sources may be older; run 'git fetch --unshallow' in it")
+                : before?.At > first.At ? (before.At, $"that commit builds on one of {Moment.Write(before.At)}")
                 : first.WrittenAt < first.At ? (first.WrittenAt, $"that commit was first made {Moment.Write(first.WrittenAt)}, and then amended or rebased")
                 : null,
             Earlier = [.. changes.Where(one => different.Contains(one.Id)).Select(one => (one.Id[..IdLength], one.At))],
         };
-        var others = references.Where(branch => branch.Length == 2 && branch[0] != commit).DistinctBy(branch => branch[0]).Take(BranchesMax)
-            .ToList();
-        string[] work = changes.Count == 0 ? [.. paths, "*.cs"] : paths;
-        var newest = others.Count == 0 ? [] : Log(1, ["--ignore-missing", .. others.Select(one => one[0]), $"^{commit}", "--", .. work]);
-        // An older branch is usually one that was abandoned, or merged as a single commit.
-        if (newest is not [{ Tip: var tip, At: var time }] || (changes.Count > 0 && time < first.At)) return state;
+        // An older branch is usually one that was abandoned.
+        if (aside is not [var (tip, id, time, _, _), ..] || !different.Contains(id) || (changes.Count > 0 && time < first.At)) return state;
         string name = PlainText.Line(others.Find(branch => branch[0] == tip)?[1].Split('/', 3)[^1] ?? tip, most: 100);
         return state with
         {
@@ -176,7 +180,7 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
     /// <summary>The start of that commit's id.</summary>
     public string FirstCommit { get; init; } = "";
 
-    /// <summary>An earlier time that the sources may have, with the reason; null if the history leaves no doubt.</summary>
+    /// <summary>Another time that the sources may have, with the reason; null if the history leaves no doubt.</summary>
     public (DateTimeOffset At, string Reason)? Doubt { get; init; }
 
     /// <summary>The commits that have other sources, the latest first.</summary>

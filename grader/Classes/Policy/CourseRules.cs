@@ -68,8 +68,8 @@ internal sealed class CourseRules
         question ??= counted.Refusal is { } refusal
             ? new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Replace, [])
             : score == 0 || counted.IsUnchanged ? WorkElsewhere(submission, counted)
-            : lateness.Question(score, KnownTimes, _haveTimes) ?? EarlierCommit(submission, counted, lateness, score);
-        var recipients = _recipients[submission.Name].ToList();
+            : lateness.Question(score, _haveTimes) ?? EarlierCommit(submission, counted, lateness, score);
+        var (open, recipients) = (Authorship.CaseOf(submission.Name), _recipients[submission.Name].ToList());
         bool isSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
         var row = new GradedSubmission(submission, result)
         {
@@ -77,8 +77,8 @@ internal sealed class CourseRules
             Authors = Authorship.Of(submission),
             Lateness = lateness,
             Absence = result is null ? absence : null,
-            Facts = question is null && Authorship.CaseOf(submission.Name) is null ? [.. FactsOf(submission, counted, lateness, score)] : [],
-            Hold = Authorship.CaseOf(submission.Name) ?? (isSet ? null : question),
+            Facts = (open ?? question) is null ? [.. FactsOf(submission, counted, lateness, score)] : [],
+            Hold = open ?? (isSet ? null : question),
         };
         string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
         int? points = question is null ? result?.Score : null;
@@ -113,8 +113,9 @@ internal sealed class CourseRules
     {
         ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
-        if (copies.Length == 1) return new(submission.Name, candidate, team, team, Deadline) { GradedAt = gradedAt };
-        return copies.Select(copy => (copy.First.IsLate, Time: new Lateness(copy.Name, copy.First, Authorship.Of(copy), team, Deadline)))
+        if (copies.Length == 1) return new(submission.Name, candidate, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
+        return copies
+            .Select(copy => (copy.First.IsLate, Time: new Lateness(copy.Name, copy.First, Authorship.Of(copy), team, Deadline, KnownTimes)))
             .MinBy(one => one.Time.At ?? (one.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue)).Time;
     }
 
@@ -140,7 +141,7 @@ internal sealed class CourseRules
             facts.Add(new($"the points of {name}{(kind == ClaimKind.Decided ? $" ({Decisions.FileName})" : member.Group.Length > 0 ? $" (team: {member.Group})" : "")}", Reasons.Team));
         else if (Authorship.CopiesOf(row.Submission).Skip(1).Any())
             facts.Add(new($"the team handed in the same sources several times, and the earliest time counts", Reasons.Team));
-        facts.AddRange(Authorship.ReplacedOf(member).Select(other => new Fact($"{name} counts, and {other} doesn't", Reasons.Version)));
+        facts.AddRange(Authorship.OthersOf(member, name).Select(other => new Fact($"{name} counts, and {other} doesn't", Reasons.Version)));
         facts.AddRange(member.Rows().Where(one => one.IsUnsent)
             .Select(one => new Fact($"it is only a draft in Moodle ({one.Place})", Reasons.Version)));
         return facts;

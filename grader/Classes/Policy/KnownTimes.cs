@@ -20,6 +20,11 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
     /// <summary>Whether a time was first read with other sources.</summary>
     public bool IsOutdated(WrittenTime time, string hash) => HashesOf(time) is [_, ..] known && !known.Contains(hash);
 
+    /// <summary>Lists the times that a roster had for some sources of a student.</summary>
+    public IEnumerable<Moment> Of(string login, string hash) => _hashes
+        .Where(same => same.Key.Student == login && same.Key.Source == "roster" && same.Contains(hash))
+        .Select(same => Moment.Parse(same.Key.Clock));
+
     /// <summary>Returns the file with the times that are new; null if there are no times.</summary>
     public string? With(IEnumerable<GradedSubmission> rows)
     {
@@ -31,7 +36,7 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
             select (Time: time, Hash: hash);
         var lines = _hashes.SelectMany(same => same, (same, hash) => (Time: same.Key, Hash: hash)).Where(one => one.Time.Source.Length > 0)
             .Union(current)
-            .Select(one => (string[])[CsvFile.Plain(one.Time.Submission), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
+            .Select(one => (string[])[CsvFile.Plain(one.Time.Student), one.Time.Clock, one.Time.Source, one.Hash]).ToList();
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
@@ -42,19 +47,20 @@ internal sealed class KnownTimes(IEnumerable<(WrittenTime Time, string Hash)> st
             ? from row in columns.Rows
               let at = Moment.TryParse(columns.Cell(row, "handed_in"))
               where at is not null && columns.Cell(row, "submission_hash").Length > 0
-              select (new WrittenTime(columns.Text(row, "student"), at, columns.Cell(row, "source")), columns.Cell(row, "submission_hash"))
+              from name in new[] { columns.Text(row, "student"), columns.Text(row, "login") }.Except([""])
+              select (new WrittenTime(name, at, columns.Cell(row, "source")), columns.Cell(row, "submission_hash"))
             : [];
 }
 
 /// <summary>A time that was written down for a submission.</summary>
-/// <param name="Submission">The submission's name.</param>
+/// <param name="Student">The login for a time in the roster, because the files may get another name; otherwise the submission.</param>
 /// <param name="Clock">The date and the time of day, to the minute.</param>
 /// <param name="Source">The word "roster" or "decision"; empty if the time is from a gradebook.</param>
-internal sealed record WrittenTime(string Submission, string Clock, string Source)
+internal sealed record WrittenTime(string Student, string Clock, string Source)
 {
     /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>
-    public WrittenTime(string submission, Moment at, string source)
-        : this(submission, $"{at with { Zone = null }}", source)
+    public WrittenTime(string student, Moment at, string source)
+        : this(student, $"{at with { Zone = null }}", source)
     {
     }
 }

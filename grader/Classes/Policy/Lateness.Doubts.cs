@@ -10,16 +10,15 @@ internal sealed partial class Lateness
 
     /// <summary>Returns the question if some evidence leads to another score; null if none does.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
-    /// <param name="known">The sources that the written times are for.</param>
     /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    public OpenQuestion? Question(int score, KnownTimes known, bool othersHaveTimes)
+    public OpenQuestion? Question(int score, bool othersHaveTimes)
     {
         if (_deadline is not { HasPenalty: true }) return null;
         if (At is not { } at) return WithoutTime(score, othersHaveTimes);
         bool isConfirmed = candidate.DecidedAt is null && (candidate is { At: not null } or { IsLate: false } || Commit is not null);
         if (!isConfirmed && Written.FirstOrDefault(time => known.IsOutdated(time, candidate.Hash)) is { } old)
         {
-            string fix = $"{WriteTime}; if the old time is still right, delete the submission's lines in {ResultsLayout.Times}";
+            string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Student} in {ResultsLayout.Times}";
             return new(QuestionKind.Score, $"{name} has changed since its time {old.Clock} was read from the {old.Source}", fix, [name]);
         }
 
@@ -39,7 +38,7 @@ internal sealed partial class Lateness
             return $"has only a date ({source}), but the penalty depends on the time of day";
         if (Written.Any() && (ofClass!.End - at > DistanceMax || (candidate.DecidedAt is null && at - ofClass.End > DistanceMax)))
             return $"has the time {time} ({source}), which is more than {DistanceMax.Days} days from the deadline";
-        return Times.Count == 1 && Commit?.Doubt is var (earliest, reason) && Differs(score, earliest)
+        return Times.Count == 1 && Commit?.Doubt is var (possible, reason) && Differs(score, possible)
             ? $"has the time {time} ({source}), but {reason}"
             : null;
     }

@@ -10,8 +10,9 @@ namespace Labs.Grader.Classes;
 /// <param name="authors">The students who have handed it in.</param>
 /// <param name="team">The students who share its score, and so their extensions.</param>
 /// <param name="ofClass">The class's deadline; null if there is none.</param>
+/// <param name="known">The sources that the written times are for.</param>
 internal sealed partial class Lateness(
-    string name, Candidate candidate, IReadOnlyList<RosterStudent> authors, IReadOnlyList<RosterStudent> team, Deadline? ofClass)
+    string name, Candidate candidate, IReadOnlyList<RosterStudent> authors, RosterStudent[] team, Deadline? ofClass, KnownTimes known)
 {
     private readonly RosterStudent[] _rows = [.. authors.SelectMany(author => author.Rows())];
     private readonly RosterStudent[] _team = [.. team.SelectMany(member => member.Rows())];
@@ -32,7 +33,7 @@ internal sealed partial class Lateness(
     /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
     public IEnumerable<WrittenTime> Written => candidate.DecidedAt is { } decided
         ? [new(name, decided, "decision")]
-        : Listed.Select(time => new WrittenTime(name, time.At, "roster"));
+        : Listed.Select(time => new WrittenTime(authors[0].Login, time.At, "roster"));
 
     private DateTimeZone Zone => ofClass?.Zone ?? Zones.OfMachine;
 
@@ -93,6 +94,13 @@ internal sealed partial class Lateness(
     private List<(Moment At, string Source)> Found()
     {
         var times = Listed.ToList();
+        // Moodle's time is that of the last change of any file, such as a report.
+        if (times is [var listed, ..] && _rows.Any(row => row.LateMark is not null))
+        {
+            var earlier = known.Of(authors[0].Login, candidate.Hash).Where(at => at.Clock < listed.At.Clock);
+            times.AddRange(earlier.Select(at => (at, "an earlier worksheet")));
+        }
+
         if (candidate.At is { } own) times.Add((own, "the download"));
         if (candidate.Uploads is [{ ReceiptAt: { } receipt }, ..]) times.Add((receipt, "its receipt"));
         if (Commit is { At: { } committed } clone) times.Add((Moment.Of(committed), $"commit {clone.FirstCommit}"));

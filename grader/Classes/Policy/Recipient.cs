@@ -48,9 +48,9 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
 
         IReadOnlyList<Recipient> Find(Adjustment row)
         {
-            var byId = index.Find(new Person("", [new(IdKind.Any, row.Student)])) is { IsCertain: true } match ? match.Rows : [];
-            var byName = index.Find(new Person(row.Student, [])) is { IsCertain: true } named
-                && (byId.Count == 0 || Is(named.Rows[0].Name, row)) ? named.Rows : [];
+            var byId = index.Find(new Person("", [new(IdKind.Any, row.Student)])) is { Doubt: null } match ? match.Rows : [];
+            Recipient[] byName = index.Find(new Person(row.Student, [])) is { Doubt: null } named
+                ? [.. named.Rows.Where(one => byId.Count == 0 || Is(one.Name, row))] : [];
             Recipient[] authors = [.. all.Where(one => Is(one.Submission?.Name, row))];
             var teams = authorship.Roster.TeamsCalled(row.Student)
                 .Select(team => Array.FindAll(all, one => team.Any(member => member.Login == one.Member?.Login))).ToList();
@@ -58,10 +58,11 @@ internal sealed record Recipient(Person Person, RosterStudent? Member, ClassSubm
             bool isNamesake = byId.Concat(byName).Concat(teams.SelectMany(team => team)).Intersect(authors).Any();
             (string, IReadOnlyList<Recipient>)[] meanings =
             [
-                ("an id of", byId), ("the name of", byName), .. teams.Select(team => ("the group of", team)),
-                ("the submission of", isNamesake ? [] : authors),
+                .. byId.Select(one => ("an id of", new[] { one })), .. byName.Select(one => ("the name of", new[] { one })),
+                .. teams.Select(team => ("the group of", team)), ("the submission of", isNamesake ? [] : authors),
             ];
-            if (Meaning.Only($"{adjustments.Path}, line {row.Line}", row.Student, one => one.Name, meanings) is [_, ..] found) return found;
+            string place = $"{adjustments.Path}, line {row.Line}";
+            if (Meaning.Only(place, row.Student, one => one.Member?.Label ?? one.Name, meanings) is [_, ..] found) return found;
             if (submissions.Any(submission => Is(submission.Name, row)))
                 throw adjustments.Wrong(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
             var known = all.Select(one => one.Member?.Login ?? one.Submission?.Name).OfType<string>().Distinct();

@@ -10,10 +10,16 @@ internal static class BatchInputs
     /// <summary>The record while a batch runs: it has no files.</summary>
     public const string Unfinished = "file,hash\r\n";
 
-    /// <summary>Makes the record of a results folder's decisions and adjustments, and of other files.</summary>
-    public static string Of(UserPath folder, IEnumerable<UserPath> files) => Unfinished + CsvFile.Write(
-        files.Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName)
-            .Select(name => (string[])[CsvFile.Plain(name), HashOf(folder, name) ?? ""]));
+    /// <summary>Makes the record of a results folder's decisions and adjustments, of other files, and of a grade file, if any.</summary>
+    public static string Of(UserPath folder, IEnumerable<UserPath> files, UserPath? gradeFile)
+    {
+        string? grades = gradeFile is null ? null : NameOf(gradeFile);
+        var names = files.Select(NameOf).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName).Append(grades).OfType<string>();
+        return Unfinished
+            + CsvFile.Write(names.Distinct().Select(name => (string[])[CsvFile.Plain(name), HashOf(folder, name, name == grades) ?? ""]));
+
+        string NameOf(UserPath file) => Path.GetRelativePath(folder, file).Replace('\\', '/');
+    }
 
     /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
     public static string? ChangeIn(UserPath folder)
@@ -22,22 +28,34 @@ internal static class BatchInputs
         if (!File.Exists(path)) return null;
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null);
         if (columns?.Rows.Any() != true) return "its last batch has not finished";
-        return columns.Rows.Where(row => HashOf(folder, columns.Text(row, "file")) is { } now && now != columns.Cell(row, "hash"))
-            .Select(row => $"{PlainText.Line(columns.Text(row, "file"))} has changed since ({path}, line {row.Line})").FirstOrDefault();
+        return (from row in columns.Rows
+                let name = columns.Text(row, "file")
+                where HashOf(folder, name, isGradeFile: false) is { } now && now != columns.Cell(row, "hash")
+                where HashOf(folder, name, isGradeFile: true) != columns.Cell(row, "hash")
+                select $"{PlainText.Line(name)} has changed since ({path}, line {row.Line})").FirstOrDefault();
     }
 
     // Of the two tables, only what the instructor has filled in counts. A file that is gone can't be compared.
-    private static string? HashOf(UserPath folder, string name)
+    private static string? HashOf(UserPath folder, string name, bool isGradeFile)
     {
-        var file = new FileInfo(Path.Combine(folder, name));
+        var file = folder.Combine(name);
         byte[]? content = name switch
         {
             Decisions.FileName => Bytes(Decisions.Read(folder).All.Select(one => $"{one.Submission}|{one.Students}|{one.At}")),
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
-            _ => file is { Exists: true, Length: > 0 } ? File.ReadAllBytes(file.FullName) : null,
+            _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
+            _ => isGradeFile ? Bytes(ExtensionsIn(GradeSheet.Of(Table.Read(file)))) : File.ReadAllBytes(file),
         };
         return content is null ? null : SourceHash.Of([new SourceFile("", content)]);
 
         static byte[] Bytes(IEnumerable<string> rows) => Encoding.UTF8.GetBytes(string.Join('\n', rows));
     }
+
+    // A grade file is exported again before each upload, so only the extensions that the instructor has added to it count.
+    private static IEnumerable<string> ExtensionsIn(GradeSheet? sheet) =>
+        from column in sheet?.Columns.Head.Cells.Index().ExceptBy(sheet.Assignments.Select(one => one.Index), one => one.Index) ?? []
+        where RosterWords.SuggestsExtension(column.Item, cell: "")
+        from row in sheet!.Columns.Rows
+        where row[column.Index].Trim().Length > 0
+        select $"{row[0]}|{row[1]}|{column.Item}|{row[column.Index]}";
 }

@@ -71,13 +71,15 @@ internal sealed class MatchingTable
             ["outcome", "entry or row", "students", "matched by", "handed in", "note"],
             .. from row in Rows
                where !row.IsRoutine
-               select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], one => PlainText.Line(one)),
+               select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
         ];
         int[] widths =
             [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= PaddingMax).Max())];
         var sums = Rows.GroupBy(row => row.Source).Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {Sums(rows)}.");
         return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', sums));
     }
+
+    private static string Plain(string cell) => PlainText.Line(cell);
 
     private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - cell.GetCellWidth()));
 

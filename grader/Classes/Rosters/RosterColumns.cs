@@ -14,12 +14,12 @@ internal sealed partial class RosterColumns
     private readonly Dictionary<RosterField, int[]> _columns = [];
     private readonly string[] _headings;
     private readonly int[] _spare;
-    private readonly IReadOnlyDictionary<RosterField, string> _named;
+    private readonly RosterOptions _options;
 
     private RosterColumns(TableRow header, TableRow? below, RosterOptions options, GradeSheet? sheet = null)
     {
         var named = options.Columns;
-        (Header, Sheet, _named) = (header, sheet, named);
+        (Header, Sheet, _options) = (header, sheet, options);
         _headings = [.. header.Cells.Select(Names.Letters)];
         int[] others = [.. Where(column => options.Labs.NamesOther(header[column]))];
         var readings = Where(column => true).Except(others).Except(named.Values.SelectMany(Named))
@@ -82,6 +82,12 @@ internal sealed partial class RosterColumns
         string found = $"line {best.Header.Line} has {NameList.Of(best.Header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";
         if (options.Columns.FirstOrDefault(one => one.Value.Length > 0 && !best.Has(one.Key)).Value is { } missing)
             throw new InputException($"{path} has no column '{missing}'; {found}");
+        if (best.SectionsOfTeams(rows) is { } sections)
+        {
+            var named = new Dictionary<RosterField, string>(options.Columns) { [RosterField.Section] = sections };
+            return Find(path, rows, options with { Columns = named }, sheet);
+        }
+
         return Ids.Any(best.Has) ? best : throw new InputException(
             $"{path} has no column with logins, e-mail addresses or student numbers; {found}. Name the column, as in --roster-column login=HEADING");
     }
@@ -106,10 +112,16 @@ internal sealed partial class RosterColumns
     };
 
     /// <summary>Lists the columns without a meaning that may still have a field; none if the instructor has named its column.</summary>
-    public int[] Spare(RosterField field) => _named.ContainsKey(field) ? [] : _spare;
+    public int[] Spare(RosterField field) => _options.Columns.ContainsKey(field) ? [] : _spare;
+
+    /// <summary>Lists the cells of a row that say that its extension is for another lab, as a column 'lab' may.</summary>
+    public int[] OtherLabsIn(TableRow row) => this[RosterField.ExtraDays].Any(column => _options.Labs.NamesOwn(Header[column]))
+        ? []
+        : Array.FindAll(Spare(RosterField.ExtraDays), column => _options.Labs.NamesOther(row[column]));
 
     /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
-    public string ZoneOf(int column) => ZoneName().Match(Header[column]).Value;
+    public string ZoneOf(int column) => ZoneName().Matches(Header[column])
+        .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Value))?.Value ?? "";
 
     /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
     /// <exception cref="FormatException">The zone is unknown or ambiguous.</exception>
@@ -135,7 +147,7 @@ internal sealed partial class RosterColumns
     public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
 
     [GeneratedRegex(
-        @"(?<![A-Za-z])(?i:UTC|GMT)( ?[+-][0-9:]+)?(?![A-Za-z])|[A-Z][a-z]+/[A-Z][A-Za-z_]+|(?<=\()[A-Z]{2,4}(?=\))",
+        @"(?<![A-Za-z])(?i:UTC|GMT)( ?[+-][0-9:]+)?(?![A-Za-z])|[A-Z][a-z]+/[A-Z][A-Za-z_]+|(?<=\()(?<short>[A-Z]{2,4})(?=\))",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex ZoneName();
@@ -144,7 +156,7 @@ internal sealed partial class RosterColumns
     // lowest rank. A remark may change the meaning of a time, so such a column is not used for one, and raises questions instead.
     private IEnumerable<(string Heading, int Column, int Rank, Func<RosterField, bool> Fits)> ReadingsOf(int column, LabNames labs)
     {
-        string[] words = labs.WordsBesideOwn(ZoneName().Replace(Header[column], " "));
+        string[] words = labs.WordsBesideOwn(ZoneOf(column) is [_, ..] zone ? Header[column].Replace(zone, " ") : Header[column]);
         string withoutUnit = string.Concat(words.Where(word => !Extension.IsUnit(word) && word is not ("in" or "for")));
         int rank = labs.NamesOwn(Header[column]) ? 0 : 2;
         yield return (_headings[column], column, 1, _ => true);
@@ -152,6 +164,16 @@ internal sealed partial class RosterColumns
         yield return (withoutUnit, column, rank, field => field == RosterField.ExtraDays);
         yield return (Names.Letters(Header[column].Split('(', '（')[0]), column, rank, field => field < RosterField.ExtraDays);
     }
+
+    // Whatever its heading, a column has the sections if nearly all teams lie within one of its values, and their names repeat.
+    private string? SectionsOfTeams(IReadOnlyList<TableRow> rows) => Has(RosterField.Section) || this[RosterField.Group] is not [var team]
+        ? null
+        : (from column in Spare(RosterField.Section)
+           let parts = rows.Where(row => row.Line > Header.Line && Names.Letters(row[team]) != "" && !RosterWords.DeniesTeam(row[team]))
+               .CountBy(row => (Team: Names.Letters(row[team]), row[column].Trim())).ToLookup(part => part.Value > 1, part => part.Key.Team)
+           where _headings[column].Length > 0 && parts[false].Count() * 5 <= parts[true].Count()
+           where parts[true].Distinct().Count() < parts[true].Count()
+           select Header[column]).FirstOrDefault();
 
     private int[] UsedNow() => [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
 

@@ -60,11 +60,13 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         string shown = name.Length > 0 ? name : Array.Find(All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
         var time = Time(login, order);
         bool isTest = columns.Sheet is CanvasSheet && Names.Letters(name) is "studenttest" or "teststudent";
+        var own = OwnExtension(login, order);
+        int[] otherLabs = own is null ? [] : columns.OtherLabsIn(row);
         return new RosterStudent(login, shown, this[RosterField.Email], this[RosterField.Section], Group())
         {
             Numbers = [.. All(RosterField.Number), .. All(RosterField.Id)],
-            Extensions = Extensions(login, order),
-            UnreadExtensions = [.. UnreadExtensions(sparse)],
+            Extensions = [.. GrantedExtensions().Append(otherLabs is [] ? own : null).OfType<Extension>()],
+            UnreadExtensions = [.. UnreadExtensions(sparse, otherLabs)],
             HandedInAt = time,
             UnreadTimes = time is null ? [.. UnreadTimes()] : [],
             // In any language, a remark in Moodle's status with a number but no year says how late the work is.
@@ -120,10 +122,12 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
                select new UnreadCell<Moment>(Moment.TryParse($"{row[column]} {columns.ZoneOf(column)}"), Describe(column), Fix);
     }
 
-    private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse)
+    private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse, int[] otherLabs)
     {
         const string Fix = "write the extension in a column 'extension' of the roster; or add --roster-column 'extra days=HEADING' "
             + "to read the column, or --roster-column 'extra days=' to ignore it";
+        foreach (int column in otherLabs)
+            yield return new(null, $"{Describe(column)}, so the extension may be for that lab", "give each lab its own column, such as 'Extension (LAB)'");
         foreach (int column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? []))
         {
             if (!HasValue(column)) continue;
@@ -202,19 +206,22 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         }
     }
 
-    private Extension[] Extensions(string login, DateOrder order)
+    private IEnumerable<Extension> GrantedExtensions() => Statuses().Where(HasYear).Select(DateIn)
+        .Append(columns.Sheet is MoodleSheet { DueColumn: { } due } ? Moment.TryParse(row[due]) : null)
+        .OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
+
+    private Extension? OwnExtension(string login, DateOrder order)
     {
-        string text = this[RosterField.ExtraDays];
-        var granted = Statuses().Where(HasYear).Select(DateIn)
-            .Append(columns.Sheet is MoodleSheet { DueColumn: { } due } ? Moment.TryParse(row[due]) : null)
-            .OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
+        if (!columns[RosterField.ExtraDays].Any(HasValue)) return null;
+        var (text, column) = (this[RosterField.ExtraDays], columns[RosterField.ExtraDays].First(HasValue));
+        // An unknown column beside it may have the unit. A single letter there may be anything.
+        string next = Names.Letters(row[column + 1]);
+        string unit = next.Length > 1 && Extension.IsUnit(next) && !columns.Used.Contains(column + 1) ? next : "";
         try
         {
-            if (!columns[RosterField.ExtraDays].Any(HasValue)) return [.. granted];
-            int column = columns[RosterField.ExtraDays].First(HasValue);
-            var own = Extension.Parse(text, columns.Header[column], order);
-            if (own.Until is { } until) own = own with { Until = columns.InZoneOf(column, until) };
-            return own == new Extension(TimeSpan.Zero) ? [.. granted] : [.. granted, own];
+            var own = Extension.Parse(text, $"{columns.Header[column]} {unit}", order);
+            if (own.Until is { } until) return own with { Until = columns.InZoneOf(column, until) };
+            return own.Duration > TimeSpan.Zero ? own : null;
         }
         catch (FormatException)
         {

@@ -98,7 +98,7 @@ internal static class RosterWords
         || (!group.Contains("team", StringComparison.OrdinalIgnoreCase) && Names.Words(group).Any(word => NoTeam.Contains(word.TrimEnd([.. "0123456789"]))));
 
     /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
-    public static bool DeniesTeam(string group) => Names.Words(group).Any(Denials.Contains);
+    public static bool DeniesTeam(string group) => IsNoGroup(group) || Names.Words(group).Any(Denials.Contains);
 
     /// <summary>Whether a cell in an unknown column may grant an extension, judging by its heading or its words.</summary>
     public static bool SuggestsExtension(string heading, string cell) =>

@@ -16,7 +16,8 @@ internal sealed record LabNames(string Own, IReadOnlyList<string> All)
 
     private static string Marked(string text) => $"-{Names.Slug(text)}-";
 
-    private static bool Has(string text, string lab) => lab.Length > 0 && Marked(text).Contains(Marked(lab), StringComparison.Ordinal);
+    // A name may have other spaces and hyphens, as in 'KeyValue'.
+    private static bool Has(string text, string lab) => Names.PartsOf(text).Any(part => Names.Letters(text[part]) == Names.Letters(lab));
 
     // One lab's name may be a part of another's.
     private string[] In(string heading)

@@ -21,10 +21,14 @@ internal static partial class Zones
         ("Asia/Seoul", ["KST"]), ("Australia/Sydney", ["AEST", "AEDT"]), ("Pacific/Auckland", ["NZST", "NZDT"]), ("Etc/GMT+12", ["AoE"]),
     ];
 
+    private static readonly string[] Ambiguous = ["CST", "IST", "AST"];
     private static readonly string[] Summer = ["EDT", "CDT", "MDT", "PDT", "BST", "WEST", "CEST", "MESZ", "EEST", "AEDT", "NZDT"];
 
     /// <summary>The zone of this machine.</summary>
     public static DateTimeZone OfMachine => BclDateTimeZone.ForSystemDefault();
+
+    /// <summary>Whether a word is the abbreviation of a zone, or of several.</summary>
+    public static bool IsAbbreviation(string word) => Ambiguous.Concat(Abbreviations.SelectMany(zone => zone.Names)).Contains(word);
 
     /// <summary>Finds a zone.</summary>
     /// <param name="name">A name such as <c>Asia/Shanghai</c> or <c>CEST</c>, or an offset such as <c>+08:00</c> or <c>UTC+8</c>.</param>
@@ -36,7 +40,7 @@ internal static partial class Zones
         if (OffsetForm().Match(name) is { Success: true } offset) return OfOffset(offset);
         if (Abbreviations.FirstOrDefault(zone => zone.Names.Any(one => Is(name, one))).Zone is { } id)
             return OfAbbreviation(name, id, clock);
-        if (Is(name, "CST") || Is(name, "IST") || Is(name, "AST")) throw new FormatException($"'{name}' stands for several time zones; {Advice}");
+        if (Ambiguous.Any(one => Is(name, one))) throw new FormatException($"'{name}' stands for several time zones; {Advice}");
         string[] ids = [.. DateTimeZoneProviders.Tzdb.Ids.Where(one => one.Contains('/', StringComparison.Ordinal))];
         if (ids.FirstOrDefault(one => Is(one, name.Replace(' ', '_'))) is { } found) return DateTimeZoneProviders.Tzdb[found];
         string hint = name.Length is > 4 and < 40 ? Nearest.Hint(name, ids, Advice) : Advice;

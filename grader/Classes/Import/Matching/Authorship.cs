@@ -10,7 +10,7 @@ internal sealed class Authorship
     private const string Confirm = $"in {Decisions.FileName}, write the student's login or 'ignore' beside it";
 
     private readonly ILookup<string, Claim> _claims;
-    private readonly ILookup<string, string> _replacedOf;
+    private readonly ILookup<string, string> _others;
     private readonly ILookup<string, Claim> _counted;
     private readonly ClassSubmission? _stranger;
     private readonly Dictionary<string, OpenQuestion> _cases = [];
@@ -50,7 +50,8 @@ internal sealed class Authorship
         }
 
         (Replaced, Submissions) = (replaced, [.. submissions.Where(submission => !replaced.ContainsKey(submission.Name))]);
-        _replacedOf = replaced.Keys.SelectMany(name => named[name]).ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
+        _others = named.SelectMany(claims => claims.Where(claim => claim.Kind == ClaimKind.Shared || replaced.ContainsKey(claims.Key)))
+            .ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
         foreach (var one in cases)
             foreach (string name in one.Rows.Where(name => !_counted.Contains(name))) _cases.TryAdd(name, one);
         var unknown = submissions.Where(one => _cases.ContainsKey(one.Name) && one.MayHaveWork)
@@ -98,8 +99,8 @@ internal sealed class Authorship
             .Select(claim => claim.Submission).Append(_stranger))
         .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
-    /// <summary>Returns the names of a student's submissions that are not graded, because another one counts.</summary>
-    public IEnumerable<string> ReplacedOf(RosterStudent member) => _replacedOf[member.Login];
+    /// <summary>Returns the names of the replaced and the shared submissions of a student, apart from the one that counts.</summary>
+    public IEnumerable<string> OthersOf(RosterStudent member, string counted) => _others[member.Login].Except([counted]);
 
     /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission) => _counted[submission.Name]
@@ -186,7 +187,8 @@ internal sealed class Authorship
         string problem = submission.Doubt is { } doubt ? $"{submission.Name} {doubt}"
             : claims.Count == 0 ? $"{submission.Name} is not on the roster"
             : claims.Find(claim => claim.Kind == ClaimKind.Guess)?.By ?? $"{submission.Name} counts for no student, because each of its authors has another submission";
-        return new(QuestionKind.Author, problem, claims.Count == 0 ? $"add the student to the roster, or, {Confirm}" : Confirm, [submission.Name]);
+        string fix = claims.Count == 0 ? $"add the student to the roster, or, {Confirm}" : Confirm;
+        return new OpenQuestion(QuestionKind.Author, problem, fix, [submission.Name]);
     }
 
     private IEnumerable<string> NotesOn(ILookup<string, Claim> named)

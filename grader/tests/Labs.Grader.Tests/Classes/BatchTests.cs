@@ -168,16 +168,17 @@ public sealed partial class BatchTests
     }
 
     [Test]
-    public void Results_are_kept_if_a_students_folder_is_renamed()
+    public void Results_are_kept_if_a_students_folder_is_renamed_or_a_deadline_is_added()
     {
         foreach (string name in (string[])["alice", "bob"]) _class.Add(name, "return text;");
         _class.Grade("out");
         foreach (string folder in (string[])["class", "out"])
             Directory.Move(_class.PathOf($"{folder}/bob"), _class.PathOf($"{folder}/carol"));
 
-        var outcome = _class.Grade("out", "--resume");
+        var outcome = _class.Grade("out", "--resume", "--deadline", "2026-10-15, 20% a day");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(outcome.Output, Does.Contain("\n  Time unknown (2):\n    alice; carol  5   the time is unknown, so it counts as on time\n"));
         Assert.That(_class.Read("out/index.html"), Does.Contain("<li>2 submissions: alice · carol"), "identical files");
     }
 
@@ -192,16 +193,6 @@ public sealed partial class BatchTests
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(outcome.Output, Does.Not.Contain("no result yet"));
-    }
-
-    [Test]
-    public void A_submission_without_a_known_time_is_listed_if_there_is_a_deadline()
-    {
-        _class.Add("alice", "return text;");
-
-        var outcome = _class.Grade("out", "--deadline", "2026-10-15, 20% a day");
-
-        Assert.That(outcome.Output, Does.Contain("\n  Time unknown (1):\n    alice  5   the time is unknown, so it counts as on time\n"));
     }
 
     [Test]
@@ -278,13 +269,15 @@ public sealed partial class BatchTests
         File.WriteAllText(_class.PathOf("secret"), "0123456789abcdef");
         File.WriteAllText(_class.PathOf("other"), "fedcba9876543210");
 
-        _class.Grade("out", "--seed-secret", "secret");
+        _class.Grade("out", "--seed-secret", "secret", "--feedback", "back");
         string closed = _class.Read("out/alice/report.txt");
         var other = _class.Grade("out", "--seed-secret", "other", "--resume");
         _class.Grade("out", "--seed-secret", "secret", "--resume", "--show-seeds");
         string open = _class.Read("out/alice/report.txt");
 
         Assert.That(closed, Does.Contain("  trial 0\n").And.Not.Contain("--seed"));
+        Assert.That(_class.Files("back").Keys, Is.EqualTo(new[] { "alice/report.html", "alice/report.md" }));
+        Assert.That(_class.Files("back").Values, Has.None.Contains("--seed"));
         Assert.That(other.Error, Does.StartWith("labs: out contains the results of another batch, "));
         Assert.That(open, Does.Contain("  trial 0, seed 0x").And.Contain("--seed 0x"));
     }

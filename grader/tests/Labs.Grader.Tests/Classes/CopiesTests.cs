@@ -63,6 +63,18 @@ public sealed class CopiesTests
     }
 
     [Test]
+    public void Teams_of_one_name_in_two_sections_are_compared()
+    {
+        using var course = new EchoClass();
+        foreach (string name in (string[])["ana", "cy"]) course.Add(name, Loop);
+        File.WriteAllText(course.PathOf("roster.csv"), "login,section,team\nana,A,1\nbo,A,1\ncy,B,1\ndi,B,1\n");
+
+        var outcome = LabsProcess.RunIn(course.Folder, "copies", "echo", "class", "--out", "copies", "--roster", "roster.csv");
+
+        Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,"), outcome.Error);
+    }
+
+    [Test]
     public void A_copy_of_a_solution_of_the_course_is_shown_once()
     {
         using var course = new EchoClass();

@@ -99,11 +99,17 @@ public sealed class CourseRulesTests
         () => new SampleGradebook([Member("ana")], [Ana], adjustments: adjustments),
         Throws.TypeOf<InputException>().With.Message.StartsWith($"adjustments.csv, {message}"));
 
-    [Test]
-    public void An_adjustment_with_two_meanings_is_refused() => Assert.That(
-        () => new SampleGradebook([Member("ana", group: "2"), Member("ben", group: "1") with { Numbers = ["2"] }], [Ana], adjustments: "2,-5,,Why."),
-        Throws.TypeOf<InputException>().With.Message
-            .StartsWith("adjustments.csv, line 2: '2' is an id of BEN, but also the group of ANA; "));
+    [TestCase("7", "the group of ANA (ana)")]
+    [TestCase("2", "an id of CY (cy)")]
+    public void An_adjustment_with_two_meanings_is_refused(string third, string meaning)
+    {
+        RosterStudent[] members =
+            [Member("ana", group: "2"), Member("ben", group: "1") with { Numbers = ["2"] }, Member("cy") with { Numbers = [third] }];
+
+        Assert.That(
+            () => new SampleGradebook(members, [Ana], adjustments: "2,-5,,Why."),
+            Throws.TypeOf<InputException>().With.Message.StartsWith($"adjustments.csv, line 2: '2' is an id of BEN (ben), but also {meaning}; "));
+    }
 
     [Test]
     public void A_score_that_is_set_counts_although_the_grader_failed() => Assert.That(

@@ -114,6 +114,42 @@ public sealed class CourseTests
     }
 
     [Test]
+    public void A_grade_file_makes_a_total_old_only_if_an_extension_in_it_has_changed()
+    {
+        AddLab("one", new([Member("ana")], Submissions("ana")));
+        _folder.Write("course.csv", "results\none\n");
+        _folder.Write("canvas.csv", "Student,ID,Extra lab (7),extension\nAna,1,,1\n");
+        _folder.Write("one/inputs.csv", BatchInputs.Of(Path.Combine(_folder.Path, "one"), [], Path.Combine(_folder.Path, "canvas.csv")));
+
+        _folder.Write("canvas.csv", "Student,ID,Extra lab (7),extension\nAna,1,30,1\nBen,2,,\n");
+        Assert.That(Run().Error, Is.Empty);
+        _folder.Write("canvas.csv", "Student,ID,Extra lab (7),extension\nAna,1,30,2\n");
+        Assert.That(Run().Error, Does.Contain(": ../canvas.csv has changed since "));
+    }
+
+    [Test]
+    public void A_total_does_not_overwrite_the_scores_of_a_lab_that_the_course_file_lacks()
+    {
+        AddLab("echo", new([Member("ana")], Submissions("ana")));
+        _folder.Write("course.csv", "results\necho\n");
+        _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Lab 1: relay (7)\nANA,1,ana,3\n");
+
+        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("choose one with --grade-column"));
+    }
+
+    [Test]
+    public void Without_a_roster_an_excused_student_is_excused_in_the_total()
+    {
+        AddLab("one", new([], Submissions("ana")));
+        AddLab("two", new([], Submissions("ana ben"), adjustments: "ana,,excused,Ill."));
+        _folder.Write("course.csv", "results\none\ntwo\n");
+
+        Run();
+
+        Assert.That(Totals("percent"), Is.EqualTo(new[] { "100", "50" }));
+    }
+
+    [Test]
     public void Without_a_roster_repositories_are_joined_by_the_name_after_the_labs()
     {
         AddLab("one", new([], Submissions("one-ana one-ben")));

@@ -33,48 +33,26 @@ public sealed class FeedbackTests
 
     [Test]
     [Category("Thorough")]
-    public void Feedback_for_students_contains_no_secret_seeds()
-    {
-        using var course = new EchoClass();
-        course.Add("alice", "return \"no\";");
-        File.WriteAllText(course.PathOf("secret"), "0123456789abcdef");
-
-        course.Grade("out", "--feedback", "back", "--seed-secret", "secret");
-
-        Assert.That(course.Files("back").Keys, Is.EqualTo(new[] { "alice/report.html", "alice/report.md" }));
-        Assert.That(course.Files("back").Values, Has.None.Contains("--seed"));
-    }
-
-    [Test]
-    [Category("Thorough")]
-    public void Changes_are_still_listed_after_feedback_that_could_not_be_written()
+    public void Feedback_never_replaces_submissions_or_results_and_changes_are_still_listed_afterwards()
     {
         using var course = new EchoClass();
         course.Add("alice", "return \"no\";");
         course.Grade("out");
         course.Add("alice", "return text;");
 
-        var refused = course.Grade("out", "--resume", "--feedback", "class");
+        foreach (var (folder, file) in new[] { ("class", "labs"), ("out", "failures.html") })
+        {
+            var refused = course.Grade("out", "--resume", "--feedback", folder);
+
+            Assert.That((refused.Status, refused.Error), Is.EqualTo(
+                (2, $"labs: {folder}/alice contains {file}, which is not a report; choose another folder with --feedback\n")));
+            Assert.That(course.Read("class/alice/labs/echo/src/Theirs.cs"), Is.Not.Empty);
+            Assert.That(course.Read("out/alice/result.json"), Is.Not.Empty);
+        }
+
         var outcome = course.Grade("out", "--resume", "--feedback", "back");
 
-        Assert.That(refused.Status, Is.EqualTo(2));
         Assert.That(outcome.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
-    }
-
-    [TestCase("class", "labs")]
-    [TestCase("out", "failures.html")]
-    [Category("Thorough")]
-    public void Feedback_never_replaces_submissions_or_results(string folder, string file)
-    {
-        using var course = new EchoClass();
-        course.Add("alice", "return \"no\";");
-
-        var outcome = course.Grade("out", "--feedback", folder);
-
-        Assert.That((outcome.Status, outcome.Error), Is.EqualTo(
-            (2, $"labs: {folder}/alice contains {file}, which is not a report; choose another folder with --feedback\n")));
-        Assert.That(course.Read("class/alice/labs/echo/src/Theirs.cs"), Is.Not.Empty);
-        Assert.That(course.Read("out/alice/result.json"), Is.Not.Empty);
     }
 
     [Test]

@@ -161,6 +161,7 @@ public sealed class GradeFileTests
     [TestCase("Student,ID,kv-server-more (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'kv-server-more (7)'")]
     [TestCase("Student,ID,kv-server (7),kv-server (8)", null, "has more than one assignment for kv-server; choose one with --grade-column: ")]
     [TestCase("Student,ID,Lab 1: Raft (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'Lab 1: Raft (7)'")]
+    [TestCase("Student,ID,FastKvServer (7)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,Essay (6),Fast kv-server (7)", null, "has no assignment for kv-server; ")]
     [TestCase("Student,ID,a (7)", "b", "has no assignment 'b'; its assignments are 'a (7)'")]
     [TestCase("Student,ID,kv-server (7)\nPoints Possible,,\"1,000\"", null, "the maximum points of 'kv-server (7)' are '1,000'; write a number such as ")]

@@ -40,7 +40,8 @@ public sealed class PlatformTests
 
         var import = imported.Read([first, second]);
 
-        Assert.That(import.Listing.Fact, Does.EndWith($" is read as {Classes.Platform.All.Single(one => one.Name == platform).Title}: 2 submissions."));
+        string title = Classes.Platform.All.Single(one => one.Name == platform).Title;
+        Assert.That(import.Listing.Fact, Does.EndWith($" is read as {title}: 2 submissions."));
     }
 
     [Test]

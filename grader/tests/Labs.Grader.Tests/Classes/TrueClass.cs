@@ -13,8 +13,20 @@ internal sealed class TrueClass
     private static readonly string[] Givens = ["Li", "Wei", "Julia", "An", "Anna", "Ma", "Maria", "Jürgen", "Lin"];
     private static readonly string[] Families = ["Klein", "He", "Liu", "Yang", "Rivera", "Müller", "Hernández", "van der Berg"];
     private static readonly Mishap[] OfTeams =
-        [Mishap.TeamDraft, Mishap.TeamCopy, Mishap.TeamPerSection, Mishap.WordForNoTeam, Mishap.LeftTheTeam];
+        [Mishap.TeamDraft, Mishap.TeamCopy, Mishap.TeamPerSection, Mishap.WordForNoTeam, Mishap.TeamCalledLikeId, Mishap.LeftTheTeam];
     private static readonly string Skeleton = File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/src/EchoServer.cs"));
+
+    // Histories of a clone whose work was done on day 0. 'save' commits the work on a day, and 'draft' commits other sources.
+    private static readonly string[] Histories =
+    [
+        "save 0 && echo notes > README && save 5",
+        "save 0 && echo notes > README && save 5 && git rev-parse HEAD > .git/shallow",
+        "draft -9",
+        "save 0 && draft 1 && save 2",
+        "save 1 0",
+        "draft 0 && save -5",
+        "draft -9 && git checkout -qb work && save 0 && git checkout -q main && git checkout -q work -- . && save 1",
+    ];
 
     private readonly Random _random;
     private readonly HashSet<Mishap> _mishaps;
@@ -31,11 +43,16 @@ internal sealed class TrueClass
         var names = Enumerable.Range(0, _random.Next(4, 9)).Select(_ => (Given: OneOf(Givens), Family: OneOf(Families))).Distinct();
         Student[] students = [.. names.Select((name, i) => Draw(name.Given, name.Family, i))];
         if (Has(Mishap.Team) && Platform != "moodle" && students.Length > 3) FormTeams(students);
+        // Git is slow, so only one student in some of the classes that are folders has a clone.
+        if (isDisturbed && Platform == "git" && seed % 4 == 1 && !Has(Mishap.TeamPerSection) && !OperatingSystem.IsWindows())
+            students[0] = students[0] with { DaysLate = 1, Mishaps = [], History = Histories[seed / 28 % Histories.Length] };
         Students = students;
         var files = Students.SelectMany(one => DownloadOf(one).Select(file => (Path: FolderOf(one) + file.Path, file.Text))).ToList();
         if (Platform == "gradescope") files.Add(("submission_metadata.yml", Metadata()));
         Files = [.. files.Select(file => (Has(Mishap.OneMoreFolder) ? $"Lab 2/{file.Path}" : file.Path, file.Text))];
         Roster = string.Join('\n', Platform == "moodle" ? Worksheet() : OwnRoster());
+        Assignments = !Has(Mishap.OtherLabsGrades) ? []
+            : OneOf<string[]>(["Lab 1: Relay"], ["Relay", "Lab 2: echo"], ["echo", "Lab 1 (relay)"]);
     }
 
     /// <summary>The things that life does to a class.</summary>
@@ -46,6 +63,7 @@ internal sealed class TrueClass
         Team, FolderPerSection, Relative, WrongTimeInRoster, OnlyDates, RemarkForExtension, OldDownload, OldWorksheet,
         WorkUnderOtherName, OneFileAgain, TwoUploads, HandedInAgain, ShortYear, OtherUnit, OtherLabsExtension, ExtensionOfWrongYear,
         Override, DueDateMoved, TeamDraft, TeamCopy, TeamPerSection, WordForNoTeam,
+        RowOfOtherLab, TeamCalledLikeId, OtherLabsGrades, Excused, NotGradedYet,
 
         // No input shows these.
         SecretExtension, SecretExcuse, LeftTheTeam, EarlierAttemptMeant,
@@ -64,6 +82,18 @@ internal sealed class TrueClass
     /// <summary>Whether the instructor says that the lab is done in teams.</summary>
     public bool HasTeams => _mishaps.Overlaps(OfTeams);
 
+    /// <summary>Whether the batch has left out some submissions.</summary>
+    public bool HasUngraded => Has(Mishap.NotGradedYet);
+
+    /// <summary>The assignments in the platform's gradebook, of which one is another lab's; none if there is no gradebook.</summary>
+    public string[] Assignments { get; }
+
+    /// <summary>The platform's gradebook. The first student is excused from the other lab, and the second from this one.</summary>
+    public string GradeFile => string.Join('\n', Students
+        .Select(one => $"{one.Name},{one.Id},{one.Login}@uni.example," + string.Join(',', Assignments.Select(
+            name => one.Id == (name.Contains("echo", StringComparison.Ordinal) ? 12 : 11) ? "EX" : "")))
+        .Prepend($"Student,ID,SIS Login ID,{string.Join(',', Assignments.Select((name, i) => $"{name} ({i + 1})"))}"));
+
     /// <summary>The files of an earlier download, which the same roster was read with; none if there was no such download.</summary>
     public IReadOnlyList<(string Path, string Text)> EarlierFiles => !Has(Mishap.HandedInAgain) ? [] :
     [
@@ -71,6 +101,16 @@ internal sealed class TrueClass
             ? (file.Path, $"{file.Text}0")
             : file),
     ];
+
+    /// <summary>Returns the instructor's adjustments.</summary>
+    /// <param name="namesTeams">Whether a team's bonus is written with the team's name, and not with each member's address.</param>
+    public string Adjustments(bool namesTeams) => string.Join('\n', Students.Where(one => one.Bonus > 0)
+        .Select(one => $"{(namesTeams ? one.Team : $"{one.Login}@uni.example")},{one.Bonus},,Found a bug.").Distinct()
+        .Concat(Students.Where(one => one.IsExcused).Select(one => $"{one.Login}@uni.example,,excused,Ill."))
+        .Prepend("student,add,set,reason"));
+
+    /// <summary>Returns a student's folder in the download.</summary>
+    public string PathOf(Student student) => (Has(Mishap.OneMoreFolder) ? "Lab 2/" : "") + FolderOf(student) + EntryOf(student, student.At);
 
     /// <inheritdoc/>
     public override string ToString() =>
@@ -84,7 +124,8 @@ internal sealed class TrueClass
 
     private void FormTeams(Student[] students)
     {
-        var first = students[2] = students[2] with { Team = "Team 1" };
+        var (team, bonus) = Has(Mishap.TeamCalledLikeId) ? ("12", 2) : ("Team 1", 0);
+        var first = students[2] = students[2] with { Team = team, Bonus = bonus };
         if (HasTeams) first = students[2] = first with { Passes = first.Passes ?? "ab", Mishaps = [] };
         students[3] = first with
         {
@@ -96,7 +137,7 @@ internal sealed class TrueClass
         };
         // Both are in another section, and have handed in nothing.
         foreach (int i in Has(Mishap.TeamPerSection) ? (int[])[0, 1] : [])
-            students[i] = students[i] with { Team = "Team 1", Passes = null };
+            students[i] = students[i] with { Team = team, Passes = null };
     }
 
     private T OneOf<T>(params T[] values) => values[_random.Next(values.Length)];
@@ -207,9 +248,11 @@ internal sealed class TrueClass
     {
         bool isRenamed = Has(Mishap.RenamedColumn), isZoneInHeading = Has(Mishap.OtherClock) && _random.Next(2) == 0;
         string unit = Has(Mishap.OtherUnit) ? OneOf("(minutes)", "in hours", "(echo; hours)") : Has(Mishap.OtherLabsExtension) ? "(echo)" : "";
-        yield return $"login,name,email,student number,id,section,{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
+        string section = Has(Mishap.TeamPerSection) ? OneOf("section", "Weekday") : "section";
+        bool hasLabs = Has(Mishap.RowOfOtherLab) && !Has(Mishap.OtherLabsExtension) && !Has(Mishap.OtherUnit);
+        yield return $"login,name,email,student number,id,{section},{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
             + (Has(Mishap.Team) ? "Team," : "Remarks,")
-            + (Has(Mishap.OtherLabsExtension) ? "Extension (relay)," : "Room,")
+            + (Has(Mishap.OtherLabsExtension) ? "Extension (relay)," : "Task,")
             + (Has(Mishap.RemarkForExtension) ? "Notes," : isRenamed ? "Nachteilsausgleich," : $"Extension {unit},")
             + (isRenamed ? "Eingang" : "submitted") + (isZoneInHeading ? " (UTC)" : "");
         string noTeam = Has(Mishap.WordForNoTeam) ? OneOf("no team", "not in a team yet", "works alone") : "";
@@ -220,10 +263,12 @@ internal sealed class TrueClass
                 : Has(Mishap.ExtensionOfWrongYear) && !isRenamed ? $"2025-10-{15 + one.ExtraDays}"
                 : Has(Mishap.OtherUnit) && !isRenamed ? $"{one.ExtraDays * (unit.Contains("min", StringComparison.Ordinal) ? 1440 : 24)}"
                 : OneOf($"{one.ExtraDays}", $"{24 * one.ExtraDays}h", $"2026-10-{15 + one.ExtraDays}");
+            string task = Has(Mishap.OtherLabsExtension) ? "3" : "";
+            if (hasLabs && one.ExtraDays == 0) (task, extension) = ("relay", "3");
             yield return $"{Typed(one, one.Login)},{Typed(one, one.Name)},{one.Login}@uni.example,{one.Number},"
                 + $"{one.Id + (Has(Mishap.ForeignIds) ? 1 : 0)},{one.Section},Room {one.Id % 2},{(one.Team.Length > 0 ? one.Team : noTeam)},"
-                + $"{(Has(Mishap.OtherLabsExtension) ? "3" : "")},{extension},"
-                + (one is { Passes: not null, HandsIn: true } ? ListedTime(one, isZoneInHeading) : "");
+                + $"{task},{extension},"
+                + (one is { Passes: not null, HandsIn: true, History: "" } ? ListedTime(one, isZoneInHeading) : "");
         }
     }
 
@@ -302,6 +347,14 @@ internal sealed class TrueClass
 
         public Mishap[] Mishaps { get; init; } = [];
 
+        /// <summary>The points that the instructor adds for the student's team.</summary>
+        public int Bonus { get; init; }
+
+        /// <summary>The commands that make the student's folder a clone; empty if it is none.</summary>
+        public string History { get; init; } = "";
+
+        public bool IsExcused => Mishaps.Contains(Mishap.Excused);
+
         /// <summary>The team; empty if the student works alone.</summary>
         public string Team { get; init; } = "";
 
@@ -326,9 +379,10 @@ internal sealed class TrueClass
         /// <summary>Whether nothing but the student's own work, which was on time, decides the score.</summary>
         public bool IsPlain => this is { Passes: not null, HandsIn: true, DaysLate: 0, Mishaps: [] };
 
-        /// <summary>The right final score; null if there is no work.</summary>
-        public int? Score => Passes is null && Mishaps.Contains(Mishap.SecretExcuse) ? 30
+        /// <summary>The right final score; null if there is no work, or if the student is excused.</summary>
+        public int? Score => IsExcused ? null
+            : Passes is null && Mishaps.Contains(Mishap.SecretExcuse) ? 30
             : !HandsIn && Mishaps.Contains(Mishap.LeftTheTeam) ? null
-            : Passes?.Length * (10 - Math.Max(0, DaysLate - ExtraDays));
+            : (Passes?.Length * (10 - Math.Max(0, DaysLate - ExtraDays))) + Bonus;
     }
 }

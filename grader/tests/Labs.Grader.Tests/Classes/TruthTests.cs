@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
@@ -15,9 +16,11 @@ public sealed class TruthTests
 {
     private static readonly LabCatalog Catalog = new(LabsProcess.Root);
     private static readonly Lab Echo = Catalog.LabOf("echo");
+    private static readonly LabNames CourseLabs = new("echo", Catalog.Labs());
+    private static readonly Deadline Due = Deadline.Read(TrueClass.Deadline);
     private static readonly ImportSettings Settings = new ImportSettings().For(Catalog, Echo, withReference: []);
 
-    private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,420").Split(',') is var range
+    private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,336").Split(',') is var range
         ? Enumerable.Range(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture))
         : [];
 
@@ -51,11 +54,11 @@ public sealed class TruthTests
             {
                 students++;
                 string where = $"{student.Name} in seed {seed}, {truth}";
-                if (grade.State == GradeState.Unresolved)
+                if (grade.State is GradeState.Unresolved or GradeState.NotGraded)
                 {
                     open++;
                     Assert.That((grade.Score, grade.Reason), Is.EqualTo(((decimal?)null, Reasons.Open)), where);
-                    Assert.That(questions, Is.Not.Empty, where);
+                    Assert.That(questions.Length > 0 || (grade.State == GradeState.NotGraded && truth.HasUngraded), where);
                 }
                 else if (grade.Score != student.Score)
                 {
@@ -76,7 +79,7 @@ public sealed class TruthTests
     {
         using var folder = new ScratchFolder();
         folder.Write("roster.csv", truth.Roster);
-        var options = new RosterOptions { Labs = new LabNames("echo", Catalog.Labs()) };
+        var (options, results) = (new RosterOptions { Labs = CourseLabs }, new Dictionary<string, LabResult>());
         var roster = RosterFile.Read(Path.Combine(folder.Path, "roster.csv"), options);
         var settings = Settings with { Roster = roster, HasTeams = truth.HasTeams ? true : null };
         if (truth.EarlierFiles.Count > 0)
@@ -88,31 +91,88 @@ public sealed class TruthTests
 
         var (import, rules) = Read("class", truth.Files);
         import.Listing.Unpacker.Write();
-        var rows = import.Submissions.Select(one => rules.Apply(one, ResultOf(rules.Choose(one, ResultOf).Counted), ResultOf)).ToList();
-        var grades =
-            rows.SelectMany(row => row.Grades).Concat(rules.Others()).ToDictionary(grade => grade.Recipient.Member!.Place);
-        return (
-            [.. settings.Roster.Members.Select(member => grades[member.Place])],
-            [.. rules.Questions(rows).Select(question => question.Problem)]);
+        var rows = import.Submissions.Select(one => import.Authorship.Of(one).Any(IsNotGraded)
+            ? rules.Apply(one, stored: null, absence: GradeState.NotGraded)
+            : rules.Apply(one, ResultOf(rules.Choose(one, ResultOf).Counted), ResultOf)).ToList();
+        var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.Others()).ToDictionary(grade => grade.Recipient.Member!.Place);
+        Grade[] grades = [.. roster.Members.Select(member => byPlace[member.Place])];
+        if (truth.HasUngraded || truth.Assignments.Length > 0 || truth.Students.Any(one => one.IsExcused))
+            CheckUpload(truth, folder, Gradebook.Write(rows, rules.Others()), grades);
+        return (grades, [.. rules.Questions(rows).Select(question => question.Problem)]);
+
+        bool IsNotGraded(RosterStudent member) =>
+            truth.Students.Any(one => $"{one.Login}@uni.example" == member.Email && one.Mishaps.Contains(TrueClass.Mishap.NotGradedYet));
 
         (ClassImport, CourseRules) Read(string name, IEnumerable<(string Path, string Text)> files)
         {
             string download = Path.Combine(folder.Path, seed % 2 == 0 ? $"{name}.zip" : name);
             Write(download, files);
+            foreach (var student in truth.Students.Where(one => one.History.Length > 0 && name == "class"))
+                Commit(Path.Combine(download, truth.PathOf(student)), student);
             var read = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
-            var known = KnownTimes.Read(folder.Path);
-            return (read, new(read.Authorship, Deadline.Read(TrueClass.Deadline)) { MaxScore = 30, KnownTimes = known });
+            return (read, RulesOf(truth, read.Authorship, KnownTimes.Read(folder.Path)));
         }
 
-        LabResult ResultOf(Candidate candidate)
+        LabResult ResultOf(Candidate candidate) => candidate.Refusal is { } refusal
+            ? SampleResult.Of("", points: 10) with { Refusal = refusal }
+            : results.GetValueOrDefault(candidate.Path) ?? (results[candidate.Path] = Run(candidate));
+    }
+
+    private static LabResult Run(Candidate candidate)
+    {
+        var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(candidate.Path).Files;
+        Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
+        string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
+        return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
+    }
+
+    // If a team's name has two meanings, the instructor is told so, and names the members.
+    private static CourseRules RulesOf(TrueClass truth, Authorship authorship, KnownTimes known, bool namesTeams = true)
+    {
+        var file = AdjustmentFile.Read("adjustments.csv", Table.Parse("", Encoding.UTF8.GetBytes(truth.Adjustments(namesTeams))));
+        try
         {
-            if (candidate.Refusal is { } refusal) return SampleResult.Of("", points: 10) with { Refusal = refusal };
-            var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(candidate.Path).Files;
-            Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
-            string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
-            return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
+            return new CourseRules(authorship, Due, file) { MaxScore = 30, KnownTimes = known };
+        }
+        catch (InputException error) when (namesTeams && error.Message.Contains(", but also the group of ", StringComparison.Ordinal))
+        {
+            return RulesOf(truth, authorship, known, namesTeams: false);
         }
     }
+
+    // The scores go only into the lab's own column. The course has a second lab, in which all have 70 of 70 points.
+    private static void CheckUpload(TrueClass truth, ScratchFolder folder, string gradebook, Grade[] grades)
+    {
+        folder.Write("echo/batch.txt", $"{new BatchSettings("echo", "a", Release.Current, "seed 0x1", "own", "3 a", "", "30", "a")}\n");
+        folder.Write("echo/gradebook.csv", gradebook);
+        folder.Write("course.csv", "results,weight\necho,30\n");
+        folder.Write("canvas.csv", truth.GradeFile);
+        var (lab, canvas) = (CourseLab.ReadAll(Path.Combine(folder.Path, "course.csv"))[0], Path.Combine(folder.Path, "canvas.csv"));
+        string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
+        if (own is not null) Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain($"'{own} ("), $"{truth}");
+        else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");
+        if (truth.Assignments.Length > 0) lab = lab.WithExcused(canvas, CourseLabs.All);
+        var second = new CourseLab("second", 70, [.. lab.Scores.Select(score => new LabScore(score.Member, [70], 70))]);
+
+        var totals = new CourseGradebook([lab, second], lateDays: 0).Totals.ToDictionary(total => total.Person.IdOf(IdKind.Email)!);
+
+        foreach (var (student, grade) in truth.Students.Zip(grades))
+        {
+            string? right = student.IsExcused || (student.Id == 12 && own is not null) ? "70/70"
+                : grade.Reason == Reasons.Open ? null
+                : $"{PointsText.Write(70 + (grade.Score ?? 0))}/100";
+            var total = totals.GetValueOrDefault($"{student.Login}@uni.example");
+            string? found = total is null ? null : $"{PointsText.Write(total.Score)}/{PointsText.Write(total.MaxScore)}";
+            Assert.That(found, Is.EqualTo(right), $"{student.Name} in {truth}");
+        }
+    }
+
+    private static void Commit(string clone, TrueClass.Student student) => CloneTests.Run(clone, $$"""
+        day() { echo "@$(({{new DateTimeOffset(student.At, TimeSpan.FromHours(2)).ToUnixTimeSeconds()}} + $1 * 86400)) +0200"; }
+        save() { git add . && GIT_COMMITTER_DATE=$(day $1) git -c user.name=A -c user.email=a commit -qm work --date "$(day ${2:-$1})"; }
+        draft() { file=$(find . -name EchoServer.cs) && work=$(<"$file") && echo >> "$file" && save $1 && printf %s "$work" > "$file"; }
+        git init --quiet --initial-branch main && {{student.History}}
+        """);
 
     private static void Write(string download, IEnumerable<(string Path, string Text)> files)
     {

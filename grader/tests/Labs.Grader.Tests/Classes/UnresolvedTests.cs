@@ -34,6 +34,8 @@ public sealed class UnresolvedTests
     [TestCase($"{Worksheet}Remis - En retard de 10 heures{OfInes}", Ines, 4, "but Moodle says 'En retard de 10 h", TestName = "A_time_and_Moodle_s_delay_are_compared")]
     [TestCase("login,submitted,Extension (lab 2)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .lab 2.'",
         TestName = "A_remark_in_a_heading_is_not_dropped")]
+    [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 4, "ana is late, but .*'Extension .RL.'", TestName = "An_abbreviation_in_a_heading_is_not_taken_for_a_zone")]
+    [TestCase("login,submitted,extension,unit\nana,2026-10-17 08:00,12,hours\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_unit_of_an_extension_may_have_its_own_column")]
     [TestCase("login,submitted (CST)\nana,2026-10-15 08:00\n", "ana.zip", 2, "'CST' stands for several time zones", TestName = "A_zone_in_a_heading_is_not_dropped")]
     [TestCase("login,submitted,relay submitted,echo submitted\nana,2026-10-01,2026-10-02,2026-10-16\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_lab_s_own_column_comes_first")]
     [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ana Rivera; Ben Okafor  the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
@@ -82,6 +84,8 @@ public sealed class UnresolvedTests
     [TestCase("commit 15 && commit 17 && git rev-parse HEAD > .git/shallow", "^unresolved .*the clone is shallow")]
     [TestCase("commit 14 && commit 15 && git rev-parse HEAD > .git/shallow", "^graded .* 2026-10-15 08:00")]
     [TestCase("GIT_AUTHOR_DATE=2026-10-15T08:00+02:00 commit 17", "^unresolved .*amended or rebased")]
+    [TestCase("commit 17 && commit 14", "^unresolved .*that commit builds on one of 2026-10-17")]
+    [TestCase("save 01 && git checkout -qb w && commit 15 && git checkout -q main && git checkout -q w -- . && save 17", "^graded .* 2026-10-15 08:00 .02:00$")]
     [TestCase("save 01 && echo // >> labs/echo/src/EchoServer.cs", "^unresolved .*no commit with these sources")]
     [Platform(Exclude = "Win")]
     public void The_commits_of_a_clone_are_its_attempts(string commits, string pattern)
@@ -134,6 +138,49 @@ public sealed class UnresolvedTests
         AddSkeleton(echo, "echo-ana");
 
         Assert.That(Run(echo, "--dry-run").Output, Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben "));
+    }
+
+    [Test]
+    public void A_student_whose_own_work_counts_instead_of_the_teams_is_on_the_list()
+    {
+        using var echo = ClassOf("login,team,submitted\nana,Red,2026-10-15 08:00\nben,Red,2026-10-15 08:00\n", "red.zip");
+        Add(echo, "ana.zip", "class Draft;");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("\n    ana  ana counts, and red doesn't; on time"));
+    }
+
+    [Test]
+    public void A_later_time_in_Moodle_is_a_question_if_the_sources_are_the_same()
+    {
+        using var echo = ClassOf($"{Worksheet}Remis{OfInes.Replace("samedi 17", "jeudi 15", StringComparison.Ordinal)}", Ines);
+        Run(echo, "--dry-run");
+        File.WriteAllText(echo.PathOf("roster.csv"), $"{Worksheet}Remis - En retard de 1 jour 10 heures{OfInes}");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain(" and 2026-10-15 10:12 (an earlier worksheet)."));
+    }
+
+    [Test]
+    public void A_time_in_the_roster_does_not_pass_to_other_sources_under_another_name()
+    {
+        using var echo = ClassOf("login,submitted\nana,2026-10-15 08:00\n", "ana.zip");
+        Run(echo, "--dry-run");
+        File.Delete(echo.PathOf("class/ana.zip"));
+        Add(echo, "lab2-ana.zip", "class Later;");
+
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("lab2-ana has changed since its time 2026-10-15 08:00 was read from the roster."));
+    }
+
+    [Test]
+    public void The_list_warns_of_fewer_trials_than_a_grade_has()
+    {
+        using var echo = ClassOf(Roster, "ana.zip");
+
+        Assert.That(DryRun("--trials", "1"), Does.Contain("\n  --trials 1 is fewer than a grade has, so rare bugs cost no points."));
+        Assert.That(DryRun(), Does.Contain("Check before you upload").And.Not.Contain("--trials"));
+        Assert.That(DryRun("--trials", "1000"), Does.Contain("Check before you upload").And.Not.Contain("--trials"));
+
+        string DryRun(params string[] options) =>
+            LabsProcess.RunIn(echo.Folder, ["batch", "echo", "class", "--dry-run", .. options]).Output;
     }
 
     [Test]
