@@ -43,9 +43,6 @@ public sealed record RunResult(
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
 
-    /// <summary>The code that the nodes have run; <see langword="null"/> unless the run has stalled and kept its events.</summary>
-    internal CodeCoverage? Coverage { get; init; }
-
     /// <inheritdoc cref="Kernel.HasReachedTotal"/>
     internal bool HasReachedTotal { get; init; }
 

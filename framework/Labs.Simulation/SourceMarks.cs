@@ -13,13 +13,6 @@ public static class SourceMarks
     [field: ThreadStatic]
     internal static Kernel? Kernel { get; set; }
 
-    /// <summary>The kernel of the calling thread; null if its run records no coverage.</summary>
-    [field: ThreadStatic]
-    internal static Kernel? Covered { get; set; }
-
-    /// <summary>Marks a place that uses the submission's state, in the copy that repeats a stalled run.</summary>
-    public static void Reaches(int site) => Covered?.Coverage!.Reach(site, Covered);
-
     /// <summary>Marks a line of a method that is about to send, save, write or print.</summary>
     public static void Acts(string file, int line, string method) => Kernel?.Trail!.Acts(new SourceLine(file, line), method);
 

@@ -26,6 +26,9 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The facts of a client's operation; <see langword="null"/> for other events, and if the suite gives none.</summary>
     public OperationDetail? Operation { get; init; }
 
+    /// <summary>The facts of a wait; <see langword="null"/> for other events, and if none are known.</summary>
+    public WaitDetail? Wait { get; init; }
+
     /// <summary>The nodes that the node is cut off from in at least one direction; <see langword="null"/> if that has not
     /// changed.</summary>
     public IReadOnlyList<string>? CutOff { get; init; }
@@ -78,9 +81,6 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The line that called the method of <see cref="Source"/>; <see langword="null"/> if the framework called it, or if it has
     /// waited since.</summary>
     public SourceLine? Caller { get; init; }
-
-    /// <summary>The facts of a wait; <see langword="null"/> for other events, and if none are known.</summary>
-    internal WaitDetail? Wait { get; init; }
 
     /// <summary>Creates an event.</summary>
     public static TraceEvent Of(TimeSpan at, string node, EventKind kind, string text) => new(at, node, Words[(int)kind], text);

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The facts of a wait of the scenario or of a node's code.</summary>
-internal sealed record WaitDetail
+public sealed record WaitDetail
 {
     /// <summary>The thing that a node's code waits for, in words, such as <c>a delay of 3 s</c>.</summary>
     public string What { get; init; } = "";

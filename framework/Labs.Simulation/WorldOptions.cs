@@ -53,9 +53,6 @@ public sealed record WorldOptions
     /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
 
-    /// <summary>The recorder of the code that the nodes run; null if the submission has no marks for it.</summary>
-    internal CoverageRecorder? Coverage { get; init; }
-
     /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }
 }

@@ -68,9 +68,6 @@ internal sealed partial class Kernel
     /// <summary>The waits that have not ended; null if no events are kept.</summary>
     public OpenWaits? Waits { get; }
 
-    /// <inheritdoc cref="WorldOptions.Coverage"/>
-    public CoverageRecorder? Coverage => _options.Coverage;
-
     /// <summary>The deviations of the run; null if all are allowed and none is recorded.</summary>
     public Deviations? Deviations { get; }
 
@@ -298,7 +295,7 @@ internal sealed partial class Kernel
     {
         StudentConsole.Current = console;
         StudentConsole.Lines = _printed;
-        (SourceMarks.Kernel, SourceMarks.Covered) = (Trace.IsKept ? this : null, Coverage is null ? null : this);
+        SourceMarks.Kernel = Trace.IsKept ? this : null;
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
         _emptyContext = ExecutionContext.Capture();

@@ -3,9 +3,6 @@ using System.Runtime.CompilerServices;
 // The search in Labs.Testing is the only user of what is in this folder.
 [assembly: InternalsVisibleTo("Labs.Testing")]
 
-// Only so that the grader can carry the facts of a stall from a worker.
-[assembly: InternalsVisibleTo("labs")]
-
 namespace Labs.Simulation;
 
 /// <summary>An observer of all messages and effects, through which a search injects faults at exact points.</summary>

@@ -57,7 +57,7 @@ public abstract partial class Cluster
         where TNode : NodeHandle
     {
         if (World.Kernel.Waits is not { } waits)
-            return World.Kernel.Coverage?.AskAll(nodes, has, World.Kernel) ?? nodes.All(has);
+            return nodes.All(has);
         SimulatedNode[] lacking = [.. nodes.Where(node => !has(node)).Select(node => node.Node)];
         waits.NoteLacking(lacking, state);
         return lacking.Length == 0;

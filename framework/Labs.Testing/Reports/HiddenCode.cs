@@ -12,7 +12,7 @@ public static partial class HiddenCode
         ArgumentNullException.ThrowIfNull(result);
         var run = result.Run;
         var failure = run.Failure is { } known ? known with { Details = Frames().Replace(known.Details, "").TrimEnd() } : null;
-        return result with { Run = run with { Failure = failure, Coverage = null, Trace = [.. run.Trace.Select(WithoutCode)] } };
+        return result with { Run = run with { Failure = failure, Trace = [.. run.Trace.Select(WithoutCode)] } };
     }
 
     private static TraceEvent WithoutCode(TraceEvent happened) => happened with

@@ -4,8 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>The explanation of a run that failed for lack of progress: a chain from what was late to the last thing that it waited
 /// for.</summary>
-/// <remarks>The chain comes only from the trace and from the code that has run, so it needs no probe and fits any design.
-/// It never affects a verdict.</remarks>
+/// <remarks>The chain comes only from the trace, so it needs no probe and fits any design. It never affects a verdict.</remarks>
 /// <param name="Expected">The event at which the scenario began to wait; null if it is unknown.</param>
 /// <param name="Clues">The links of the chain, beginning with what was late; not empty.</param>
 public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
@@ -24,12 +23,9 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
         ArgumentNullException.ThrowIfNull(run);
         if (run is not { Failure.Kind: FailureKind.Liveness, Explanation: null, Trace.Count: > 0 })
             return null;
-        var stalled = new StalledRun(run);
+        var stalled = new StalledRun(RunIndex.Of(run));
         var chain = new WaitChain(stalled);
         List<StallClue> clues = [.. chain.Follow()];
-        int needed = clues.Where((clue, i) => !clue.IsAside && !HasLineOfPrevious(clues, i)).Count();
-        if (needed < CluesMax && chain.Skipped(clues) is { } skipped)
-            clues.Add(skipped);
         while (clues.Count > CluesMax)
             Shorten(clues);
         return clues.Count == 0 ? null : new Stall(stalled.Expected, clues) { Table = chain.State.Table() };

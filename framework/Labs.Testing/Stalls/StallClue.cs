@@ -13,20 +13,16 @@ public sealed record StallClue(string Text, TraceEvent Event)
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     internal SourceLine? Caller { get; init; } = Event.Caller;
 
-    /// <summary>Another line of which the sentence says the same; null if there is none.</summary>
-    internal SourceLine? Alternative { get; init; }
-
     /// <summary>Whether the chain can be understood without this link, so that it is the first to be left out of a long one.</summary>
     internal bool IsAside { get; init; }
 
     /// <summary>Returns the whole sentence, with its place in the code.</summary>
-    internal string Sentence(Func<string, string> pathFor)
+    internal string Sentence(Func<string, string> pathFor) => (Source, Caller) switch
     {
-        return Source is null ? $"{Text}." : $"{Text} ({Place(Source)}{Further(", called from", Caller)}{Further(" and", Alternative)}).";
-
-        string Place(SourceLine line) => $"{pathFor(line.File)}:{line.Line}";
-
-        string Further(string words, SourceLine? line) =>
-            line is null || line == Source ? "" : $"{words} {(line.File == Source.File ? $"line {line.Line}" : Place(line))}";
-    }
+        (null, _) => $"{Text}.",
+        ({ } line, null) => $"{Text} ({pathFor(line.File)}:{line.Line}).",
+        ({ } line, { } caller) when caller.File == line.File =>
+            $"{Text} ({pathFor(line.File)}:{line.Line}{(caller == line ? "" : $", called from line {caller.Line}")}).",
+        ({ } line, { } caller) => $"{Text} ({pathFor(line.File)}:{line.Line}, called from {pathFor(caller.File)}:{caller.Line}).",
+    };
 }

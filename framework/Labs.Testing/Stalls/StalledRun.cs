@@ -8,10 +8,9 @@ internal sealed class StalledRun
     private readonly ILookup<(string Node, int Activity), TraceEvent> _activities;
     private readonly HashSet<string> _talking;
 
-    public StalledRun(RunResult run)
+    public StalledRun(RunIndex index)
     {
-        var index = Index = RunIndex.Of(run);
-        Coverage = run.Coverage;
+        Index = index;
         Failure = index.Last(EventKind.Failure) ?? Events[^1];
         Expected = index.Last(EventKind.Expects);
         Begin = (Expected ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
@@ -22,9 +21,6 @@ internal sealed class StalledRun
     }
 
     public RunIndex Index { get; }
-
-    /// <summary>The code that the nodes have run; null if it is unknown.</summary>
-    public CodeCoverage? Coverage { get; }
 
     public IReadOnlyList<TraceEvent> Events => Index.Events;
 
@@ -46,11 +42,8 @@ internal sealed class StalledRun
     /// <summary>The time from which a single wait has used a large part of the limit.</summary>
     public TimeSpan Long => (End - Begin) / 8;
 
-    /// <summary>The middle of the time in which progress was due.</summary>
-    public TimeSpan Half => End - ((End - Begin) / 2);
-
     /// <summary>Whether an event is in the second half of the time in which progress was due.</summary>
-    public bool IsRecent(TraceEvent happened) => happened.At >= Half;
+    public bool IsRecent(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
     /// <summary>Whether a call was still under way when progress became due, or was sent later.</summary>
     public bool IsDue(TracedCall call) => IsCurrent(call.Send) && (call.End?.At ?? End) >= Begin;

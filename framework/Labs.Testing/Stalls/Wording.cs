@@ -42,14 +42,6 @@ internal sealed class Wording(StalledRun run)
             : $"{value[..(length - 4)]}...{(value[^1] is '"' or ']' or ')' or '}' ? value[^1] : "")}";
     }
 
-    /// <summary>Names a field or a method of a <see cref="CodeSite"/> as the source does.</summary>
-    public static string Member(string member) => member.Split("::")[^1] switch
-    {
-        ['<', ..] => "a lambda",
-        ['g' or 's', 'e', 't', '_', .. var property] => property,
-        var name => name.Split('.')[^1],
-    };
-
     /// <summary>Says what a wait of a node's code is for.</summary>
     public string What(TraceEvent wait) => NodeNames.In(wait.Wait?.What ?? "a task", _onlyGroup);
 

@@ -64,38 +64,6 @@ internal sealed class SourceMarkWeaver
         }
     }
 
-    /// <summary>Returns the instructions of a method that have lines.</summary>
-    public static IEnumerable<(Instruction Instruction, SequencePoint Point)> LinesOf(MethodDefinition method)
-    {
-        var points = method.DebugInformation.SequencePoints;
-        SequencePoint? point = null;
-        int next = 0;
-        foreach (var instruction in method.Body.Instructions)
-        {
-            for (; next < points.Count && points[next].Offset <= instruction.Offset; next++)
-                point = points[next].IsHidden ? point : points[next];
-            if (point is not null)
-                yield return (instruction, point);
-        }
-    }
-
-    /// <summary>Whether an instruction calls a method of a lab's contract that returns nothing. Such a call may be an effect.</summary>
-    public static bool IsCallback(Instruction instruction, ModuleDefinition module) =>
-        instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference { ReturnType.MetadataType: MetadataType.Void } method }
-        && method.DeclaringType.Scope != module && method.DeclaringType.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
-
-    /// <summary>Adds instructions before another one.</summary>
-    /// <remarks>That one becomes the first added one, so that jumps to it include them. A prefix must stay with its call.</remarks>
-    public static void InsertBefore(ILProcessor processor, Instruction instruction, Instruction[] added)
-    {
-        while (instruction.Previous is { OpCode.OpCodeType: OpCodeType.Prefix } prefix)
-            instruction = prefix;
-        var first = added[0];
-        (instruction.OpCode, instruction.Operand, first.OpCode, first.Operand) =
-            (first.OpCode, first.Operand, instruction.OpCode, instruction.Operand);
-        InsertAfter(processor, instruction, [.. added[1..], first]);
-    }
-
     private void Mark(Site site, HashSet<string> marked)
     {
         var (processor, instruction, callee) = (site.Body.GetILProcessor(), site.Instruction, CalleeOf(site));
@@ -118,10 +86,18 @@ internal sealed class SourceMarkWeaver
     private static IEnumerable<Site> SitesOf(MethodDefinition method)
     {
         if (!method.HasBody || !method.DebugInformation.HasSequencePoints || method is { IsConstructor: true, IsStatic: true })
-            return [];
+            yield break;
+        var points = method.DebugInformation.SequencePoints;
         string owner = NameOf(method.DebugInformation.StateMachineKickOffMethod ?? method);
-        return LinesOf(method).Where(one => one.Instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldsfld)
-            .Select(one => new Site(method.Body, one.Instruction, one.Point, owner));
+        SequencePoint? point = null;
+        int next = 0;
+        foreach (var instruction in method.Body.Instructions)
+        {
+            for (; next < points.Count && points[next].Offset <= instruction.Offset; next++)
+                point = points[next].IsHidden ? point : points[next];
+            if (point is not null && instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldsfld)
+                yield return new Site(method.Body, instruction, point, owner);
+        }
     }
 
     private bool Acts(Site site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
@@ -130,8 +106,13 @@ internal sealed class SourceMarkWeaver
         var type when type == typeof(INode).FullName => method.Name is nameof(INode.Log) or nameof(INode.Handle),
         var type when Acting.Contains(type) =>
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
-        _ => IsCallback(site.Instruction, _module),
+        _ => IsCallback(site, method),
     };
+
+    // Calls of a lab's contract that return nothing may be effects.
+    private bool IsCallback(Site site, MethodReference method) =>
+        site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
+        && method.DeclaringType.Scope != _module && method.DeclaringType.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
 
     private bool MakesReply(Site site) => site.Instruction.Operand switch
     {
@@ -166,6 +147,17 @@ internal sealed class SourceMarkWeaver
             processor.InsertAfter(instruction, next);
             instruction = next;
         }
+    }
+
+    // The instruction becomes the first added one, so that jumps to it include them. A prefix must stay with its call.
+    private static void InsertBefore(ILProcessor processor, Instruction instruction, Instruction[] added)
+    {
+        while (instruction.Previous is { OpCode.OpCodeType: OpCodeType.Prefix } prefix)
+            instruction = prefix;
+        var first = added[0];
+        (instruction.OpCode, instruction.Operand, first.OpCode, first.Operand) =
+            (first.OpCode, first.Operand, instruction.OpCode, instruction.Operand);
+        InsertAfter(processor, instruction, [.. added[1..], first]);
     }
 
     /// <summary>Finds the instructions at which code waits or continues, and those that make the things for which it waits.</summary>

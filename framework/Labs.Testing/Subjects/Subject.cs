@@ -9,10 +9,8 @@ public sealed class Subject
 {
     private readonly Assembly[] _assemblies = [];
     private readonly ConcurrentDictionary<(Type Contract, int Arguments), ConstructorInfo> _constructors = new();
-    private readonly Lazy<(Assembly[] Assemblies, IReadOnlyList<CodeSite> Sites)?>? _covered;
 
-    private Subject(Assembly[] assemblies, Lazy<(Assembly[], IReadOnlyList<CodeSite>)?>? covered = null) =>
-        (_assemblies, _covered) = (assemblies, covered);
+    private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
     /// <summary>Creates a subject whose code runs in real processes. The objects that it creates only forward calls.</summary>
     internal Subject(IStandIns standIns) => StandIns = standIns;
@@ -45,8 +43,7 @@ public sealed class Subject
     {
         ArgumentNullException.ThrowIfNull(images);
         ArgumentOutOfRangeException.ThrowIfZero(images.Count, nameof(images));
-        var context = new SubjectLoadContext(images, weave);
-        return new Subject(context.LoadAll(), new(context.LoadCovered));
+        return new Subject(new SubjectLoadContext(images, weave).LoadAll());
     }
 
     /// <summary>Adds the step budget and the stack probe to a submission, once for all processes that load it.</summary>
@@ -70,7 +67,7 @@ public sealed class Subject
     }
 
     /// <summary>Returns the same submission, with other <see cref="Models"/>.</summary>
-    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies, _covered) { Models = labs };
+    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs };
 
     /// <summary>Whether a class of the submission implements a contract, even a class that is not usable.</summary>
     public bool Implements(Type contract) => StandIns is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;
@@ -94,10 +91,6 @@ public sealed class Subject
         object[] own = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         return (TContract)constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
     }
-
-    /// <summary>Returns a copy that reports the code that it runs, and a recorder for one run of it; null if there is none.</summary>
-    internal (Subject Copy, CoverageRecorder Recorder)? Covered() =>
-        _covered?.Value is var (assemblies, sites) ? (new Subject(assemblies) { Models = Models }, new CoverageRecorder(sites)) : null;
 }
 
 /// <summary>A source of objects that replace the student's, and forward the scenario's calls to code outside the simulation.</summary>

@@ -2,7 +2,6 @@ using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
-using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -24,33 +23,13 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
         if (_names.Distinct().Count() < _names.Length)
             throw new SubjectException($"Two assemblies of the submission have the same name ({string.Join(", ", _names)}).");
 
+        var references = _host.Assemblies.Concat(Default.Assemblies).Select(assembly => assembly.Location);
         _images = images.All(image => image.IsWoven) ? images
-            : weave ? Subject.Weave(images, References)
-            : WithUnixLineEnds(images, References);
+            : weave ? Subject.Weave(images, references)
+            : WithUnixLineEnds(images, references);
     }
-
-    private IEnumerable<string> References => _host.Assemblies.Concat(Default.Assemblies).Select(assembly => assembly.Location);
 
     public Assembly[] LoadAll() => [.. Enumerable.Range(0, _names.Length).Select(LoadOwn)];
-
-    /// <summary>Loads a copy that reports the code that it runs; null if the assemblies are not woven, or can't be marked.</summary>
-    public (Assembly[] Assemblies, IReadOnlyList<CodeSite> Sites)? LoadCovered()
-    {
-        if (!_images.All(image => image is { IsWoven: true, Symbols: not null }))
-            return null;
-        try
-        {
-            using var resolver = new SubjectReferences(_images, References);
-            List<CodeSite> sites = [];
-            SubmissionAssembly[] covered = [.. _images.Select(image => Weaver.WeaveCoverage(image, resolver, sites))];
-            return (new SubjectLoadContext(covered, weave: false).LoadAll(), sites);
-        }
-        catch (Exception error) when (error is SubjectException or IOException or UnauthorizedAccessException)
-        {
-            // The copy only adds a sentence to an explanation, so the trial's result must not depend on it.
-            return null;
-        }
-    }
 
     protected override Assembly? Load(AssemblyName assemblyName)
     {

@@ -39,15 +39,6 @@ internal sealed class Weaver
     public static SubmissionAssembly WeaveLineEnds(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => new LineEndWeaver(module).Weave() ? Write(module) : image);
 
-    /// <summary>Adds the marks of <see cref="CoverageWeaver"/> to a woven assembly, and their places to a list.</summary>
-    /// <exception cref="SubjectException">The assembly can't be read.</exception>
-    public static SubmissionAssembly WeaveCoverage(SubmissionAssembly image, IAssemblyResolver references, List<CodeSite> sites) =>
-        Change(image, references, module =>
-        {
-            CoverageWeaver.Weave(module, sites);
-            return Write(module) with { IsWoven = true };
-        });
-
     /// <summary>Adds a call before an instruction.</summary>
     /// <remarks>The instruction itself becomes the call, and a copy follows it. So all jumps to it, and all protected blocks that begin or
     /// end at it, include the call without further changes.</remarks>

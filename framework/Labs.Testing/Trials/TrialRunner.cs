@@ -29,8 +29,6 @@ public static class TrialRunner
     {
         bool isProbed = options.KeepTrace || options.Probing == Probing.Always;
         var result = Run(scenario, subject, seed, options, isProbed);
-        if (options is { KeepTrace: true, Stop: null } && result.Run is { Failure.Kind: FailureKind.Liveness, Explanation: null })
-            return result with { Run = result.Run with { Coverage = CoverageOf(result, scenario, subject, options) } };
         if (isProbed || options.Probing == Probing.Never || result.Verdict != Verdict.Failed || !result.Run.CanBeExplained)
             return result;
 
@@ -39,17 +37,7 @@ public static class TrialRunner
         return explained.Run.TraceHash == result.Run.TraceHash ? explained : result;
     }
 
-    // Repeats a stalled run to learn which code its nodes still run at the end.
-    private static CodeCoverage? CoverageOf(TrialResult stalled, Scenario scenario, Subject subject, TrialOptions options)
-    {
-        if (options.IsNearHostLimit?.Invoke() == true || subject.Covered() is not var (copy, recorder))
-            return null;
-        var run = Run(scenario, copy, stalled.Seed, options with { KeepTrace = false }, isProbed: false, recorder).Run;
-        return run.TraceHash == stalled.Run.TraceHash ? recorder.At(run.VirtualTime) : null;
-    }
-
-    private static TrialResult Run(
-        Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed, CoverageRecorder? coverage = null)
+    private static TrialResult Run(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
     {
         using var console = new CappedWriter { NewLine = "\n" };
         var settings = new WorldOptions
@@ -57,7 +45,6 @@ public static class TrialRunner
             Seed = seed,
             KeepTrace = options.KeepTrace,
             Explains = isProbed,
-            Coverage = coverage,
             Schedule = options.Schedule,
             Stop = options.Stop,
             TimeLimit = TimeSpan.FromSeconds(scenario.LimitSeconds),

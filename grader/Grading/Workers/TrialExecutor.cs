@@ -42,8 +42,7 @@ internal sealed class TrialExecutor(WorkerJob job)
                 EventLimit = order.EventLimit,
                 IsNearHostLimit = meter is null ? null : meter.IsNearLimit,
             };
-            var result = TrialRunner.Run(scenario, subject, order.Seed, options);
-            return new TrialReport(result) { Stall = StallFacts.Of(result.Run) };
+            return new TrialReport(Result: TrialRunner.Run(scenario, subject, order.Seed, options));
         }
         catch (SubjectException error)
         {
@@ -71,7 +70,4 @@ internal sealed record TrialReport(TrialResult? Result = null, string? Rejected 
 {
     /// <summary>The sandbox of the worker; null if it did not answer.</summary>
     public SandboxFeatures? Sandbox { get; init; }
-
-    /// <summary>The parts of the result that are not public; null unless the run has failed and kept its events.</summary>
-    public StallFacts? Stall { get; init; }
 }

@@ -171,8 +171,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     private static TrialResult Result(TrialReport report)
     {
         if (report.Rejected is { } rejected) throw new InputException(rejected);
-        var result = report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
-        return report.Stall is { } facts ? result with { Run = facts.AddTo(result.Run) } : result;
+        return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
     }
 }
 

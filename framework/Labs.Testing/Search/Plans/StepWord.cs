@@ -43,7 +43,7 @@ public static partial class StepWord
     /// <summary>Any text that is a key of a declared service, such as the name of an account.</summary>
     public static StepWord<string> Key { get; } = Text with { Name = "\"KEY\"", IsKey = true };
 
-    /// <summary>The number of the client that calls an operation of a declared service, for a model in which it matters who calls.</summary>
+    /// <summary>The number of the client that calls an operation of a declared service, if it matters to the model who calls.</summary>
     /// <remarks>It is the <c>Id</c> of the clerk's node, and stays the same after a crash. Labs fills it in, so a plan only says
     /// <c>itself</c>, and a staged scenario can pass any number.</remarks>
     public static StepWord<int> Caller { get; } =

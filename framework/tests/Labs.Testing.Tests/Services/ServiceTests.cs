@@ -137,5 +137,5 @@ public sealed class ServiceTests
     private static IEnumerable<TrialResult> Trials(Scenario scenario) =>
         Enumerable.Range(0, 40).Select(seed => TrialRunner.Run(scenario, Any, (ulong)seed));
 
-    private static TrialResult? FirstFailure(Scenario scenario) => Trials(scenario).FirstOrDefault(trial => trial.Verdict != Verdict.Passed);
+    private static TrialResult? FirstFailure(Scenario scenario) => Trials(scenario).FirstOrDefault(one => one.Verdict != Verdict.Passed);
 }
