@@ -92,7 +92,7 @@ internal sealed class TrueClass
     public string GradeFile => string.Join('\n', Students
         .Select(one => $"{one.Name},{one.Id},{one.Login}@uni.example," + string.Join(',', Assignments.Select(
             name => one.Id == (name.Contains("echo", StringComparison.Ordinal) ? 12 : 11) ? "EX" : "")))
-        .Prepend($"Student,ID,SIS Login ID,{string.Join(',', Assignments.Select((name, i) => $"{name} ({i + 1})"))}"));
+        .Prepend($"Student,ID,Email,{string.Join(',', Assignments.Select((name, i) => $"{name} ({i + 1})"))}"));
 
     /// <summary>The files of an earlier download, which the same roster was read with; none if there was no such download.</summary>
     public IReadOnlyList<(string Path, string Text)> EarlierFiles => !Has(Mishap.HandedInAgain) ? [] :
