@@ -114,9 +114,13 @@ internal sealed class CourseRules
         ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
         if (copies.Length == 1) return new(submission.Name, candidate, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
-        return copies
+        var times = copies
             .Select(copy => (copy.First.IsLate, Time: new Lateness(copy.Name, copy.First, Authorship.Of(copy), team, Deadline, KnownTimes)))
-            .MinBy(one => one.Time.At ?? (one.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue)).Time;
+            .OrderBy(one => one.Time.At ?? (one.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue))
+            .Select(one => one.Time).ToList();
+        // A copy whose time is in question may be even earlier.
+        var unknown = times.Find(time => time.At is null && time.Question(MaxScore, othersHaveTimes: false) is not null);
+        return unknown is not null && times[0].ScoreOf(MaxScore) < MaxScore ? unknown : times[0];
     }
 
     private static IEnumerable<Fact> FactsOf(ClassSubmission submission, Candidate counted, Lateness lateness, int score)

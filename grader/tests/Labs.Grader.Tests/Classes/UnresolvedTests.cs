@@ -149,6 +149,16 @@ public sealed class UnresolvedTests
         Assert.That(Run(echo, "--dry-run").Output, Does.Contain("\n    ana  ana counts, and red doesn't; on time"));
     }
 
+    [TestCase("15", "graded +1-55")]
+    [TestCase("17", "Ana Rivera_1 has the time '16 loka 2026 0930', which can't be read")]
+    public void An_unreadable_time_of_a_teams_copy_is_a_question_if_the_other_copy_is_late(string day, string pattern)
+    {
+        string[] entries = ["1-55 - Ana Rivera - 16 loka 2026 0930/lab.zip", $"2-55 - Ben Okafor - Oct {day}, 2026 930 AM/lab.zip"];
+        using var echo = ClassOf("login,name,team\nana,Ana Rivera,Red\nben,Ben Okafor,Red\n", entries);
+
+        Assert.That(Run(echo, "--dry-run", "--teams", "yes").Output, Does.Match(pattern));
+    }
+
     [Test]
     public void A_later_time_in_Moodle_is_a_question_if_the_sources_are_the_same()
     {
