@@ -25,7 +25,7 @@ public sealed class SearchScale
     private LargeTrial? _trial;
 
     internal SearchScale(SearchParts search) =>
-        (_search, _cap, _dice) = (search, new WorkCap(search.World), new Dice(search.World.RandomFor("scale")));
+        (_search, _cap, _dice) = (search, new WorkCap(search.World, search.Pending), new Dice(search.World.RandomFor("scale")));
 
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
     public Dimensions Drawn { get; private set; }

@@ -5,9 +5,12 @@ namespace Labs.Testing;
 /// <summary>Limits the work of a large trial. At the cap, the trial ends, and passes if its history is right.</summary>
 /// <remarks>Work is counted in events and bytes, so a trial ends at the same event on every machine, and under a debugger. Only a trial
 /// that is so slow, or needs so much memory, that the host would fail it ends before that.</remarks>
-internal sealed class WorkCap(World world)
+internal sealed class WorkCap(World world, Func<int> pending)
 {
     private const long Cap = 250_000;
+
+    // A loop that lets time pass shows only as a timeout. So a trial that waits for the solution goes on past the cap, up to here.
+    private const long CapOfWaits = 2_500_000;
 
     // The steps that enlarge a trial stop here, so that most of the work is left for its end.
     private const long CapOfSteps = 100_000;
@@ -36,6 +39,8 @@ internal sealed class WorkCap(World world)
     public bool HasRoom => Work < CapOfSteps;
 
     private long Work => world.Kernel.Events + ((world.Network.Bytes + _savedBytes) / BytesPerEvent);
+
+    private bool IsReached => Work > CapOfWaits || (Work > Cap && world.WaitingFor is null && pending() == 0);
 
     /// <summary>Makes the trial a large one.</summary>
     public void Begin()
@@ -71,7 +76,7 @@ internal sealed class WorkCap(World world)
         if (node.SnapshotSize != _snapshotSizes.GetValueOrDefault(node))
             _savedBytes += _snapshotSizes[node] = node.SnapshotSize;
         var kernel = world.Kernel;
-        if (Work > Cap && kernel.Limits.EventsThisInstant <= UsualEventsOfInstant)
+        if (IsReached && kernel.Limits.EventsThisInstant <= UsualEventsOfInstant)
             End(EarlyEnd.Cap, "it has done as much work as a large trial may");
         else if (kernel.Now > _instant && kernel.IsNearHostLimit)
             End(EarlyEnd.HostLimit, "it is large, and has come near its limit of processor time or memory");

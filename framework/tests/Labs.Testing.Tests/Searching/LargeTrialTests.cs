@@ -68,6 +68,17 @@ public sealed class LargeTrialTests
     }
 
     [Test]
+    public void The_cap_does_not_hide_a_timeout_behind_a_loop_that_lets_time_pass()
+    {
+        const string Repeat = "repeat the last step 3000 times, with the same texts";
+
+        var run = Run(Plan("wait 1 ms", Repeat, Repeat, Repeat, Repeat, Repeat, "look in vain", "wait 9000 s"), isWide: true);
+
+        Assert.That(run.Failure?.Reason, Does.StartWith("timed out after 6001 s"));
+        Assert.That(run.Events, Is.GreaterThan(250_000));
+    }
+
+    [Test]
     public void A_large_trial_that_waits_in_vain_fails_after_little_work()
     {
         var run = Run(
