@@ -5,8 +5,6 @@ namespace Labs.MapReduceLab.Tests;
 /// fault, so only those count.</remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {
-    private const int MapsPerCrash = 3;
-
     private readonly HashSet<SimulatedNode> _disturbed = [];
     private readonly HashSet<RunningTask> _begun = [];
     private readonly HashSet<string> _mapped = [];
@@ -81,7 +79,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     {
         if (_hasOtherFaults)
             return;
-        Rules.OneWorker.Times(MapsPerCrash * _crashes).Check(
+        Rules.OneWorker.Times(cluster.Watch.MapsPerCrash * _crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum() - cluster.Watch.Maps.Count,
             "repeated maps, although all faults were crashes",

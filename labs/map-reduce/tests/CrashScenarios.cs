@@ -172,7 +172,7 @@ public sealed class CrashScenarios
 
         await cluster.FinishAsync(Rules.JobWithFaults);
         // A crash costs only the tasks that were under way.
-        Rules.OneWorker.Times(plan.Inputs.Count).Plus(3 * crashes).Check(
+        Rules.OneWorker.Times(plan.Inputs.Count).Plus(cluster.Watch.MapsPerCrash * crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum(),
             "maps of 180 files, while a worker crashed every second",

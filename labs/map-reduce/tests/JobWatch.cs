@@ -18,6 +18,7 @@ internal sealed class JobWatch
     // The keys that each worker has reduced since it last wrote their output file.
     private readonly HashSet<(SimulatedNode Worker, int Life, string Key)> _reduced = [];
     private bool _hasRemoved;
+    private int _tasksOfOneWorker = 1;
 
     public JobWatch(World world, SharedFolder files, JobPlan plan)
     {
@@ -33,6 +34,9 @@ internal sealed class JobWatch
 
     /// <summary>The largest number of workers that ran reduces at the same time.</summary>
     public int ReducesAtOnce { get; private set; }
+
+    /// <summary>The number of maps that may run again after a crash: three for each task that a worker has run at the same time.</summary>
+    public int MapsPerCrash => 3 * _tasksOfOneWorker;
 
     /// <summary>Whether a reduce has begun.</summary>
     public bool HasReduced { get; private set; }
@@ -78,6 +82,7 @@ internal sealed class JobWatch
         _lastOf[task.Worker] = task;
         _begun.Add(task.Name);
         _running.Add(task);
+        _tasksOfOneWorker = Math.Max(_tasksOfOneWorker, Running.Where(other => other.Worker == task.Worker).Distinct().Count());
         int workers = Running.Where(other => other.IsMap == task.IsMap).Select(other => other.Worker).Distinct().Count();
         if (task.IsMap)
             MapsAtOnce = Math.Max(MapsAtOnce, workers);

@@ -63,7 +63,7 @@ internal static class Rules
         "no-needless-work",
         "all",
         "A task goes to {} worker, and to one more each time its ten seconds are over. A task that is done is not given out again. After a "
-            + "crash, three more maps may run.",
+            + "crash, three more maps may run for each task that a worker does at a time.",
         1,
         "budget");
 

@@ -1,6 +1,7 @@
 using Labs.Grader.Authoring;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Tests;
@@ -27,6 +28,31 @@ public sealed class VariantTests
             from test in Run(plan, one).Unexpected
             select $"{one.Mutant.Name}: {test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}";
         Assert.That(string.Join('\n', unexpected), Is.Empty);
+    }
+
+    [Test]
+    public void A_worker_with_two_tasks_may_lose_both_twice_after_one_crash()
+    {
+        var lab = BuiltLab.All.Single(lab => lab.Name == "map-reduce");
+        var variant = MutantBank.Open(Catalog, lab.Lab).CorrectVariants().Single(one => one.Name == "two-tasks-at-once");
+        var solution = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true)
+            .All([variant], "solution", CancellationToken.None).Single();
+        // The worker comes back so late that the ten seconds of its tasks end while it runs them again.
+        var plan = PlanFile.Read("""
+            format: labs-plan/1
+            lab: map-reduce
+            scenario: Search_in_crashes
+            servers: 3
+            seed: 0x929e4225a4e4e4f7
+
+            1. the job keeps all workers busy for a minute
+            2. let the job run for 8.197 s
+                3. after the 9th rename of worker/1: crash worker/1 forever
+            """);
+
+        var report = new TrialExecutor(solution.Submission.Job).Answer(TrialOrder.For(lab.Suite.Find(plan.Scenario)!, plan.Attempt));
+
+        Assert.That((report.Result!.Run.Failure, report.Result.Run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
     }
 
     private static MutantResult Run(MutantPlan plan, CompiledMutant solution)
