@@ -30,7 +30,8 @@ internal static class Clone
             string objects = CopyReferences(folder, scratch.FullName);
             string[] patterns = [.. paths.Select(path => $":(icase){string.Concat(path.Select(Escaped))}{(path.Length == 0 ? "" : "/")}*.cs")];
             bool isShallow = File.Exists(Path.Combine(scratch.FullName, "shallow"));
-            return StateOf(patterns, files, isShallow, (arguments, input) => Git(arguments, input, scratch.FullName, objects));
+            string[] tree = ["-C", folder, "--work-tree=."];
+            return StateOf(patterns, files, isShallow, (words, input) => Git([.. tree, .. words], input, scratch.FullName, objects));
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -96,8 +97,10 @@ internal static class Clone
         if (references is not [[var commit, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
         var blobs = git(["ls-tree", "-r", commit], "").Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
-        if (!files.All(file => IsAmong(file, blobs, commit.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1)))
-            return new CloneState(commit, null) { Note = "The clone has sources that are not committed, so its time is unknown." };
+        git(["read-tree", commit], "");
+        if (!files.All(file => IsAmong(file, blobs, commit.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1))
+            || git(["ls-files", "--deleted", "--", .. paths], "").Length > 0)
+            return new CloneState(commit, null) { Note = "The clone has changes that are not committed, so its time is unknown." };
 
         // The repository has all labs, so the latest commit may be work on the next one. And a late change may have been undone.
         var changes = Log(CommitsMax, [commit, "--", .. paths]);

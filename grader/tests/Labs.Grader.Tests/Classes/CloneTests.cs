@@ -74,6 +74,20 @@ public sealed class CloneTests
         Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
     }
 
+    [TestCase("rm labs/first/src/Lab.cs", null)]
+    [TestCase("git rm --quiet labs/first/src/Lab.cs", null)]
+    [TestCase("mv labs/first/src/Lab.cs labs/first/src/Other.cs", null)]
+    [TestCase("rm labs/second/src/Lab.cs", "2026-10-01 08:00 +02:00")]
+    public void Sources_have_no_time_if_one_of_them_was_removed_without_a_commit(string change, string? time)
+    {
+        using var folder = new ScratchFolder();
+        Run(folder.Path, $"{Commits}\n{change}");
+
+        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
+
+        Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
+    }
+
     [TestCase("git init --quiet")]
     [TestCase("echo 'gitdir: ../gone' > .git")]
     [TestCase("git init --quiet && mkdir .git/reftable && echo 'ref: refs/heads/.invalid' > .git/HEAD")]
