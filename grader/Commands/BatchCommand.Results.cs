@@ -75,11 +75,14 @@ internal sealed partial class BatchCommand
     private ClassFiles FilesOf(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
         var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline) }.OfType<UserPath>();
+        var path = PathOf(parsed, _gradeFile);
+        var grades = GradeFile.Read(path, LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn));
         return new ClassFiles(request, results)
         {
-            GradeFile = GradeFile.Read(PathOf(parsed, _gradeFile), LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn)),
+            GradeFile = grades,
             Feedback = PathOf(parsed, _feedback),
-            Inputs = BatchInputs.Of(results.Folder, inputs.Where(file => File.Exists(file)), PathOf(parsed, _gradeFile)),
+            Inputs = BatchInputs.Of(
+                results.Folder, inputs.Where(file => File.Exists(file)), grades is null ? null : (path!, grades.Heading)),
         };
     }
 }

@@ -8,15 +8,17 @@ namespace Labs.Grader.Classes;
 internal static class BatchInputs
 {
     /// <summary>The record while a batch runs: it has no files.</summary>
-    public const string Unfinished = "file,hash\r\n";
+    public const string Unfinished = "file,hash,column\r\n";
 
     /// <summary>Makes the record of a results folder's decisions and adjustments, of other files, and of a grade file, if any.</summary>
-    public static string Of(UserPath folder, IEnumerable<UserPath> files, UserPath? gradeFile)
+    public static string Of(UserPath folder, IEnumerable<UserPath> files, (UserPath Path, string Column)? gradeFile)
     {
-        string? grades = gradeFile is null ? null : NameOf(gradeFile);
+        string? grades = gradeFile is { } given ? NameOf(given.Path) : null;
         var names = files.Select(NameOf).Prepend(ResultsLayout.Adjustments).Prepend(Decisions.FileName).Append(grades).OfType<string>();
-        return Unfinished
-            + CsvFile.Write(names.Distinct().Select(name => (string[])[CsvFile.Plain(name), HashOf(folder, name, name == grades) ?? ""]));
+        return Unfinished + CsvFile.Write(
+            from name in names.Distinct()
+            let column = name == grades ? gradeFile!.Value.Column : ""
+            select (string[])[CsvFile.Plain(name), HashOf(folder, name, column) ?? "", CsvFile.Plain(column)]);
 
         string NameOf(UserPath file) => Path.GetRelativePath(folder, file).Replace('\\', '/');
     }
@@ -30,13 +32,12 @@ internal static class BatchInputs
         if (columns?.Rows.Any() != true) return "its last batch has not finished";
         return (from row in columns.Rows
                 let name = columns.Text(row, "file")
-                where HashOf(folder, name, isGradeFile: false) is { } now && now != columns.Cell(row, "hash")
-                where HashOf(folder, name, isGradeFile: true) != columns.Cell(row, "hash")
+                where HashOf(folder, name, columns.Text(row, "column")) is { } now && now != columns.Cell(row, "hash")
                 select $"{PlainText.Line(name)} has changed since ({path}, line {row.Line})").FirstOrDefault();
     }
 
     // Of the two tables, only what the instructor has filled in counts. A file that is gone can't be compared.
-    private static string? HashOf(UserPath folder, string name, bool isGradeFile)
+    private static string? HashOf(UserPath folder, string name, string gradeColumn)
     {
         var file = folder.Combine(name);
         byte[]? content = name switch
@@ -44,18 +45,19 @@ internal static class BatchInputs
             Decisions.FileName => Bytes(Decisions.Read(folder).All.Select(one => $"{one.Submission}|{one.Students}|{one.At}")),
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
-            _ => isGradeFile ? Bytes(ExtensionsIn(GradeSheet.Of(Table.Read(file)))) : File.ReadAllBytes(file),
+            _ => gradeColumn.Length > 0 ? Bytes(GrantsIn(GradeSheet.Of(Table.Read(file)), gradeColumn)) : File.ReadAllBytes(file),
         };
         return content is null ? null : SourceHash.Of([new SourceFile("", content)]);
 
         static byte[] Bytes(IEnumerable<string> rows) => Encoding.UTF8.GetBytes(string.Join('\n', rows));
     }
 
-    // A grade file is exported again before each upload, so only the extensions that the instructor has added to it count.
-    private static IEnumerable<string> ExtensionsIn(GradeSheet? sheet) =>
-        from column in sheet?.Columns.Head.Cells.Index().ExceptBy(sheet.Assignments.Select(one => one.Index), one => one.Index) ?? []
-        where RosterWords.SuggestsExtension(column.Item, cell: "")
+    // A grade file is exported again before each upload, so only its extensions count, and who is excused in the lab's column.
+    private static IEnumerable<string> GrantsIn(GradeSheet? sheet, string gradeColumn) =>
+        from column in sheet?.Columns.Head.Cells.Index() ?? []
+        let scores = sheet!.Assignments.FirstOrDefault(one => one.Index == column.Index)
+        where scores is null ? RosterWords.SuggestsExtension(column.Item, cell: "") : PlainText.Line(scores.Heading) == gradeColumn
         from row in sheet!.Columns.Rows
-        where row[column.Index].Trim().Length > 0
+        where scores is null ? row[column.Index].Trim().Length > 0 : GradeSheet.IsExcused(row[column.Index])
         select $"{row[0]}|{row[1]}|{column.Item}|{row[column.Index]}";
 }

@@ -39,9 +39,10 @@ internal sealed partial class GradeFile
     /// <summary>Says where the scores will go, as a sentence.</summary>
     public string Plan => $"{Name} will get the scores in its column '{Heading}'; --grade-column chooses another.";
 
-    private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
+    /// <summary>The heading of the column that gets the scores.</summary>
+    public string Heading => PlainText.Line(_column.Heading);
 
-    private string Heading => PlainText.Line(_column.Heading);
+    private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
 
     /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
     /// <param name="path">The file, or null.</param>
