@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -73,11 +74,18 @@ public static class TrialRunner
         }
         catch (SuiteException broken)
         {
-            string reason = $"the scenario itself failed; this is not the submission's fault: {broken.InnerException}";
+            string reason = $"the scenario itself failed; this is not the submission's fault: {OneLine(broken.InnerException!)}";
             var nothing = new RunResult(null, reason, world.Now, 0, 0, 0, 0, [], []);
             return new TrialResult(seed, Verdict.Inconclusive, nothing, console.ToString());
         }
     }
+
+    // Reports print a reason as one line, and full paths would make it depend on the machine.
+    private static string OneLine(Exception error) => $"{error.GetType().Name}: {error.Message.ReplaceLineEndings(" ").TrimEnd('.')}"
+        + string.Concat(new StackTrace(error, fNeedFileInfo: true).GetFrames()
+            .Where(frame => frame.GetFileName() is not null)
+            .Take(3)
+            .Select((frame, i) => $"{(i == 0 ? ", at" : ", from")} {frame.GetFileName()!.Split('/', '\\')[^1]}:{frame.GetFileLineNumber()}"));
 
     /// <summary>Repeats a trial with its events, and compares the two runs.</summary>
     /// <param name="scenario">The scenario.</param>
