@@ -159,6 +159,21 @@ public abstract class Cluster<TServer> : Cluster
     public Task UntilAsync(TimeSpan within, string what, IReadOnlyList<TServer> needed, Func<bool> holds, string see) =>
         PollAsync(within, what, Name(needed), holds, () => TimedOut(within, $"{what} ({Name(needed)})", needed, see));
 
+    /// <summary>Waits until one of these servers has a role, such as the leader's, and fails the trial if it takes too long.</summary>
+    /// <remarks>Use the result, and don't look for the server again. Other events of the same instant may run before the scenario goes on,
+    /// so the server may already have lost its role.</remarks>
+    /// <param name="rule">The rule with the time limit.</param>
+    /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
+    /// <param name="needed">The servers that are needed, as for <c>UntilAsync</c>.</param>
+    /// <param name="find">Returns the server, or null if there is none yet.</param>
+    public async Task<TServer> FindAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<TServer?> find)
+    {
+        ArgumentNullException.ThrowIfNull(find);
+        TServer? found = null;
+        await UntilAsync(rule, what, needed, () => (found = find()) is not null);
+        return found!;
+    }
+
     /// <summary>Lists these servers for a message.</summary>
     public string Name(IReadOnlyList<TServer> servers)
     {

@@ -108,11 +108,10 @@ public abstract class ServiceCluster : Cluster<Server>
     // ---- What must come ------------------------------------------------------------------------------------------------------
 
     /// <summary>Waits until these servers, or all by default, agree on a leader and its term.</summary>
-    public async Task<Server> LeaderAsync(IReadOnlyList<Server>? among = null)
+    public Task<Server> LeaderAsync(IReadOnlyList<Server>? among = null)
     {
         among ??= Servers;
-        await UntilAsync(Rules.Election, "one leader", among, () => AgreedLeader(among) is not null);
-        return AgreedLeader(among)!;
+        return FindAsync(Rules.Election, "one leader", among, () => AgreedLeader(among));
     }
 
     /// <summary>Checks that no server's saved state has more than a number of bytes.</summary>

@@ -67,11 +67,14 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         LeaderAsync(Rules.Election.Plus(within - Rules.Election.Limit), among);
 
     /// <summary>Waits until these servers, or all by default, agree on a leader and its term, within the time of a rule.</summary>
-    public async Task<RaftServer> LeaderAsync(TimeRule rule, IReadOnlyList<RaftServer>? among = null)
+    public Task<RaftServer> LeaderAsync(TimeRule rule, IReadOnlyList<RaftServer>? among = null)
     {
         among ??= Servers;
-        await UntilAsync(rule, "one leader", among, () => AllHave(among, _ => AgreedLeader(among) is not null, "role", "term", "log"));
-        return AgreedLeader(among)!;
+        return FindAsync(rule, "one leader", among, () =>
+        {
+            var leader = AgreedLeader(among);
+            return AllHave(among, _ => leader is not null, "role", "term", "log") ? leader : null;
+        });
     }
 
     /// <summary>Waits until a server no longer believes that it leads in an old term.</summary>

@@ -29,11 +29,7 @@ public sealed class Group : Cluster<Server>
     public ServerGroup Contract { get; }
 
     /// <summary>Waits until one server leads, and returns it.</summary>
-    public async Task<Server> LeaderAsync()
-    {
-        await UntilAsync(Rules.Election, "a leader of a group", Servers, () => Leader is not null);
-        return Leader!;
-    }
+    public Task<Server> LeaderAsync() => FindAsync(Rules.Election, "a leader of a group", Servers, () => Leader);
 
     /// <summary>Crashes the other servers, and starts them again so late that this one mostly becomes the leader.</summary>
     public async Task ElectAsync(Server server)

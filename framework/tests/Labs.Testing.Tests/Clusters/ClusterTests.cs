@@ -85,6 +85,21 @@ public sealed class ClusterTests
     }
 
     [Test]
+    public void FindAsync_returns_the_server_that_it_saw_even_if_that_server_loses_its_role_in_the_same_instant()
+    {
+        var rule = Rule.Within("election", "A", "A leader is elected within {}.", 1.Seconds());
+        int? found = null;
+
+        var run = SmallCluster.Run(3, async cluster =>
+        {
+            int looks = 0;
+            found = (await cluster.FindAsync(rule, "a leader", cluster.Servers, () => ++looks == 3 ? cluster.Servers[2] : null)).Id;
+        });
+
+        Assert.That((found, run.Failure, run.Inconclusive), Is.EqualTo(((int?)2, (Failure?)null, (string?)null)));
+    }
+
+    [Test]
     public void EndFaults_ends_all_faults()
     {
         var run = SmallCluster.Run(3, async cluster =>
