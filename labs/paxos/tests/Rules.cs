@@ -229,7 +229,7 @@ internal static class Rules
         "service-state",
         "C",
         "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
-        + "{} bytes, without the snapshot.",
+        + "{} bytes, without the snapshot. This includes a server that has just returned.",
         20_000,
         "saved-state");
 

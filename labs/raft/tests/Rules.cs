@@ -34,7 +34,11 @@ internal static class Rules
         2.Seconds());
 
     public static readonly Rule KeepsTerm = Rule.Progress(
-        "keeps-term", "A", "A leader keeps its term as long as it can reach a majority and nothing else is wrong.", "needless-election");
+        "keeps-term",
+        "A",
+        "A leader keeps its term as long as it can reach a majority and nothing else is wrong. So an old leader that steps down must "
+        + "restart its election timer.",
+        "needless-election");
 
     public static readonly AmountRule ShortCuts = Rule.AtLeast(
         "short-cuts", "A", "A leader that is cut off for 90 ms, 20 times, keeps its term at least {} times.", 18, "needless-election") with
