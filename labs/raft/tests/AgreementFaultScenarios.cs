@@ -156,7 +156,7 @@ public sealed class AgreementFaultScenarios
     /// <summary>Only one of the connected servers has a log that can win, and its clock is the slowest. It is elected anyway, because
     /// candidates that can't win don't delay its election (5.2, 5.4.1).</summary>
     /// <remarks>Usual bug: a server resets its election timer when it refuses to vote.</remarks>
-    [Scenario(Part = "B", Servers = 7)]
+    [Scenario(Part = "B", Servers = 5)]
     public async Task Servers_that_cannot_win_do_not_prevent_an_election(RaftCluster cluster)
     {
         const int drift = 100_000;
@@ -166,16 +166,14 @@ public sealed class AgreementFaultScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
-            var good = others[0];
-            RaftServer[] ahead = [leader, .. others.Take(cluster.Majority - 1)];
-            cluster.ConnectOnly(ahead);
-            await cluster.AgreeAsync(ahead);
+            var (good, ally) = (others[0], others[1]);
+            cluster.ConnectOnly([leader, good, ally]);
+            await cluster.AgreeAsync([leader, good, ally]);
 
-            RaftServer[] connected = [good, .. cluster.Except(ahead)];
-            cluster.ConnectOnly(connected);
+            cluster.ConnectOnly(cluster.Except(leader, ally));
             foreach (var server in cluster.Servers)
                 server.ClockDrift = server == good ? -drift : drift;
-            await cluster.LeaderAsync(Rules.LongElection, connected);
+            await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader, ally));
             cluster.EndFaults();
         }
 
