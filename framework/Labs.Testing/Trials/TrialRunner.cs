@@ -80,10 +80,10 @@ public static class TrialRunner
         }
     }
 
-    // Reports print a reason as one line, and full paths would make it depend on the machine.
+    // Reports print a reason as one line, and full paths would make it depend on the machine. The framework's frames are left out.
     private static string OneLine(Exception error) => $"{error.GetType().Name}: {error.Message.ReplaceLineEndings(" ").TrimEnd('.')}"
         + string.Concat(new StackTrace(error, fNeedFileInfo: true).GetFrames()
-            .Where(frame => frame.GetFileName() is not null)
+            .Where(frame => StudentFrames.Has(frame) && frame.GetFileName() is not null)
             .Take(3)
             .Select((frame, i) => $"{(i == 0 ? ", at" : ", from")} {frame.GetFileName()!.Split('/', '\\')[^1]}:{frame.GetFileLineNumber()}"));
 

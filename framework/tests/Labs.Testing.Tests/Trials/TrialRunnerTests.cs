@@ -105,9 +105,12 @@ public sealed class TrialRunnerTests
 
                 [Scenario(Part = "A")]
                 public Task Undecided(ToyCluster cluster) => throw new Labs.Simulation.InconclusiveException("too many states");
+
+                [Scenario(Part = "A")]
+                public async Task Misuses(ToyCluster cluster) => await Task.FromResult(Labs.Simulation.StudentFrames.Has(null!));
             }
             """,
-            ["Throws", "Undecided"]);
+            ["Throws", "Undecided", "Misuses"]);
         var subject = Submissions.Load(Submissions.Toy());
 
         var broken = TrialRunner.Run(suite.Scenarios[0], subject, 1);
@@ -120,6 +123,9 @@ public sealed class TrialRunnerTests
         Assert.That(broken.Run.Inconclusive, Does.Match(@"a bug in the suite, at [^/\n]+:\d+").And.Not.Contains("\n"));
         Assert.That(undecided.Verdict, Is.EqualTo(Verdict.Inconclusive));
         Assert.That(undecided.Run.Inconclusive, Is.EqualTo("too many states"));
+        Assert.That(
+            TrialRunner.Run(suite.Scenarios[2], subject, 1).Run.Inconclusive,
+            Does.Contain("ArgumentNullException").And.Match(@", at [^/\n]+:\d+").And.Not.Contains("StudentFrames.cs"));
     }
 
     [Test]
