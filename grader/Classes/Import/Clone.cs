@@ -31,7 +31,8 @@ internal static class Clone
             string[] patterns = [.. paths.Select(path => $":(icase){string.Concat(path.Select(Escaped))}{(path.Length == 0 ? "" : "/")}*.cs")];
             bool isShallow = File.Exists(Path.Combine(scratch.FullName, "shallow"));
             string[] tree = ["-C", folder, "--work-tree=."];
-            return StateOf(patterns, files, isShallow, (words, input) => Git([.. tree, .. words], input, scratch.FullName, objects));
+            return StateOf(
+                patterns, files, isShallow, (words, input, mayFail) => Git([.. tree, .. words], input, mayFail, scratch.FullName, objects));
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -90,16 +91,15 @@ internal static class Clone
             .Select(content => CryptographicOperations.HashData(hash, [.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content]))
             .Any(id => blobs.Contains(Convert.ToHexStringLower(id)));
 
-    private static CloneState StateOf(
-        string[] paths, IReadOnlyList<SourceFile> files, bool isShallow, Func<string[], string, string[][]> git)
+    private static CloneState StateOf(string[] paths, IReadOnlyList<SourceFile> files, bool isShallow, GitCall git)
     {
-        string[][] references = git(["show-ref", "--head"], "");
+        string[][] references = git(["show-ref", "--head"], mayFail: true);
         if (references is not [[var commit, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
-        var blobs = git(["ls-tree", "-r", commit], "").Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
-        git(["read-tree", commit], "");
+        var blobs = git(["ls-tree", "-r", commit]).Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
+        git(["read-tree", commit]);
         if (!files.All(file => IsAmong(file, blobs, commit.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1))
-            || git(["ls-files", "--deleted", "--", .. paths], "").Length > 0)
+            || git(["ls-files", "--deleted", "--", .. paths]).Length > 0)
             return new CloneState(commit, null) { Note = "The clone has changes that are not committed, so its time is unknown." };
 
         // The repository has all labs, so the latest commit may be work on the next one. And a late change may have been undone.
@@ -136,7 +136,7 @@ internal static class Clone
 
         List<Change> Log(int count, string[] arguments) =>
         [
-            .. git(["log", $"-{count}", "--no-show-signature", "--format=%S %H %cI %aI %P", .. arguments], "")
+            .. git(["log", $"-{count}", "--no-show-signature", "--format=%S %H %cI %aI %P", .. arguments], mayFail: true)
                 .TakeWhile(line => line.Length >= 4 && TimeOf(line[2]) is not null)
                 .Select(line => new Change(
                     line[0], line[1], TimeOf(line[2])!.Value, TimeOf(line[3]) ?? DateTimeOffset.MaxValue, line.Length > 4)),
@@ -147,7 +147,7 @@ internal static class Clone
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var at) ? at : null;
 
     // Returns the words of each line.
-    private static string[][] Git(string[] arguments, string input, string scratch, string objects)
+    private static string[][] Git(string[] arguments, string input, bool mayFail, string scratch, string objects)
     {
         var start = new ProcessStartInfo("git", arguments)
         {
@@ -165,11 +165,13 @@ internal static class Clone
         bool hasEnded = process.WaitForExit(TimeLimits.Git);
         if (!hasEnded) process.Kill();
         Task.WaitAll(output, error);
-        // Commits that were not compared would seem to be equal.
-        if (!hasEnded || (input.Length > 0 && process.ExitCode != 0)) throw new IOException();
+        // A comparison that failed would seem to have found no difference.
+        if (!hasEnded || (!mayFail && process.ExitCode != 0)) throw new IOException();
         return [.. output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Select(line => line.Split(' ', '\t'))];
     }
+
+    private delegate string[][] GitCall(string[] arguments, string input = "", bool mayFail = false);
 
     // A commit, with the argument from which Git reached it, and the committer's and the author's dates.
     private sealed record Change(string Tip, string Id, DateTimeOffset At, DateTimeOffset WrittenAt, bool HasParent);

@@ -88,6 +88,23 @@ public sealed class CloneTests
         Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
     }
 
+    [Test]
+    public void Sources_have_no_time_if_Git_cannot_tell_whether_one_was_removed()
+    {
+        using var folder = new ScratchFolder();
+        // Git lists a tree that has a file with a reserved name, but refuses to read it into an index.
+        Run(folder.Path, $$"""
+            {{Commits}}
+            tree=$({ git ls-tree HEAD; printf '100644 blob %s\t.GIT\n' "$(git hash-object -w /dev/null)"; } | git mktree)
+            git update-ref HEAD "$(git -c user.name=a -c user.email=a@example.org commit-tree -p HEAD -m reserved "$tree")"
+            rm labs/first/src/Lab.cs
+            """);
+
+        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
+
+        Assert.That(at, Is.Null);
+    }
+
     [TestCase("git init --quiet")]
     [TestCase("echo 'gitdir: ../gone' > .git")]
     [TestCase("git init --quiet && mkdir .git/reftable && echo 'ref: refs/heads/.invalid' > .git/HEAD")]
