@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Labs.Analyzers;
 
 /// <summary>The rules for student code that a list of banned symbols can't express.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Rules
 {
     /// <summary>A task that is never awaited.</summary>

@@ -8,6 +8,7 @@ namespace Labs.Analyzers;
 
 /// <summary>Warns of all requests, replies and saved states that the codec would refuse, by the codec's own rules.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 namespace Labs.Checking;
 
 /// <summary>Thrown if operations can't be a history, or if a model doesn't know them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HistoryException : Exception
 {
     /// <summary>Creates the exception.</summary>

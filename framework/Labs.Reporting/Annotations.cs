@@ -4,6 +4,7 @@ namespace Labs.Reporting;
 
 /// <summary>Writes workflow commands for GitHub's runner, which shows them beside the code. It shows only the first ten of a step, so the
 /// scenarios that lose the most points come first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class Annotations
 {
     /// <summary>The number of annotations that GitHub shows.</summary>

@@ -6,6 +6,7 @@ namespace Labs.Reporting;
 /// <summary>Writes the <c>result.json</c> that Classroom 50 expects from an autograder.</summary>
 /// <remarks>The schema is closed: an unknown member at the top makes a file invalid. Tests may have more members, so the reason why a
 /// submission was not run is the first test's message. The hashes that make a grade repeatable are in the Markdown report.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Classroom50File
 {
     /// <summary>The schema's name.</summary>

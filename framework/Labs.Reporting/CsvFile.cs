@@ -3,6 +3,7 @@ using System.Text;
 namespace Labs.Reporting;
 
 /// <summary>Writes tables of text with commas between the cells (RFC 4180).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CsvFile
 {
     /// <summary>Writes a table. Each cell is quoted, and each line ends with CR LF.</summary>

@@ -4,6 +4,7 @@ namespace Labs.Reporting;
 
 /// <summary>A table in a text file of another program. If a cell is changed, everything else stays the same, such as
 /// separators, quotation marks and line ends.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CsvTable
 {
     private readonly List<(List<Cell> Cells, string End, int Line)> _rows = [];

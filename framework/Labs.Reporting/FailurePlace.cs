@@ -1,8 +1,7 @@
-using System.ComponentModel;
-
 namespace Labs.Reporting;
 
 /// <summary>The place in a submission's code at which a trial failed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FailurePlace
 {
     /// <summary>The file's path from the repository's root.</summary>

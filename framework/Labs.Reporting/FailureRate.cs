@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>Estimates a rate of failures from the failures in a number of trials. Only reports use it; no grade depends on it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FailureRate
 {
     private const double Confidence = 0.95;

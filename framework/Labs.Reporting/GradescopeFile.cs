@@ -4,6 +4,7 @@ namespace Labs.Reporting;
 
 /// <summary>Writes the <c>results.json</c> that Gradescope reads. All texts have the format <c>text</c>, which it shows
 /// unchanged.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GradescopeFile
 {
     /// <summary>Writes the file.</summary>

@@ -4,6 +4,7 @@ namespace Labs.Reporting;
 
 /// <summary>Writes a report as a web page, for one student of a class. It loads nothing and runs no script, and all text is
 /// escaped.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HtmlFile
 {
     private const string Style = """

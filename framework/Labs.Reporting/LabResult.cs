@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>The result of grading a submission for a lab.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LabResult
 {
     /// <summary>The lab's folder name.</summary>

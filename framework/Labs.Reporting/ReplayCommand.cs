@@ -2,6 +2,7 @@ namespace Labs.Reporting;
 
 /// <summary>Writes commands that repeat a trial, to paste into a shell in the repository's root.</summary>
 /// <remarks>Report files are the same on every system, so their commands always begin with <c>./lab</c>.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReplayCommand
 {
     /// <summary>Writes the command for the submission in the repository.</summary>

@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Labs.Reporting;
 
 /// <summary>Reads a file of the schema <c>labs-result/1</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ResultReader
 {
     /// <summary>Reads a result.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
@@ -6,6 +5,7 @@ using System.Text.Json.Schema;
 namespace Labs.Reporting;
 
 /// <summary>Writes the JSON schema of result files, for programs that read them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ResultSchema
 {
     /// <summary>Writes the schema, in the dialect 2020-12.</summary>

@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>Combines the shares of a result.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ResultShards
 {
     /// <summary>Returns the same result as a grading of all scenarios, except for the elapsed time.</summary>

@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>The names of the parts of a sandbox in results, in a fixed order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SandboxFeatureNames
 {
     /// <summary>Lists the names of the parts for a reader.</summary>

@@ -3,6 +3,7 @@ namespace Labs.Reporting;
 /// <summary>A result as students see it, from which all report files are made. Its text is safe to print, and each score is between 0 and
 /// the scenario's points, so all files have the same points.</summary>
 /// <param name="Result">The result.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StudentReport(LabResult Result)
 {
     private const int RefusalMax = 4000;

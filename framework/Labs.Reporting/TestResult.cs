@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>The result of one scenario's trials.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TestResult
 {
     /// <summary>The scenario's name.</summary>

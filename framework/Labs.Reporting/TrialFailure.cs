@@ -1,6 +1,7 @@
 namespace Labs.Reporting;
 
 /// <summary>A trial that did not pass.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialFailure
 {
     /// <summary>The trial's number in its scenario, from 0.</summary>

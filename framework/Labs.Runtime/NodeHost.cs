@@ -5,6 +5,7 @@ namespace Labs.Runtime;
 
 /// <summary>Runs nodes in this process, with real clocks, disks and connections, but the rules of the simulation.</summary>
 /// <remarks>All nodes of a process share one thread, and a failure of one ends them all, as it would end the process.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeHost : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, RealNode> _nodes = new(StringComparer.Ordinal);

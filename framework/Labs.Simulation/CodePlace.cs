@@ -7,6 +7,7 @@ namespace Labs.Simulation;
 /// <param name="File">The file's path, as the compiler was given it.</param>
 /// <param name="Line">The line's number, from 1.</param>
 /// <param name="Method">The method with its type, such as <c>Server.Start</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record CodePlace(string File, int Line, string Method)
 {
     /// <summary>Finds the submission's innermost frame that has a line number; <see langword="null"/> if there is none.</summary>

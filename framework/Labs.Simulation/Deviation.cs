@@ -5,6 +5,7 @@ namespace Labs.Simulation;
 /// <c>crash</c>.</param>
 /// <param name="Text">A description; empty if events are not kept.</param>
 /// <param name="At">The virtual time at which it happened first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Deviation(string Key, string Text, TimeSpan At)
 {
     /// <summary>The role of a plan's step; <see langword="null"/> for other deviations.</summary>

@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The special cases of some kinds of events.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EventVariant
 {
     /// <summary>The usual case.</summary>

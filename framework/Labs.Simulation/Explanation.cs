@@ -4,6 +4,7 @@ namespace Labs.Simulation;
 /// <remarks>It explains a failure, but never causes one.</remarks>
 /// <param name="Reason">A sentence that describes the state.</param>
 /// <param name="At">The virtual time at which it was seen.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Explanation(string Reason, TimeSpan At)
 {
     /// <inheritdoc cref="Failure.Violation"/>

@@ -5,4 +5,5 @@ namespace Labs.Simulation;
 /// <param name="Used">The largest value: ticks of 100 ns for a time, otherwise a count.</param>
 /// <param name="Limit">The limit.</param>
 /// <param name="IsTime">Whether the limit is a time.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Margin(string What, long Used, long Limit, bool IsTime);

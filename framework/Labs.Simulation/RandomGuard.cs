@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Labs.Framework;
 
 namespace Labs.Simulation;

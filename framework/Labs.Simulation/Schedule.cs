@@ -8,6 +8,7 @@ namespace Labs.Simulation;
 /// <c>crash</c>, allows all of that kind.</param>
 /// <param name="Variation">0 for the seed's original random numbers. Other values give the nodes different ones, which may bring back a
 /// failure that disappeared after a deviation was left out.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Schedule(IReadOnlyList<string>? Keys, int Variation = 0)
 {
     /// <summary>A schedule that allows all deviations, so that the run lists them.</summary>

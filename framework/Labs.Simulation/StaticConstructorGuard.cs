@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Labs.Simulation;
 
 /// <summary>Keeps static constructors of a submission from carrying data between servers and runs.</summary>

@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The effect of a plan's step on the nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StepRole
 {
     /// <summary>The step may call a node or move its clock, as an operation of a client does.</summary>

@@ -5,6 +5,7 @@ namespace Labs.Simulation;
 /// <param name="Iteration">The event's <see cref="TraceEvent.Iteration"/>.</param>
 /// <param name="Node">The node whose code runs next; <see langword="null"/> for any.</param>
 /// <param name="At">The event's virtual time. If the node runs no code then, the next code of any node counts.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StopPoint(long Iteration, string? Node, TimeSpan At)
 {
     /// <summary>Is called once, right before the code runs, with its node and time, such as <c>raft/1 at 0.250 000 s</c>.</summary>

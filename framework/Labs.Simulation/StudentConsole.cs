@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Labs.Simulation;
 
 /// <summary>Replaces <see cref="Console"/> in woven submissions, so that they print into their own trial.</summary>

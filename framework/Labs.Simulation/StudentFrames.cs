@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Labs.Simulation;
 
 /// <summary>Recognizes the frames of a submission in stack traces.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StudentFrames
 {
     private const int ShownMax = 20;

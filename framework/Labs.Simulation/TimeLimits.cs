@@ -2,6 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>All time limits of the framework and the grader.</summary>
 /// <remarks>Limits of a lab are in its suite's <c>Rules.cs</c>.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TimeLimits
 {
     // ---- A trial -------------------------------------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The facts of a wait of the scenario or of a node's code.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WaitDetail
 {
     /// <summary>The thing that a node's code waits for, in words, such as <c>a delay of 3 s</c>.</summary>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Labs.Simulation;
 
 // Suites that were written for release 1.0.0 use these members. They aren't marked as obsolete, because a suite's warnings are errors.

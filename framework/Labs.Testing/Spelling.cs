@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>Finds the valid name that is most similar to a misspelled one.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Spelling
 {
     /// <summary>Returns the most similar valid name; <see langword="null"/> if none is similar.</summary>

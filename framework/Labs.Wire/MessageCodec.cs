@@ -7,6 +7,7 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Turns messages and saved states into MessagePack and back. FORMAT.md describes the bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageCodec
 {
     // A buffer that grew beyond this is not kept for the next message.

@@ -3,6 +3,7 @@ using Labs.Framework;
 namespace Labs.Wire;
 
 /// <summary>The rules for names in an <see cref="ISharedFolder"/>, which are the same in the simulation and on a real disk.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedFileName
 {
     private const int LengthMax = 200;

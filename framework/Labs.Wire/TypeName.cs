@@ -1,6 +1,7 @@
 namespace Labs.Wire;
 
 /// <summary>The names of types as in C# source code.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TypeName
 {
     /// <summary>Returns the type's name, such as <c>List&lt;int&gt;</c>, <c>LogEntry</c>, <c>int?</c>, <c>byte[]</c>.</summary>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Labs.Reporting;
 
 /// <summary>A <see cref="LabResult"/> as it is in a file, with its members in the file's order.</summary>

@@ -4,6 +4,7 @@ using Labs.Framework;
 namespace Labs.Runtime;
 
 /// <summary>A node on the real clock, with a real disk and real connections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RealNode : INode
 {
     private readonly Outbox _outbox = new();

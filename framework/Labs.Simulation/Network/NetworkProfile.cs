@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Labs.Simulation;
 
 /// <summary>The delays and losses of a network.</summary>

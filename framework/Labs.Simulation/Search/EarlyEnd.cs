@@ -2,6 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>The reason why a large trial has passed without reaching the end of its scenario.</summary>
 /// <remarks>Its history up to that moment was still checked.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EarlyEnd
 {
     /// <summary>The trial did not end early.</summary>

@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The notes of a search about a run, beside its verdict.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SearchNotes
 {
     /// <summary>Each named situation of the search, and whether the run reached it; empty unless the run read the probes.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Labs.Checking;
 using Labs.Simulation;
 

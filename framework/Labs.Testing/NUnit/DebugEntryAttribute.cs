@@ -6,6 +6,7 @@ namespace Labs.Testing;
 /// <summary>Connects a suite to the debugger. The build adds a class that derives from it to each suite.</summary>
 /// <remarks>A debugger skips the framework, whose source a student doesn't have. So it can stop only in code of the suite.</remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class DebugEntryAttribute : Attribute
 {
     /// <summary>Whether a debugger is attached.</summary>

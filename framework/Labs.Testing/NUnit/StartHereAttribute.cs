@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// <summary>Puts the tests of a suite in the order of the handout, and afterwards prints the failure to look at first. The build adds it to
 /// each suite's assembly.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StartHereAttribute : TestActionAttribute, IApplyToTest
 {
     /// <inheritdoc/>

@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// indexes and times differ.</summary>
 /// <param name="Kind">The kind's word, such as <c>safety</c>.</param>
 /// <param name="Rule">The place in the handout that the reason refers to, or else the reason without names and numbers.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record FailureMark(string Kind, string Rule)
 {
     /// <summary>Returns the mark of a failure.</summary>

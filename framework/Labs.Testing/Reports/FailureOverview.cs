@@ -4,6 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>The failed scenarios of one run, with the one to look at first and a few lines for those that differ from it.</summary>
 /// <param name="failures">A report for each failed scenario, in the order of the suite; not empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 {
     private const int WidthMax = 155;

@@ -9,6 +9,7 @@ namespace Labs.Testing;
 /// <param name="Scenario">The scenario's name.</param>
 /// <param name="Kind">The kind of failure in one word, as <see cref="Word"/> writes it.</param>
 /// <param name="Reason">A description of the failure.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record FailureReport(string Part, string Scenario, string Kind, string Reason)
 {
     private const int LinesMax = 10;

@@ -4,6 +4,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Removes what a trial says about the places in a submission's code, for readers who should find them by themselves.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class HiddenCode
 {
     /// <summary>Returns a trial without source lines and stack frames. Its picture and its report then show no code either.</summary>

@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>The advice to run a failed scenario on the suite's models, because the bug may be in a lower lab.</summary>
 /// <param name="Labs">The lower labs that have a model, but ran as the student has written them.</param>
 /// <param name="Command">The command that runs the scenario on the models.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ModelAdvice(IReadOnlyList<string> Labs, string Command)
 {
     /// <summary>Returns the line for a report; empty if the report asks for code that is missing in another lab.</summary>

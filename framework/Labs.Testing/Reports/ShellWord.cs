@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Labs.Testing;
 
 /// <summary>Words of a command that the reader pastes into a shell of this machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class ShellWord
 {
     // Git Bash sets MSYSTEM, and has the syntax of Linux.

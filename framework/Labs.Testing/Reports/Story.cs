@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>Tells the story of a run in plain sentences, in the order of time: faults, operations of clients, notes of the suite, and the
 /// failure.</summary>
 /// <remarks>If there is only one group of servers, they are called <c>server 1</c>, as in the suite's messages.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Story
 {
     private const int SentencesMax = 40;

@@ -4,6 +4,7 @@ namespace Labs.Testing;
 /// <param name="At">The virtual time of the event.</param>
 /// <param name="Text">The sentence.</param>
 /// <param name="Event">The number of the event; 0 if it was dropped.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorySentence(TimeSpan At, string Text, int Event)
 {
     /// <summary>Whether it is about a single message or operation. A run that wasn't shrunk has thousands of them.</summary>

@@ -13,6 +13,7 @@ namespace Labs.Testing;
 /// <param name="Reason">The reason of the failure.</param>
 /// <param name="TraceHash">The hash of the run's trace.</param>
 /// <param name="Deviations">The key and the description of each deviation.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record ScheduleFile(
     string Lab,
     string Scenario,

@@ -9,6 +9,7 @@ namespace Labs.Testing;
 /// run in parallel.</remarks>
 /// <param name="run">Runs attempts and returns their results in order. It may run attempts ahead, and ends early if it is canceled.</param>
 /// <param name="attemptsMax">The largest number of attempts.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Shrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, int attemptsMax = 4000)
 {
     private const int SeedsMax = 200;

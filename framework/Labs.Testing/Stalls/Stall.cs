@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// <remarks>The chain comes only from the trace, so it needs no probe and fits any design. It never affects a verdict.</remarks>
 /// <param name="Expected">The event at which the scenario began to wait; null if it is unknown.</param>
 /// <param name="Clues">The links of the chain, beginning with what was late; not empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
 {
     /// <summary>The largest number of links in a chain.</summary>

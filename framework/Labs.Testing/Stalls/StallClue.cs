@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>One link of the chain that explains why a run made no progress.</summary>
 /// <param name="Text">A sentence without a full stop. It names no place in the code.</param>
 /// <param name="Event">The event that shows it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StallClue(string Text, TraceEvent Event)
 {
     /// <summary>The submission's line that did what the sentence says; null if none is known. The bug may be elsewhere.</summary>

@@ -3,6 +3,7 @@ namespace Labs.Testing;
 /// <summary>A part of a lab.</summary>
 /// <param name="Name">A capital letter.</param>
 /// <param name="Title">The subject of the part.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LabPart(string Name, string Title)
 {
     /// <summary>The parts that a student needs for this one, such as <c>B</c>, or <c>LAB/B</c> in a lab below. If it is null, they are the

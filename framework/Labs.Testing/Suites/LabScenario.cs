@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <param name="Points">The points for the scenario.</param>
 /// <param name="Trials">The number of trials in a grade.</param>
 /// <param name="Tolerance">The share of the trials that may fail with a liveness or budget failure.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LabScenario(string Name, int Points, int Trials, Tolerance Tolerance)
 {
     /// <summary>The names that the scenario had before, the oldest first. The oldest determines its seeds.</summary>

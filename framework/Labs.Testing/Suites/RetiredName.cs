@@ -4,4 +4,5 @@ namespace Labs.Testing;
 /// seeds.</summary>
 /// <param name="Name">The name in that release.</param>
 /// <param name="Release">The release's version.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RetiredName(string Name, string Release);

@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>A lab's scenarios.</summary>
 /// <param name="Lab">The content of <c>lab.json</c>, without the scenarios of dropped parts.</param>
 /// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
 {
     /// <summary>The rules of the handout, in their order; empty if the suite has no class <c>Rules</c>.</summary>

@@ -6,6 +6,7 @@ namespace Labs.Testing;
 /// fraction, so that nothing is rounded.</summary>
 /// <param name="Failures">The numerator.</param>
 /// <param name="Trials">The denominator; positive.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Tolerance(int Failures, int Trials)
 {
     /// <summary>No failure is allowed, as in a student's own tests.</summary>

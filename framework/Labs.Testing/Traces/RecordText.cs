@@ -5,6 +5,7 @@ namespace Labs.Testing;
 /// <summary>Reads the notation in which <c>Labs.Wire</c> describes a student's messages and saved states, such as
 /// <c>Vote { Term = 3 }</c>.</summary>
 /// <remarks>A trace can't contain the student's objects, so this notation is their only form outside the run.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class RecordText
 {
     /// <summary>Returns a record with less punctuation, such as <c>Vote(Term=3)</c>. The braces of dictionaries and of JSON stay.</summary>

@@ -5,6 +5,7 @@ namespace Labs.Testing;
 
 /// <summary>The facts that span several events of a run: calls, causes, the conditions of nodes, and operations.</summary>
 /// <remarks>Clues, stories, questions and the picture all read this index. It never reads the text of an event.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunIndex
 {
     private static readonly ConditionalWeakTable<RunResult, RunIndex> Known = [];

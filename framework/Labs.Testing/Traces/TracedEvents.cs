@@ -5,6 +5,7 @@ using static Labs.Testing.EventRoles;
 namespace Labs.Testing;
 
 /// <summary>The facts that follow from a single event.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TracedEvents
 {
     /// <summary>Whether an event has at least one of the roles.</summary>

@@ -4,6 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>An operation of a client, or a call of the scenario whose result was wrong.</summary>
 /// <param name="Begin">The event of its call.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TracedOperation(TraceEvent Begin)
 {
     /// <summary>The event of its return; null if there is none. A suite may note a provisional result first, so the last counts.</summary>

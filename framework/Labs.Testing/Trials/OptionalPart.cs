@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>A part that a student begins by implementing its interface, which <see cref="ScenarioAttribute.Needs"/> names.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OptionalPart
 {
     /// <summary>Whether a submission lacks the interface that a scenario needs.</summary>

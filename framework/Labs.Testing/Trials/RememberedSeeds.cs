@@ -4,6 +4,7 @@ namespace Labs.Testing;
 /// <remarks>Each line has a lab, a scenario and a seed. If the file can't be read or written, nothing is remembered. It is replaced as a
 /// whole under a lock, because suites of several labs may run at once.</remarks>
 /// <param name="root">The repository's root.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RememberedSeeds(string root)
 {
     private const int PerScenarioMax = 5;

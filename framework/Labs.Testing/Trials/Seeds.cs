@@ -6,6 +6,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Seeds are 64-bit numbers that determine a run, written as <c>0x</c> and 16 hexadecimal digits.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Seeds
 {
     private const ulong Golden = 0x9E3779B97F4A7C15UL;

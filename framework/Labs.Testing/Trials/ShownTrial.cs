@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// <param name="Scenario">The scenario's name.</param>
 /// <param name="Attempt">The run.</param>
 /// <param name="TraceHash">The hash of the run's trace; 0 if the host ended the run.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ulong TraceHash)
 {
     /// <summary>Whether the scenario is in <c>my-tests</c>.</summary>

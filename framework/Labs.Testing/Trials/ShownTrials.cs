@@ -9,6 +9,7 @@ namespace Labs.Testing;
 /// <remarks>Each scenario has its last trial, and perhaps a shrunk run of it. A file that can't be read or written counts as
 /// missing.</remarks>
 /// <param name="root">The repository's root.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ShownTrials(string root)
 {
     private const string TrialSchema = "labs-trial/1";

@@ -3,6 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The options of a trial.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialOptions
 {
     /// <summary>Whether to keep the events and evaluate log lines. This doesn't affect the verdict and the hash.</summary>

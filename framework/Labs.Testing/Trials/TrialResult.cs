@@ -7,6 +7,7 @@ namespace Labs.Testing;
 /// <param name="Verdict">The verdict.</param>
 /// <param name="Run">The run, with its failure, figures and trace.</param>
 /// <param name="Console">The submission's console output, up to 64 KiB.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, string Console = "")
 {
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>

@@ -4,6 +4,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Runs trials for <c>dotnet test</c>, the grader and all other programs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrialRunner
 {
     /// <summary>Runs a trial. The result depends only on suite, scenario, submission and seed.</summary>

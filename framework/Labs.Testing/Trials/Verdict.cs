@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>The result of a trial.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Verdict
 {
     /// <summary>The scenario ran to its end, without a failure.</summary>

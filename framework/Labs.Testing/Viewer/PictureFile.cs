@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>The picture of a scenario's last failure, which is <c>.labs/LAB/SCENARIO.html</c> in the repository's root.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PictureFile
 {
     /// <summary>Writes the picture.</summary>

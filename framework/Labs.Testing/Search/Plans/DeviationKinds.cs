@@ -1,6 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>The kinds of deviations, which are the first words of their keys.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeviationKinds
 {
     private static readonly string[] Noise = ["delay", "late", "lost", "twice", "order", "jitter"];

@@ -6,6 +6,7 @@ namespace Labs.Testing;
 /// <remarks>Otherwise a failure can't be shrunk or replayed, and the fault would look like the student's.</remarks>
 /// <param name="scenario">The search.</param>
 /// <param name="subject">A correct solution.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlanCheck(Scenario scenario, Subject subject)
 {
     private readonly Dictionary<string, StepNote> _missing = new(StringComparer.Ordinal);

@@ -11,6 +11,7 @@ namespace Labs.Testing;
 /// <param name="Lab">The lab's name.</param>
 /// <param name="Scenario">The scenario's name.</param>
 /// <param name="Attempt">The run.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attempt)
 {
     /// <summary>The format's name.</summary>
