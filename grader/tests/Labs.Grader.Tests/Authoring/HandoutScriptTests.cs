@@ -5,7 +5,9 @@ using System.Text.Json;
 namespace Labs.Grader.Tests;
 
 /// <summary>Tests the scripts of a handout. A program that writes the grader's files replaces the grader.</summary>
+/// <remarks>They need Bash, Git, jq and Python.</remarks>
 [Platform(Exclude = "Win", Reason = "The scripts run on GitHub's and Gradescope's machines.")]
+[Category("Thorough")]
 public sealed class HandoutScriptTests
 {
     private static readonly string Templates = Path.Combine(
@@ -172,7 +174,6 @@ public sealed class HandoutScriptTests
     [TestCase(2, "{}", 0)]
     [TestCase(3, "", 3)]
     [TestCase(2, "", 2)]
-    [Category("Thorough")]
     public void The_autograder_for_Classroom_50_ends_with_status_0_if_there_is_a_result(int status, string result, int expected)
     {
         Commit();
