@@ -12,6 +12,22 @@ public sealed partial class SimulatedNode
     private readonly Fault _drift;
     private PlannedCrash? _plannedCrash;
 
+    /// <summary>Whether the node has stopped for good.</summary>
+    public bool HasStopped { get; private set; }
+
+    /// <summary>Whether the node has stopped, and nothing more is heard of it. A suppressed stop loses no messages.</summary>
+    internal bool IsSilent { get => field && !IsRunning; private set; }
+
+    /// <summary>Crashes the node for good: from now on, <see cref="Start"/> does nothing.</summary>
+    /// <param name="isSilent">Whether it is like a machine that loses its power: its messages that have not arrived yet are lost, and calls
+    /// to it end only at their timeouts. Otherwise it is like a process that is killed.</param>
+    public void Stop(bool isSilent)
+    {
+        HasStopped = true;
+        IsSilent = isSilent;
+        Crash();
+    }
+
     /// <summary>Crashes the node between two events, so that only its saved state is left.</summary>
     /// <remarks>Does nothing if the node is down.</remarks>
     public void Crash()

@@ -93,12 +93,14 @@ public sealed partial class SimulatedNode
 
     internal Incarnation? Live { get; private set; }
 
-    /// <summary>Starts the node again, with its saved state.</summary>
+    /// <summary>Starts the node again, with its saved state, unless it has stopped for good.</summary>
     /// <exception cref="InvalidOperationException">The node is up.</exception>
     public void Start()
     {
         if (IsUp)
             throw new InvalidOperationException($"{Address} is already running; crash it first.");
+        if (HasStopped)
+            return;
         _starts++;
         _crash.End();
         if (Live is not null)

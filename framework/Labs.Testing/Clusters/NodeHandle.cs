@@ -32,6 +32,9 @@ public abstract class NodeHandle(SimulatedNode node, string name)
     /// <summary>Crashes it if it is up. Only its saved state is left.</summary>
     public void Crash() => node.Crash();
 
+    /// <summary>Stops it for good, so that nothing restarts it. Its messages that have not arrived yet are lost.</summary>
+    public void Stop() => node.Stop(isSilent: true);
+
     /// <summary>Plans a crash just before or after a later effect of the node. Does nothing if it is down.</summary>
     /// <param name="kind">The kind of effect, such as sending or saving; <see langword="null"/> for any.</param>
     /// <param name="ordinal">The number of the effect, counted from 1 from now on.</param>

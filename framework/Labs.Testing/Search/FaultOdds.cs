@@ -30,6 +30,9 @@ internal static class FaultOdds
     // A fault that lasts until a point ends soon, or else when the other nodes have begun to react to it.
     public const int EndsSoon = 40;
 
+    // A node that stops takes its last messages with it, and leaves its callers waiting.
+    public const int SilentStop = 70;
+
     // The handouts promise that no clock drifts by more.
     public const int DriftPercentMax = 10;
 

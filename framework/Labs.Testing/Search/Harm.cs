@@ -31,9 +31,12 @@ public enum Harm
     /// <summary>A node's time of day is set.</summary>
     Jump = 128,
 
+    /// <summary>A node stops for good (crash-stop), and its last messages may be lost. It is not a part of <see cref="All"/>.</summary>
+    Stop = 256,
+
     /// <summary>All faults of single messages.</summary>
     Messages = Lose | Hold | Duplicate,
 
-    /// <summary>All faults.</summary>
+    /// <summary>All faults that end again.</summary>
     All = Crash | Pause | Cut | Messages | Drift | Jump,
 }

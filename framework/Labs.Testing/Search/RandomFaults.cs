@@ -11,6 +11,7 @@ public sealed class RandomFaults
     private static readonly Harm[] Kinds =
     [
         Harm.Crash, Harm.Crash, Harm.Pause, Harm.Cut, Harm.Lose, Harm.Lose, Harm.Hold, Harm.Hold, Harm.Duplicate, Harm.Duplicate,
+        Harm.Stop,
     ];
 
     private readonly World _world;
@@ -102,7 +103,7 @@ public sealed class RandomFaults
             _faults.Drift(node, _dice.OneOf(-Most, Most, _dice.Between(-Most, Most)));
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
             _faults.Jump(node, _dice.Pick(FaultOdds.JumpSeconds));
-        else if (harm is Harm.Crash or Harm.Pause or Harm.Cut)
+        else if (harm is Harm.Crash or Harm.Pause or Harm.Cut or Harm.Stop)
             HarmNode(harm, node, null);
     }
 
@@ -134,6 +135,13 @@ public sealed class RandomFaults
         }
 
         return types.Count == 0 ? null : _dice.Pick(_dice.Pick(types));
+    }
+
+    /// <summary>Draws how a node stops for good, if the model allows that now.</summary>
+    internal void Stop(SimulatedNode node)
+    {
+        if (_faults.Allows(Harm.Stop, node, SearchFaults.Forever))
+            _faults.Stop(node, _dice.Chance(FaultOdds.SilentStop));
     }
 
     private static bool Touches(SearchPoint point, SimulatedNode? node) =>
@@ -188,7 +196,9 @@ public sealed class RandomFaults
         if (DrawDuration(harm, node) is not var (length, duration))
             return false;
         var other = message is null ? _dice.Pick(_world.Nodes) : message.To == node ? message.From : message.To;
-        if (harm != Harm.Cut)
+        if (harm == Harm.Stop)
+            Stop(node);
+        else if (harm != Harm.Cut)
             (harm == Harm.Crash ? _faults.Crash : _faults.Pause)(node, duration);
         else if (other == node || _dice.Chance(FaultOdds.CutOfAllLinks))
             _faults.CutOff(node, duration);

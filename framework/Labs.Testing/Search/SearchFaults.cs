@@ -15,10 +15,14 @@ public sealed class SearchFaults
     private readonly Dictionary<SimulatedNode, Harm> _allowed = [];
     private readonly Dictionary<(SimulatedNode From, SimulatedNode To), int> _cuts = [];
     private readonly List<Ongoing> _ongoing = [];
+    private readonly Dictionary<Harm, TimeSpan> _lastTimes = [];
+    private readonly StepKinds _steps;
+    private Action<SimulatedNode, bool>? _stop;
 
     internal SearchFaults(World world, SearchGate gate, StepKinds steps, SearchTime time)
     {
         (_world, _gate, _time) = (world, gate, time);
+        _steps = steps;
         var (node, duration) = (StepWord.OneOf(world.Nodes), StepWord.Duration);
         Crash = steps.As(StepRole.Crash).Define("crash {} {}", node, duration, DoCrash);
         Pause = steps.As(StepRole.Pause).Define("pause {} {}", node, duration, DoPause);
@@ -36,7 +40,8 @@ public sealed class SearchFaults
         Jump = steps.Define("move the time of day of {} by {} s", node, StepWord.Number(-JumpSecondsMax, JumpSecondsMax), DoJump);
     }
 
-    /// <summary>The duration of a fault that ends only by another step, or at the repair.</summary>
+    /// <summary>The duration of a fault that ends only by another step, or at the repair. For a node that never comes back, see
+    /// <see cref="Stop"/>.</summary>
     public static TimeSpan Forever => TimeSpan.MaxValue;
 
     /// <summary>The step that crashes a node, and restarts it after a time.</summary>
@@ -65,6 +70,9 @@ public sealed class SearchFaults
     /// <summary>The step that changes a node's time of day by some seconds.</summary>
     public Action<SimulatedNode, int> Jump { get; }
 
+    /// <summary>The largest number of nodes that <see cref="Stop"/> may stop. The default is 1.</summary>
+    public int StopsMax { get; set; } = 1;
+
     /// <summary>A further condition of the model, which gets the fault, its node and its duration, such as 'one worker remains'.</summary>
     public Func<Harm, SimulatedNode, TimeSpan, bool>? Permits { get; set; }
 
@@ -83,6 +91,12 @@ public sealed class SearchFaults
     public void Allow(Harm harms, params IEnumerable<SimulatedNode> nodes)
     {
         Allowed |= harms;
+        if (harms.HasFlag(Harm.Stop))
+        {
+            var fate = StepWord.Choice("FATE", [false, true], isSilent => isSilent ? "are lost" : "arrive");
+            _stop ??= _steps.As(StepRole.Crash).Define("stop {} for good; its last messages {}", StepWord.OneOf(_world.Nodes), fate, DoStop);
+        }
+
         foreach (var node in nodes)
             _allowed[node] = _allowed.GetValueOrDefault(node) | harms;
     }
@@ -94,7 +108,22 @@ public sealed class SearchFaults
     public bool Allows(Harm harm, SimulatedNode node, TimeSpan duration = default) =>
         (_allowed.GetValueOrDefault(node) & harm) != Harm.None
         && harm switch { Harm.Crash => node.IsUp, Harm.Pause => node.IsUp && !node.IsPaused, _ => true }
+        && (harm != Harm.Stop || (node.IsUp && _world.Nodes.Count(other => other.HasStopped) < StopsMax))
         && Permits?.Invoke(harm, node, duration) != false;
+
+    /// <summary>Stops a node for good, as a step. Not even the repair restarts it.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="isSilent">Whether its last messages are lost; see <see cref="SimulatedNode.Stop"/>.</param>
+    public void Stop(SimulatedNode node, bool isSilent) => _stop?.Invoke(node, isSilent);
+
+    /// <summary>Whether no fault is in force, and none was during the last time.</summary>
+    /// <param name="time">The time.</param>
+    /// <param name="despite">The faults that don't count.</param>
+    internal bool IsCalmFor(TimeSpan time, Harm despite) =>
+        _ongoing.TrueForAll(fault => despite.HasFlag(fault.Harm))
+        && _lastTimes.All(last => despite.HasFlag(last.Key) || _world.Now - last.Value >= time)
+        && (despite.HasFlag(Harm.Drift) || _world.Nodes.All(node => node.ClockDrift == 0))
+        && (despite.HasFlag(Harm.Stop) || !_world.Nodes.Any(node => node.HasStopped));
 
     /// <summary>Notes a fault that has begun, and plans its end.</summary>
     /// <returns>The action that ends it earlier.</returns>
@@ -117,13 +146,20 @@ public sealed class SearchFaults
         while (_ongoing.Count > 0)
             End(_ongoing[0]);
         foreach (var node in _world.Nodes.Where(node => node.ClockDrift != 0))
-            node.SetClockDrift(0);
+            SetDrift(node, 0);
+    }
+
+    private void SetDrift(SimulatedNode node, int percent)
+    {
+        _lastTimes[Harm.Drift] = _world.Now;
+        node.SetClockDrift(percent * 10_000);
     }
 
     private void End(Ongoing fault)
     {
         if (!_ongoing.Remove(fault))
             return;
+        _lastTimes[fault.Harm] = _world.Now;
         fault.End();
         _gate.Stir(fault.Node);
         Changed?.Invoke(fault.Harm, fault.Node, false);
@@ -143,6 +179,15 @@ public sealed class SearchFaults
         // The next step may look at the node, so its constructor runs now.
         if (duration == TimeSpan.Zero)
             _time.Wait(TimeSpan.Zero);
+    }
+
+    private void DoStop(SimulatedNode node, bool isSilent)
+    {
+        if (!Allows(Harm.Stop, node, Forever))
+            return;
+        node.Stop(isSilent);
+        _ongoing.FindAll(fault => fault.Harm == Harm.Pause && fault.Node == node).ForEach(End);
+        Changed?.Invoke(Harm.Stop, node, true);
     }
 
     private void DoPause(SimulatedNode node, TimeSpan duration)
@@ -182,13 +227,15 @@ public sealed class SearchFaults
     private void DoDrift(SimulatedNode node, int percent)
     {
         if (Allows(Harm.Drift, node))
-            node.SetClockDrift(percent * 10_000);
+            SetDrift(node, percent);
     }
 
     private void DoJump(SimulatedNode node, int seconds)
     {
-        if (Allows(Harm.Jump, node))
-            node.JumpClock(TimeSpan.FromSeconds(seconds));
+        if (!Allows(Harm.Jump, node))
+            return;
+        _lastTimes[Harm.Jump] = _world.Now;
+        node.JumpClock(TimeSpan.FromSeconds(seconds));
     }
 
     private sealed class Ongoing(Harm harm, SimulatedNode node, TimeSpan duration, Action end)
