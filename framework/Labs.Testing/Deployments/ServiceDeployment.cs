@@ -31,7 +31,7 @@ public sealed class ServiceDeployment : Deployment
         (_type, _service) = (type, Declare(type, Subject.None, servers: 3));
         _known = new KnownResults(_service.Operations);
         Faults = RealFaults.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
-            .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(one.Harm)]);
+            .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(_service, one.Harm)]);
     }
 
     /// <inheritdoc/>

@@ -48,7 +48,7 @@ internal sealed class InputDraw
     private string Text(int? keysBefore)
     {
         if (keysBefore is { } keys)
-            return keys == 0 ? _texts.NextKey(_isWrite) : _dice.Chance(ServiceOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey();
+            return keys == 0 ? _texts.NextKey(_isWrite) : _dice.Chance(DeclaredOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey();
         // A read asks for what was written.
         if (!_isWrite && _values.Count > 0)
             return _dice.Pick(_values);

@@ -18,7 +18,7 @@ internal sealed class KnownResults(IReadOnlyList<ServiceOperation> operations)
     /// <summary>The word that stands for such a value in a plan. Most calls get the newest one, so that they succeed.</summary>
     public static IStepWord Word { get; } = StepWord.Choice("RESULT", Enum.GetValues<Age>(), Describe) with
     {
-        Draw = dice => dice.Dice.Chance(ServiceOdds.NewestResult) ? Age.Newest : dice.Dice.OneOf(Age.Own, Age.Own, Age.Older, Age.First),
+        Draw = dice => dice.Dice.Chance(DeclaredOdds.NewestResult) ? Age.Newest : dice.Dice.OneOf(Age.Own, Age.Own, Age.Older, Age.First),
     };
 
     /// <summary>Notes the values in an answer.</summary>

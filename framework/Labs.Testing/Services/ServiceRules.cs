@@ -35,14 +35,6 @@ internal sealed class ServiceRules
         </details>
         """;
 
-    private static readonly (Harm Harm, string Text)[] OfNodes =
-    [
-        (Harm.Crash, "crash"), (Harm.Pause, "be paused"), (Harm.Cut, "be cut off"),
-        (Harm.Drift, "have a clock that is up to 10 % fast or slow"), (Harm.Jump, "have its time of day changed"),
-    ];
-
-    private static readonly (Harm Harm, string Text)[] OfCalls = [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
-
     public ServiceRules(Declaration service)
     {
         var limit = service.ProgressLimit;
@@ -57,12 +49,12 @@ internal sealed class ServiceRules
             "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
             + "A text can be any string of up to 100,000 letters, and a trial can have thousands of operations.",
             limit);
-        AfterFaults = Within("after-faults", $"{FaultsOf(service)}Once all faults have ended, an operation returns within {{}}.", limit);
+        AfterFaults = Within("after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
         var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{service.MayBeAway(size)} of {size}").ToList();
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {List(away, "or")} servers stay away, whichever they are.",
+            $"An operation also returns within {{}} if up to {FaultText.List(away, "or")} servers stay away, whichever they are.",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(
@@ -100,27 +92,4 @@ internal sealed class ServiceRules
 
     /// <summary>The rules that the service's scenarios check.</summary>
     public IReadOnlyList<Rule> All { get; }
-
-    // The handout must state the fault model, so it is a part of a rule.
-    private static string FaultsOf(Declaration service)
-    {
-        var sentences = service.Kinds.GroupBy(kind => kind.Faults).SelectMany(kinds =>
-        {
-            string who = List([.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")], "or");
-            string[] own = Allowed(OfNodes), calls = Allowed(OfCalls);
-            return new[]
-            {
-                own.Length == 0 ? "" : $"{char.ToUpperInvariant(who[0])}{who[1..]} can {List(own, "or")}. ",
-                calls.Length == 0 ? "" : $"The messages of {(own.Length == 0 ? $"calls by {who}" : "its calls")} can be {List(calls, "or")}. ",
-            };
-
-            string[] Allowed((Harm Harm, string Text)[] faults) =>
-                [.. faults.Where(one => kinds.Key.HasFlag(one.Harm)).Select(one => one.Text)];
-        });
-        string rest = service.Recovery is { } time ? $"A server crashes only after {TraceText.Seconds(time)} without any fault. " : "";
-        return string.Concat(sentences) + rest;
-    }
-
-    private static string List(IReadOnlyList<string> items, string word) =>
-        items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {word} {items[^1]}";
 }

@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>A scenario of a declared service: its fault model, its steps and its endings.</summary>
-/// <remarks><see cref="ServiceMoves"/> draws the plan.</remarks>
+/// <remarks><see cref="DeclaredMoves"/> draws the plan.</remarks>
 internal sealed class ServiceSearch : PlanSearch
 {
     // A service with much data needs more time to copy it.
@@ -12,60 +12,72 @@ internal sealed class ServiceSearch : PlanSearch
     private readonly Declaration _service;
     private readonly Rung _rung;
     private readonly ServiceEnd _end;
-    private readonly ServiceMoves _moves;
+    private readonly ServiceSteps _calls;
+    private readonly DeclaredMoves _moves;
     private TimeSpan _lastFault;
 
     public ServiceSearch(Declaration service, Rung rung, ModelFacts facts)
         : base(service.Cluster)
     {
-        // Shrinking tries fewer servers, and a student can edit a plan.
-        if (!service.GroupSizes.Contains(service.Size))
-            throw new InconclusiveException($"the service runs on {string.Join(" or ", service.GroupSizes.Distinct())} servers, not on {service.Size}");
+        service.Prepare(Parts, rung);
         (_service, _rung, service.Operate, service.Cluster.Patience) = (service, rung, Operate, null);
-        RandomFaults.Timeout = service.Timeout;
-        AllowFaults();
+        LimitCrashes();
         NodeHandle[] clients = [.. service.ClientHandles.Take(rung.Clients)];
         bool mayBlock = facts.Blocking.Count > 0;
         _end = new ServiceEnd(service, mayBlock, client => clients.Contains(client) && IsReady(client));
-        var calls = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
+        _calls = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
             MayBlock = mayBlock && rung.Faults == Harm.None,
         };
         int first = Parts.Run.Forms.Count;
         if (rung.HasOwnSteps)
             service.DefineSteps(Steps, Faults, Time);
-        _moves = new ServiceMoves(Parts, Dice, service, rung, calls, Scale) { OwnSteps = Parts.Run.Forms[first..], Rest = Rest };
-        DefineStart("a change, and then each read", calls.Example);
+        var own = Parts.Run.Forms[first..].ConvertAll<Action>(step => () => DrawOwn(step));
+        _moves = new DeclaredMoves(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, Rest = Rest };
+        DefineStart("a change, and then each read", _calls.Example);
         foreach (var operation in service.Operations)
             Sometimes($"{operation.Name} returns", _ =>
                 service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
         DefineEndings();
         Scale.MayRepeat = service.History.Room.ForRepetition;
         if (rung.IsSearch)
-            Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, ServiceOdds.Large);
+            Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, DeclaredOdds.Large);
     }
 
-    protected override void Draw() => _moves.Draw();
+    protected override void Draw()
+    {
+        _calls.Inputs.DrawStyle();
+        _moves.Draw();
+    }
 
-    protected override void DrawAt(SearchPoint point) => _moves.DrawAt(point);
+    protected override void DrawAt(SearchPoint point)
+    {
+        _calls.Notice(point);
+        _moves.DrawAt(point);
+    }
 
     protected override async Task FinishAsync()
     {
         Repair();
         // The lab's own steps may have made faults that the search doesn't know.
-        if (_moves.OwnSteps.Count > 0)
+        if (_moves.OwnMoves.Count > 0)
             _service.Cluster.EndFaults();
         await _end.ServeAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
         if (_rung.Faults == Harm.None)
             await CheckHealthAsync();
     }
 
+    private void DrawOwn(StepForm step)
+    {
+        // The step may begin operations.
+        if (_service.History.Room.ForOperation() && _calls.Inputs.Draw(step) is { } values)
+            Parts.Run.Call(new StepCall(step, values));
+    }
+
     private TimeSpan Rest() => _service.Recovery is { } time ? time + (_service.Cluster.Grace / GraceShare) : TimeSpan.Zero;
 
-    private void AllowFaults()
+    private void LimitCrashes()
     {
-        foreach (var kind in _service.Kinds)
-            Faults.Allow(kind.Faults & _rung.Faults, kind.Nodes);
         if (_service.Recovery is null)
             return;
         Faults.Changed = (harm, node, _) => _lastFault = Disturbs(harm, node) ? World.Now : _lastFault;
@@ -79,16 +91,16 @@ internal sealed class ServiceSearch : PlanSearch
     {
         var (rules, servers, away) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));
         Endings.Rest = Rest;
-        if (away > 0 && (servers.Faults & _rung.Faults & Declaration.Absences) != Harm.None)
+        if (away > 0 && (servers.Faults & _rung.Faults & DeclaredSystem.Absences) != Harm.None)
             Endings.WithoutMinority(
-                ServiceOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.ServeAsync(rules.ServersAway));
+                DeclaredOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.ServeAsync(rules.ServersAway));
         if (!_rung.IsSearch || _rung.Faults == Harm.None)
             return;
-        Endings.Quiet(ServiceOdds.Quiet, QuietAsync);
+        Endings.Quiet(DeclaredOdds.Quiet, QuietAsync);
         if (rules.HasBadLinks)
-            Endings.OverBadLinks(ServiceOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.ChangeAsync(rules.BadLinks));
+            Endings.OverBadLinks(DeclaredOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.ChangeAsync(rules.BadLinks));
         if (_service.HealthChecks.Count > 0)
-            Endings.HealthyAgain(ServiceOdds.HealthyAgain, HealthyAgainAsync);
+            Endings.HealthyAgain(DeclaredOdds.HealthyAgain, HealthyAgainAsync);
     }
 
     // A service that has been idle for a while must still work, so the usual end follows.

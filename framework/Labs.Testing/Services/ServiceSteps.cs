@@ -1,7 +1,9 @@
+using Labs.Simulation;
+
 namespace Labs.Testing;
 
 /// <summary>The steps in which the clients of a declared service call its operations, and the way to draw them.</summary>
-internal sealed class ServiceSteps
+internal sealed class ServiceSteps : ICallDraw
 {
     private const int AttemptsMax = 5;
 
@@ -13,6 +15,7 @@ internal sealed class ServiceSteps
     private readonly List<ServiceOperation> _observers;
     private readonly List<ServiceOperation> _changers;
     private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
+    private readonly Dictionary<SimulatedNode, SimulatedNode> _lastRepliers = [];
     private IReadOnlyList<ServiceOperation> _changersOfRound;
     private int _observerPercent;
     private int _againPercent;
@@ -57,35 +60,41 @@ internal sealed class ServiceSteps
     /// <summary>Whether the last ready client should avoid a call that the model lets wait, because that would end the work.</summary>
     public bool MayBlock { get; init; }
 
-    /// <summary>The step that lets time pass until a client is ready, or the time is over.</summary>
     public Action<NodeHandle, TimeSpan> Await { get; }
 
-    /// <summary>The clients that get only the operations that are drawn for them by name.</summary>
     public List<NodeHandle> Reserved { get; } = [];
 
-    /// <summary>Whether the next operations use a key of the last change, so that they show its effect.</summary>
     public bool FollowsKey { get; set; }
 
-    /// <summary>The number of operations that have been drawn.</summary>
     public int Drawn => _drawn.Count;
 
-    /// <summary>Draws the kinds of operation of the next steps.</summary>
-    public void DrawStyle() => (_observerPercent, _againPercent, _changersOfRound) =
-        (_dice.Pick(ServiceOdds.Observers), _dice.Pick(ServiceOdds.SameCallAgain), _dice.SomeOf(_changers));
+    public NodeHandle? Waiting => _history.Waiting.FirstOrDefault()?.Client;
 
-    /// <summary>Draws a client that is ready and not reserved; returns null if there is none.</summary>
+    /// <summary>Notes which server answers a client.</summary>
+    public void Notice(SearchPoint point)
+    {
+        if (point.Message is { IsReply: true } reply && _service.Servers.Nodes.Contains(reply.From) && reply.To.IsClient)
+            _lastRepliers[reply.To] = reply.From;
+    }
+
+    /// <summary>Returns the server that has answered last.</summary>
+    public SimulatedNode? Busiest()
+    {
+        var last = _history.Calls.Where(call => call.Answer is not null).MaxBy(call => call.Entry.Return);
+        return last is null ? null : _lastRepliers.GetValueOrDefault(last.Client.Node);
+    }
+
+    public void DrawStyle() => (_observerPercent, _againPercent, _changersOfRound) =
+        (_dice.Pick(DeclaredOdds.Observers), _dice.Pick(DeclaredOdds.SameCallAgain), _dice.SomeOf(_changers));
+
     public NodeHandle? AnyReady() => Clients.Except(Reserved).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
 
-    /// <summary>Draws an operation of a client, if it is ready.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="isWrite">Whether the operation changes the state or observes it; by default, any.</param>
-    /// <param name="within">The time for which the plan waits for the answer.</param>
     public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
         {
             var changers = attempt == 0 ? _changersOfRound : _changers;
-            var operation = _dice.Pick(isWrite is null && _dice.Chance(ServiceOdds.AnyOperation) ? _service.Operations
+            var operation = _dice.Pick(isWrite is null && _dice.Chance(DeclaredOdds.AnyOperation) ? _service.Operations
                 : (isWrite ?? !_dice.Chance(_observerPercent)) ? changers : _observers);
             var last = FollowsKey ? _history.Calls.LastOrDefault(call => !call.Entry.IsRead) : null;
             object?[] values = Inputs.Draw(operation, last is null ? null : (last.Operation, last.Input));
@@ -117,7 +126,7 @@ internal sealed class ServiceSteps
     }
 
     private bool CanCall(NodeHandle? client) =>
-        client is not null && _isReady(client) && _drawn.Count < ServiceOdds.OperationsMax && _history.Room.ForOperation();
+        client is not null && _isReady(client) && _drawn.Count < DeclaredOdds.OperationsMax && _history.Room.ForOperation();
 
     // A call that needs an earlier result, such as a version, succeeds only if that result is fresh.
     private void Learn(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
@@ -126,7 +135,7 @@ internal sealed class ServiceSteps
         foreach (string name in operation.Words.Select(word => word.Source?.Operation).OfType<string>())
         {
             var last = _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
-            if (last is null || (last.Operation.Name == name && last.Answer is not null) || !_dice.Chance(ServiceOdds.LearnFirst))
+            if (last is null || (last.Operation.Name == name && last.Answer is not null) || !_dice.Chance(DeclaredOdds.LearnFirst))
                 continue;
             var source = _service.Operations.First(one => one.Name == name);
             Call(client, source, Inputs.Draw(source, (operation, values)), within);

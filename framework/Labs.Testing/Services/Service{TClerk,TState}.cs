@@ -102,7 +102,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
 
-    OwnScenarios IDeclaresScenarios.Describe() => Ladder.Of(_declared);
+    OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();
 
     /// <summary>Declares the servers.</summary>
     /// <param name="faults">The faults that a server can suffer. Faults of messages hit the calls that it makes.</param>

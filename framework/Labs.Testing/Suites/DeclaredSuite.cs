@@ -4,7 +4,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the class of a suite that declares a service, and asks it for its scenarios and rules.</summary>
+/// <summary>Finds the class of a suite that declares a service or a protocol, and asks it for its scenarios and rules.</summary>
 internal static class DeclaredSuite
 {
     private const int UsualServers = 3;
@@ -17,7 +17,7 @@ internal static class DeclaredSuite
             [] => null,
             [var only] => only,
             [var one, var other, ..] => throw new LabException(
-                $"{suite.GetName().Name} declares two services, {one.Name} and {other.Name}; a lab has one, so remove the other or make it abstract."),
+                $"{suite.GetName().Name} has two declarations, {one.Name} and {other.Name}; a lab has one, so remove the other or make it abstract."),
         };
 
     /// <summary>Checks a suite's declaration, and returns what it offers; nothing if the suite has no declaration.</summary>
@@ -87,11 +87,11 @@ internal sealed record OwnScenarios(
             .Where(one => lab.Parts.Any(part => part.Name == one.Attribute.Part) && !lab.Scenarios.Any(listed => listed.Name == one.Name))
             .Select(one => $"\n    {{ \"name\": \"{one.Name}\", \"points\": 5, \"trials\": {one.Attribute.Trials}, \"tolerance\": \"0/100\" }},").ToList();
         if (missing.Count > 0)
-            throw new LabException($"{path}: 'scenarios' lacks what the declared service needs; add these lines, and set their points:{string.Concat(missing)}");
+            throw new LabException($"{path}: 'scenarios' lacks what the declaration needs; add these lines, and set their points:{string.Concat(missing)}");
     }
 }
 
-/// <summary>Thrown if the declaration of a service has a mistake.</summary>
+/// <summary>Thrown if a declaration has a mistake.</summary>
 /// <param name="message">What is wrong, and what to do; without a full stop.</param>
 /// <param name="cause">The exception of the lab's own code, if there is one.</param>
 internal sealed class DeclarationException(string message, Exception? cause = null) : Exception(message, cause);

@@ -4,7 +4,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <content>The moves with faults.</content>
-internal sealed partial class ServiceMoves
+internal sealed partial class DeclaredMoves
 {
     // A server loses its peers, but keeps its clients. The others go on, and then those clients ask it.
     private void Depose()
@@ -37,7 +37,7 @@ internal sealed partial class ServiceMoves
         List<NodeHandle> sleepers = [];
         for (int left = _dice.Between(1, 2); left > 0 && _calls.AnyReady() is { } client; left--)
         {
-            _calls.Draw(client, within: _service.Timeout);
+            _calls.Draw(client, within: _system.Timeout);
             sleepers.Add(client);
             _calls.Reserved.Add(client);
         }
@@ -50,19 +50,19 @@ internal sealed partial class ServiceMoves
         var peers = _search.World.Nodes.Where(node => node != server && !node.IsClient).ToList();
         if (peers.Count == 0 || !_faults.Allows(Harm.Cut, server) || _dice.Chance(20))
             SendAway(server, SearchFaults.Forever);
-        else if (_service.Given.Any() && _dice.Chance(ServiceOdds.LosesOnlyGiven))
+        else if (_system.Given.Any() && _dice.Chance(DeclaredOdds.LosesOnlyGiven))
             _faults.Separate([server], [.. peers.Except(_servers)], SearchFaults.Forever);
         else
-            _faults.Separate([server], _dice.Chance(ServiceOdds.KeepsSomePeers) ? _dice.SomeOf(peers) : peers, SearchFaults.Forever);
+            _faults.Separate([server], _dice.Chance(DeclaredOdds.KeepsSomePeers) ? _dice.SomeOf(peers) : peers, SearchFaults.Forever);
     }
 
     private void GoOnWithout(SimulatedNode server, List<NodeHandle> sleepers)
     {
         if (_dice.Chance(50))
-            _search.Time.Wait(_dice.Between(_service.Timeout, Reaction));
+            _search.Time.Wait(_dice.Between(_system.Timeout, Reaction));
         if (_calls.AnyReady() is { } writer)
         {
-            if (_faults.Allows(Harm.Cut, server) && _dice.Chance(ServiceOdds.WriterLeaves))
+            if (_faults.Allows(Harm.Cut, server) && _dice.Chance(DeclaredOdds.WriterLeaves))
                 _faults.Separate([server], [writer.Node], SearchFaults.Forever);
             Times(_dice.OneOf(1, 1, 2, 3), () => _calls.Draw(writer, isWrite: true, Reaction));
         }
@@ -81,7 +81,7 @@ internal sealed partial class ServiceMoves
         sleepers.ForEach(Ask);
         if (_dice.Chance(50))
             AwaitAll();
-        Observe(_service.Timeout);
+        Observe(_system.Timeout);
 
         void Ask(NodeHandle client)
         {
@@ -95,7 +95,7 @@ internal sealed partial class ServiceMoves
     // Other servers are away for each operation, so that roles move, state is transferred, and quorums overlap in one server.
     private void Shift() => Times(_dice.Between(2, 4), () =>
     {
-        var away = _dice.Shuffled(_servers)[..Math.Max(1, _service.MayBeAway(_service.Size))];
+        var away = _dice.Shuffled(_servers)[..Math.Max(1, _system.MayBeAway(_system.Size))];
         Array.ForEach(away, server => SendAway(server, SearchFaults.Forever));
         if (_dice.Chance(50))
             Observe(Reaction);
@@ -128,7 +128,7 @@ internal sealed partial class ServiceMoves
         var server = Target();
         if (_servers.Where(other => other != server).ToList() is not [_, ..] others)
             return;
-        var time = _dice.OneOf(_service.Timeout / 4, _service.Timeout, Reaction, SearchFaults.Forever);
+        var time = _dice.OneOf(_system.Timeout / 4, _system.Timeout, Reaction, SearchFaults.Forever);
         _dice.OneOf(
             () => _faults.Separate([server], others, time),
             () => others.ForEach(other => _faults.CutLink(server, other, time)),
@@ -139,7 +139,7 @@ internal sealed partial class ServiceMoves
         {
             _dice.OneOf(
                 _clients.DrawWait, () => Replace(server), () => Replace(_dice.Pick(_servers)), () => Separate(_dice.Pick(_servers)))();
-            Observe(_service.Timeout);
+            Observe(_system.Timeout);
         });
     }
 
@@ -157,7 +157,7 @@ internal sealed partial class ServiceMoves
 
     private void Replace(SimulatedNode server)
     {
-        SendAway(server, _dice.Between(_service.Timeout, Reaction));
+        SendAway(server, _dice.Between(_system.Timeout, Reaction));
         _search.Time.Wait(Reaction);
     }
 
@@ -165,13 +165,13 @@ internal sealed partial class ServiceMoves
     {
         AwaitRest();
         StrikeDuringWork(point =>
-            _faults.Crash(_servers.Contains(point.Node) ? point.Node : Target(), _dice.OneOf(TimeSpan.Zero, _service.Timeout, Reaction)));
+            _faults.Crash(_servers.Contains(point.Node) ? point.Node : Target(), _dice.OneOf(TimeSpan.Zero, _system.Timeout, Reaction)));
         AwaitAll();
         Observe(Reaction);
     }
 
     private void StrikeDuringWork(Action<SearchPoint> fault) =>
-        Strike(_dice.Between(1, _dice.Pick(ServiceOdds.StrikePointsMax)), _ => true, fault);
+        Strike(_dice.Between(1, _dice.Pick(DeclaredOdds.StrikePointsMax)), _ => true, fault);
 
     private void Strike(int points, Func<SearchPoint, bool> counts, Action<SearchPoint> fault)
     {
@@ -182,8 +182,8 @@ internal sealed partial class ServiceMoves
 
     private void Retry() => _clients.DrawRetry(() =>
     {
-        List<Action> moves = [_clients.DrawWait, .. Can(Declaration.Absences) ? [() => Replace(Target()), Shift] : Array.Empty<Action>()];
-        if (Can(Harm.Crash) && _service.Recovery is null)
+        List<Action> moves = [_clients.DrawWait, .. Can(DeclaredSystem.Absences) ? [() => Replace(Target()), Shift] : Array.Empty<Action>()];
+        if (Can(Harm.Crash) && _system.Recovery is null)
             moves.Add(RestartAll);
         Times(_dice.OneOf(1, 1, 2), () => _dice.Pick(moves)());
     });
@@ -203,7 +203,7 @@ internal sealed partial class ServiceMoves
         if (_scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
             _scale.DrawNow();
         else if (_calls.Drawn - before is > 0 and <= 3 and var steps)
-            _scale.DrawCrowd(ServiceOdds.CrowdMax, steps);
+            _scale.DrawCrowd(DeclaredOdds.CrowdMax, steps);
         _clients.DrawEndOfRetry(client);
     }
 
@@ -243,13 +243,13 @@ internal sealed partial class ServiceMoves
         Work();
     }
 
-    private void Sleep() => _scale.DrawSleep(_search.World.Nodes, ServiceOdds.SleepSecondsMax.Seconds());
+    private void Sleep() => _scale.DrawSleep(_search.World.Nodes, DeclaredOdds.SleepSecondsMax.Seconds());
 
     private void Recover() => _clients.DrawRecovery(100);
 
     private void AwaitRest()
     {
-        if (_service.Recovery is null || !Can(Harm.Crash))
+        if (_system.Recovery is null || !Can(Harm.Crash))
             return;
         Calm();
         _search.Time.Wait(Rest() + 1.Milliseconds());
