@@ -110,7 +110,8 @@ internal sealed class MutantsCommand(CommandContext context)
         var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
         var compiled = isGenerated ? compiler.Some(mutants, Context.Cancel) : compiler.All(mutants, kind, Context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
-        var matrix = RunAll(parsed, plan, compiled, report, kind);
+        var reference = areVariants ? null : compiler.Reference(bank);
+        var matrix = RunAll(parsed, plan, compiled, reference, report, kind);
         if (areVariants)
         {
             report.PrintVariants(matrix, lab, watch.Elapsed);
@@ -125,7 +126,8 @@ internal sealed class MutantsCommand(CommandContext context)
 
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, suite.Suite.Lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
-        return areVariants ? matrix.Results.All(result => result.Unexpected.Count == 0) : matrix.Survivors.Count == 0;
+        if (areVariants) return matrix.Results.All(result => result.Unexpected.Count == 0);
+        return matrix.Results.All(result => result.IsDead && result.ReferenceFailures.Count == 0);
     }
 
     private MutantPlan Plan(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
@@ -135,22 +137,19 @@ internal sealed class MutantsCommand(CommandContext context)
         stopsAtDeath,
         parsed.GetValue(_best));
 
-    private KillMatrix RunAll(ParseResult parsed, MutantPlan plan, CompiledMutant[] compiled, MutantsReport report, string kind)
+    private KillMatrix RunAll(
+        ParseResult parsed, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string kind)
     {
-        var results = new MutantResult[compiled.Length];
+        MutantResult[] results = [];
         var limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory);
         var runner = new MutantRunner(plan, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, limits);
         report.PrintDetail(
-            $"{Quantity.Count(compiled.Length, kind)}, {plan.Scenarios.Count:N0} scenarios, {plan.TrialsOfAll:N0} trials for each, "
-            + $"base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, () => runner.Run(compiled, report.Tried, Finish, Context.Cancel));
+            $"{Quantity.Count(compiled.Length, kind)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
+            + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
+        report.Watch(plan.TrialsOfAll * compiled.Length, RunMutants);
         return new KillMatrix(plan.Scenarios, results);
 
-        void Finish(int index, MutantResult result)
-        {
-            results[index] = result;
-            report.Finished(index, result);
-        }
+        void RunMutants() => results = runner.Run(compiled, reference, report.Tried, report.Finished, Context.Cancel);
     }
 
     private static IReadOnlyList<Mutant> Choose(MutantBank bank, UserPath? nameOrFile, bool isWritten)

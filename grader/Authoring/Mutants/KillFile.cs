@@ -54,9 +54,15 @@ internal static class KillFile
         Killed = result.IsDead,
         result.Kinds,
         ChanceOfDeath = isComplete ? decimal.Round((decimal)matrix.ChanceOfDeath(result), 6) : (decimal?)null,
-        Scenarios = isComplete ? result.Tests.Select(Describe) : null,
+        Scenarios = isComplete ? result.Tests.Select(test => Describe(test, result)) : null,
     };
 
-    private static object Describe(TestResult test) =>
-        new { test.Name, Killed = test.Verdict == TestVerdict.Failed, test.Trials, test.Failed, test.Inconclusive };
+    private static object Describe(TestResult test, MutantResult result) => new
+    {
+        test.Name,
+        Killed = test.Verdict == TestVerdict.Failed && !result.ReferenceFailures.ContainsKey(test.Name),
+        test.Trials,
+        test.Failed,
+        test.Inconclusive,
+    };
 }

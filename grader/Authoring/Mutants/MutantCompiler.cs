@@ -29,6 +29,10 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     /// <exception cref="InputException">It does not compile, or breaks a rule.</exception>
     public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images).WithModels(models ?? []);
 
+    /// <summary>Compiles the unchanged reference solution in the same way.</summary>
+    /// <exception cref="InputException">It does not compile.</exception>
+    public WorkerJob Reference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
+
     private LoadedSubmission Compile(Mutant mutant) => LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, hasRules, models);
 
     private (string Name, CompiledMutant? Compiled, string Error)[] Try(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>

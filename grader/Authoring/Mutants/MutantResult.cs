@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
@@ -8,6 +9,9 @@ namespace Labs.Grader.Authoring;
 /// <param name="Times">The wall-clock time of each scenario, on one processor.</param>
 internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tests, IReadOnlyList<TimeSpan> Times)
 {
+    /// <summary>The scenarios in which the reference fails the same trial, with the reference's result. They detect nothing.</summary>
+    public IReadOnlyDictionary<string, TrialResult> ReferenceFailures { get; init; } = new Dictionary<string, TrialResult>();
+
     /// <summary>Whether the suite detected the bug, so that the mutant failed a scenario. A missing optional part doesn't count.</summary>
     public bool IsDead => Killers.Count > 0;
 
@@ -19,7 +23,7 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>The scenarios that detected the bug, sorted by failures, the most first.</summary>
     public IReadOnlyList<TestResult> Killers =>
     [
-        .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsLeftOut)
+        .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsLeftOut && !ReferenceFailures.ContainsKey(test.Name))
             .OrderByDescending(test => (double)test.Failed / test.Trials),
     ];
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Labs.Grader.Grading;
 using Labs.Testing;
 
@@ -12,11 +13,17 @@ internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limit
 {
     /// <summary>Runs the suite on all mutants.</summary>
     /// <param name="mutants">The compiled mutants.</param>
+    /// <param name="reference">The reference solution, which must pass the trials that kill mutants; null for variants.</param>
     /// <param name="tried">Called for each finished trial, from any thread.</param>
     /// <param name="finished">Called for each finished mutant, in any order and from any thread.</param>
     /// <param name="cancel">Cancels the run.</param>
-    public void Run(
-        IReadOnlyList<CompiledMutant> mutants, Action tried, Action<int, MutantResult> finished, CancellationToken cancel)
+    /// <returns>The results, in the order of the mutants.</returns>
+    public MutantResult[] Run(
+        IReadOnlyList<CompiledMutant> mutants,
+        WorkerJob? reference,
+        Action tried,
+        Action<int, MutantResult> finished,
+        CancellationToken cancel)
     {
         // If there are fewer mutants than processors, the scenarios of each are divided, so that no processor is idle.
         int shares = mutants.Count < jobs && plan.Best is null ? jobs : 1;
@@ -24,15 +31,39 @@ internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limit
         // A mutant that runs until it dies usually needs only a few trials.
         int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
         using var pool = new WorkerPool(jobs, limits, trials);
+        var results = new MutantResult[mutants.Count];
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);
+        return reference is null ? results : CheckKills(results, reference, pool, cancel);
 
         void Work(int number, int place, CancellationToken stop)
         {
             var (mutant, share) = Math.DivRem(number, shares);
             var result = open[mutant].Run(share, (job, order) => pool.RunWithRetry(place, job, order, stop), tried);
-            if (result is not null) finished(mutant, result);
+            if (result is null) return;
+            results[mutant] = result;
+            finished(mutant, result);
         }
     }
+
+    // Runs the reference on the first failed trial of each scenario that has killed a mutant.
+    private MutantResult[] CheckKills(MutantResult[] results, WorkerJob reference, WorkerPool pool, CancellationToken cancel)
+    {
+        var failed = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
+        Threads.ForEach(results.SelectMany(KillsOf).Distinct(), jobs, Work, cancel);
+        return Array.ConvertAll(results, result => result with
+        {
+            ReferenceFailures = KillsOf(result).Where(failed.ContainsKey).ToDictionary(kill => kill.Scenario, kill => failed[kill]),
+        });
+
+        void Work((string Scenario, ulong Seed) kill, int place, CancellationToken stop)
+        {
+            var result = pool.RunWithRetry(place, reference, new TrialOrder(kill.Scenario, 0, kill.Seed), stop);
+            if (result.Verdict == Verdict.Failed) failed[kill] = result;
+        }
+    }
+
+    private static IEnumerable<(string Scenario, ulong Seed)> KillsOf(MutantResult result) =>
+        result.Killers.Select(test => (test.Name, test.Failures[0].Seed));
 }
 
 /// <summary>The trials that each mutant gets.</summary>

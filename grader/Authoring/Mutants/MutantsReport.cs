@@ -92,6 +92,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{Colon(result.Mutant.Title)}");
         foreach (var result in matrix.Results.Where(result => result.IsDead && !result.IsAsExpected))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
+        PrintReferenceFailures(matrix);
         int dead = matrix.Results.Count - matrix.Survivors.Count;
         string mutants = Count(matrix.Results.Count, "mutant");
         console.Print($"{lab}: {dead:N0} of {mutants} die{(matrix.Results.Count == 1 ? "s" : "")}, in {time.TotalSeconds:0.0} s.");
@@ -116,6 +117,15 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         static bool IsAsExpected(MutantResult result) => result.Unexpected.Count == 0;
     }
 
+    private void PrintReferenceFailures(KillMatrix matrix)
+    {
+        var failures = matrix.Results.SelectMany(result => result.ReferenceFailures).DistinctBy(failure => failure.Key).ToList();
+        if (failures.Count == 0) return;
+        console.Print("The reference solution fails these trials, too, so they kill no mutant. Correct the reference or the suite.");
+        foreach (var (scenario, result) in failures)
+            console.Print($"  {scenario}, seed {Testing.Seeds.Format(result.Seed)}: {PlainText.Line(result.Run.Failure!.Reason)}");
+    }
+
     private void PrintScenario(KillMatrix matrix, int index)
     {
         string name = matrix.Scenarios[index].Name;
@@ -132,8 +142,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             // An undecided trial detects no bug, but a variant must pass it.
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
             console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
-            // A trial that failed says more than an inconclusive one.
-            if (test.Failures.OrderBy(failure => failure.Kind == "inconclusive").FirstOrDefault() is not { } failure) continue;
+            if (test.Failures is not [var failure, ..]) continue;
             console.Print($"               {failure.Kind}, seed {Testing.Seeds.Format(failure.Seed)}: {failure.Reason}");
         }
     }
@@ -153,7 +162,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
                 best?.Name ?? "none",
                 best is null ? "" : $"{best.Failed:N0}/{best.Trials:N0}",
                 $"{result.Killers.Count:N0}",
-                Percent(matrix.ChanceOfDeath(result)),
+                best is null ? "" : Percent(matrix.ChanceOfDeath(result)),
                 result.TimeToDeath is { } time ? $"{time.TotalSeconds:0.000} s" : "",
             ];
             table.AddRow([.. cells.Select(cell => new Markup($"[{color}]{Markup.Escape(cell)}[/]"))]);
