@@ -153,6 +153,8 @@ internal sealed class Weaver
         });
     }
 
+    // Only a branch that is taken counts. A loop has one of these in each iteration, however the compiler has arranged its condition. So
+    // optimized code takes as many steps as a debug build.
     private void TickBeforeBackwardBranches(ILProcessor processor, Instruction[] original)
     {
         var position = new Dictionary<Instruction, int>(original.Length);
@@ -162,11 +164,33 @@ internal sealed class Weaver
         for (int i = 0; i < original.Length; i++)
         {
             var branch = original[i];
-            if (!Targets(branch).Any(target => position[target] <= i))
-                continue;
-
-            CallBefore(processor, branch, _tick);
+            if (branch.Operand is Instruction target && position[target] <= i)
+            {
+                if (branch.OpCode.FlowControl == FlowControl.Cond_Branch)
+                    branch.Operand = AddDetour(processor, branch, target);
+                else
+                    CallBefore(processor, branch, _tick);
+            }
+            else if (branch.Operand is Instruction[] cases)
+            {
+                for (int j = 0; j < cases.Length; j++)
+                {
+                    if (position[cases[j]] <= i)
+                        cases[j] = AddDetour(processor, branch, cases[j]);
+                }
+            }
         }
+    }
+
+    /// <summary>Adds code after a conditional branch that counts a step and jumps to a target, and returns its first instruction.</summary>
+    private Instruction AddDetour(ILProcessor processor, Instruction branch, Instruction target)
+    {
+        var skip = Instruction.Create(OpCodes.Br, branch.Next);
+        var tick = Instruction.Create(OpCodes.Call, _tick);
+        processor.InsertAfter(branch, skip);
+        processor.InsertAfter(skip, tick);
+        processor.InsertAfter(tick, Instruction.Create(OpCodes.Br, target));
+        return tick;
     }
 
     private void CheckBeforeJson(ILProcessor processor, Instruction[] original)
@@ -207,13 +231,6 @@ internal sealed class Weaver
             _ => null,
         };
     }
-
-    private static Instruction[] Targets(Instruction instruction) => instruction.Operand switch
-    {
-        Instruction target => [target],
-        Instruction[] targets => targets,
-        _ => [],
-    };
 
     /// <summary>Whether a method is an accessor of an automatic property. These contain no calls or loops, and the JIT can inline them only
     /// if no call is added.</summary>
