@@ -87,6 +87,9 @@ public sealed record LabResult
             ],
         };
 
+    /// <summary>The number of trials that were not checked.</summary>
+    public int NotChecked => Tests.Sum(test => test.NotChecked);
+
     /// <summary>The virtual time of all trials that the host did not end.</summary>
     public TimeSpan VirtualTime => TimeSpan.FromTicks(Tests.Sum(test => test.VirtualTime.Ticks));
 }

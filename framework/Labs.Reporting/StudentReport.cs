@@ -95,9 +95,9 @@ public sealed record StudentReport(LabResult Result)
     {
         if (Refusal is not null) return "not run";
         if (IsConcealed(test)) return IsPassed(test) ? "passed" : "not passed; the details are hidden";
-        if (test.Failed == 0 && test.Inconclusive == 0) return $"no failure in {Count(test.Trials)}";
+        if (test.Failed == 0 && test.NotChecked == 0) return $"no failure in {Count(test.Trials)}";
         string failed = test.Failed == 0 ? "no failure" : $"{test.Failed} failed";
-        string undecided = test.Inconclusive == 0 ? "" : $", {test.Inconclusive} were inconclusive, which never counts as passed";
+        string undecided = test.NotChecked == 0 ? "" : $", {test.NotChecked} not checked";
         return $"{failed} in {Count(test.Trials)}{undecided}{(IsPassed(test) ? "; within its tolerance" : "")}";
     }
 

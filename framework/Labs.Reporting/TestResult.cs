@@ -19,23 +19,23 @@ public sealed record TestResult
     /// <summary>The points that the submission gets: all or none.</summary>
     public required int Score { get; init; }
 
-    /// <summary>Passed if the scenario gets its points; inconclusive if it would get them without its undecided trials.</summary>
+    /// <summary>Passed if the scenario gets its points; inconclusive if it would get them without its unchecked trials.</summary>
     public required TestVerdict Verdict { get; init; }
 
     /// <summary>The number of trials that passed.</summary>
     public required int Passed { get; init; }
 
-    /// <summary>The number of passed trials that did not reach the end of their scenario, because they were large or broke a rule of
-    /// advice. Results from before release 1.4.0 don't count them.</summary>
+    /// <summary>The number of trials that release 1.4.0 counted as passed, although they did not reach the end of their scenario. Later
+    /// releases count such a trial as <see cref="Inconclusive"/>.</summary>
     public int EndedEarly { get; init; }
 
     /// <summary>The number of trials that failed.</summary>
     public required int Failed { get; init; }
 
-    /// <summary>The number of inconclusive trials.</summary>
+    /// <summary>The number of trials that neither passed nor failed. A scenario that draws its plans can pass with a few.</summary>
     public required int Inconclusive { get; init; }
 
-    /// <summary>The first trials that did not pass, at most <see cref="FailuresMax"/>.</summary>
+    /// <summary>The first trials that did not pass, at most <see cref="FailuresMax"/>. Failed trials come before unchecked ones.</summary>
     public required IReadOnlyList<TrialFailure> Failures { get; init; }
 
     /// <summary>The first wrong state that the submission's probe showed in a trial that passed; <see langword="null"/> if there was
@@ -67,6 +67,9 @@ public sealed record TestResult
 
     /// <summary>The number of trials.</summary>
     public int Trials => Passed + Failed + Inconclusive;
+
+    /// <summary>The number of trials that were not checked, whichever release has counted them.</summary>
+    public int NotChecked => Inconclusive + EndedEarly;
 
     /// <summary>The maximum number of failures in a scenario's result.</summary>
     public const int FailuresMax = 10;

@@ -11,7 +11,7 @@ public enum FailureKind
     /// <summary>Something didn't happen in time.</summary>
     Liveness,
 
-    /// <summary>The submission exceeded a limit, such as that for calls, bytes, saved state or log lines.</summary>
+    /// <summary>The submission exceeded a limit, such as that for calls, bytes or saved state.</summary>
     Budget,
 
     /// <summary>An exception escaped from a handler, an activity or a call.</summary>

@@ -42,10 +42,4 @@ public sealed record RunResult(
 
     /// <summary>Whether the suite has recorded a history, but has given <see cref="World.AtAnyEnd"/> no check.</summary>
     public bool HasUncheckedHistory { get; init; }
-
-    /// <inheritdoc cref="Kernel.HasReachedTotal"/>
-    internal bool HasReachedTotal { get; init; }
-
-    /// <inheritdoc cref="Kernel.UndecidedAtEnd"/>
-    internal string? UndecidedAtEnd { get; init; }
 }

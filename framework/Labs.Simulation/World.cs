@@ -148,9 +148,9 @@ public sealed partial class World
 
     /// <summary>Adds a check that runs when the run is over, however it has ended. A history calls this in its constructor.</summary>
     /// <remarks>
-    /// <para>A run can end before its scenario does, and still cost no points: at a tolerated timeout, at a rule of advice, or at a
-    /// limit of a large trial. The check keeps a wrong answer from passing then. Its failure replaces the earlier end. It is skipped
-    /// only if the run has already proven a bug.</para>
+    /// <para>A run can end before its scenario does, and still cost no points: a few timeouts and a few unchecked trials are
+    /// tolerated. The check finds a wrong answer then, and its failure replaces the earlier end. It is skipped only if the run has
+    /// already proven a bug.</para>
     /// <para>So the check must be right at any moment and under any faults: it allows for operations that have not returned, demands no
     /// progress, and doesn't wait.</para>
     /// </remarks>
@@ -200,14 +200,14 @@ public sealed partial class World
     public void Fail(FailureKind kind, string reason, string details = "") => Fail(kind, Violation.Read(reason), details);
 
     /// <summary>Ends the run with a failure that names its rule, or its section of the handout.</summary>
-    /// <remarks>Only the first failure counts.</remarks>
+    /// <remarks>Only the first failure counts. After a rule of advice, or a budget in a large trial, the run goes on.</remarks>
     /// <param name="kind">The kind of the failure.</param>
     /// <param name="violation">What the check has found.</param>
     /// <param name="details">More information, in lines.</param>
     public void Fail(FailureKind kind, Violation violation, string details = "")
     {
         ArgumentNullException.ThrowIfNull(violation);
-        Kernel.Fail(kind, violation, details);
+        Kernel.Report(kind, violation, details);
     }
 
     /// <summary>Says which wait has taken too long, just before the scenario fails because of it.</summary>
@@ -324,11 +324,10 @@ public sealed partial class World
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
             Explanation = Kernel.Checks.Explanation,
-            Search = Search,
+            Advice = Kernel.Advice,
+            Search = Kernel.Limits.SlowSince is { } events ? (Search ?? new()) with { SlowSince = events } : Search,
             CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(Kernel.Failure),
             HasUncheckedHistory = _lastMoment >= TimeSpan.Zero && !Kernel.HasChecksAtEnd,
-            HasReachedTotal = Kernel.HasReachedTotal,
-            UndecidedAtEnd = Kernel.UndecidedAtEnd,
         };
     }
 

@@ -43,7 +43,7 @@ public sealed record WorldOptions
     /// <summary>The largest number of steps in a run.</summary>
     public long StepLimit { get; init; } = 20_000_000_000;
 
-    /// <summary>The largest number of log lines of all nodes together.</summary>
+    /// <summary>The largest number of log lines of all nodes together. Later lines are dropped.</summary>
     public int LogLineLimit { get; init; } = 100_000;
 
     /// <summary>The largest number of events that a trace keeps.</summary>
@@ -52,6 +52,9 @@ public sealed record WorldOptions
 
     /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
+
+    /// <summary>The number of events after which the submission counts as slow; null to decide that by its steps.</summary>
+    internal long? SlowSince { get; init; }
 
     /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }

@@ -14,7 +14,7 @@ public static class Release
     public static string SameTrialsSince => "1.1.0";
 
     /// <summary>The oldest release in which each seed draws the same plan in a search whose lab is unchanged.</summary>
-    internal static string SamePlansSince => "1.4.0";
+    internal static string SamePlansSince => "1.5.0";
 
     /// <summary>Whether a text is a version of three numbers, such as <c>1.2.0</c>.</summary>
     public static bool IsVersion(string text) => Parse(text) is not null;

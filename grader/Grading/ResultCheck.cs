@@ -123,11 +123,11 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
     private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
 
-    // Up to release 1.2.0, a failure had its reason only as a sentence. Up to 1.3.0, early ends were not counted.
+    // Up to release 1.2.0, a failure had its reason only as a sentence. Only 1.4.0 counted early ends among the passes.
     private TestResult WithMembersOf(TestResult stored, TestResult now) => now with
     {
         Failures = stored.Failures is [{ Text: null }, ..] ? [.. now.Failures.Select(AsSentence)] : now.Failures,
-        EndedEarly = Release.IsBefore(_file.Framework, "1.4.0") ? stored.EndedEarly : now.EndedEarly,
+        EndedEarly = stored.EndedEarly,
     };
 
     private static TrialFailure AsSentence(TrialFailure failure) =>

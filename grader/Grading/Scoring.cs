@@ -16,7 +16,7 @@ internal static class Scoring
     {
         TrialResult[] failed = [.. trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Failed)];
         int inconclusive = trials.Count(trial => trial.Result.Verdict == Verdict.Inconclusive);
-        var verdict = Judge(scenario.Tolerance, failed, inconclusive, trials.Count);
+        var verdict = Judge(scenario, failed, inconclusive, trials.Count);
         TrialResult[] counted = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
         var state = trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Passed)
             .Select(result => result.Run.Explanation?.Violation).OfType<Violation>().FirstOrDefault();
@@ -29,12 +29,12 @@ internal static class Scoring
             Score = verdict == TestVerdict.Passed ? scenario.Points : 0,
             Verdict = verdict,
             Passed = trials.Count - failed.Length - inconclusive,
-            EndedEarly = trials.Count(trial => trial.Result.HasEndedEarly()),
             Failed = failed.Length,
             Inconclusive = inconclusive,
             Failures =
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
+                    .OrderBy(trial => trial.Result.Verdict != Verdict.Failed)
                     .Take(TestResult.FailuresMax)
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],
@@ -54,12 +54,12 @@ internal static class Scoring
         !HostEnded.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     // A single safety failure proves a bug. Failures of liveness and budget are statements about a distribution, so a few are tolerated.
-    private static TestVerdict Judge(Tolerance tolerance, TrialResult[] failed, int inconclusive, int trials)
+    private static TestVerdict Judge(Scenario scenario, TrialResult[] failed, int inconclusive, int trials)
     {
         bool isTolerated = failed.All(result => result.Run.Failure?.Kind is FailureKind.Liveness or FailureKind.Budget)
-            && tolerance.Allows(failed.Length, trials);
+            && scenario.Tolerance.Allows(failed.Length, trials);
         if (failed.Length > 0 && !isTolerated) return TestVerdict.Failed;
-        return inconclusive > 0 || trials == 0 ? TestVerdict.Inconclusive : TestVerdict.Passed;
+        return inconclusive > scenario.UncheckedMax(trials) || trials == 0 ? TestVerdict.Inconclusive : TestVerdict.Passed;
     }
 
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)

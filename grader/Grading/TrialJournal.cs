@@ -60,7 +60,7 @@ internal sealed class TrialJournal : IDisposable
     /// <exception cref="GraderException">The file can't be written.</exception>
     public void Keep(TrialOrder order, bool isAgain, TrialResult result)
     {
-        if (IsForPreview && HostEnded.Is(result)) return;
+        if (IsForPreview && (HostEnded.Is(result) || HostMeter.HasEnded(result))) return;
         // A submission's output may be long, and is not part of the grade.
         var entry = new JournalEntry(order.Scenario, order.Trial, isAgain, result with { Console = "" });
         string line = JsonSerializer.Serialize(entry, JournalJson.Default.JournalEntry);
@@ -95,6 +95,9 @@ internal sealed class TrialJournal : IDisposable
         foreach (string line in lines.Skip(1).SkipLast(1))
         {
             var entry = Read(path, line);
+            // Release 1.4.0 stored some unchecked trials as passes, so these run again.
+            bool isDoubtful = entry.Result.HasEndedEarly() || entry.Result.Run.Advice is not null;
+            if (lines[0] != identity && isDoubtful) continue;
             _known[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
         }
 

@@ -29,14 +29,14 @@ internal sealed record StoredTest
     [Description("The number of trials that passed.")]
     public required int Passed { get; init; }
 
-    [Description("The number of passed trials that ended early, because they were large or broke a rule of advice. It is left out if it is 0, and before release 1.4.0.")]
+    [Description("The number of trials that release 1.4.0 counted as passed, although they ended early. Later releases count them as inconclusive. It is left out if it is 0.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int EndedEarly { get; init; }
 
     [Description("The number of trials that failed.")]
     public required int Failed { get; init; }
 
-    [Description("The number of trials that were inconclusive.")]
+    [Description("The number of trials that were not checked. A scenario that draws its plans can pass with a few.")]
     public required int Inconclusive { get; init; }
 
     [Description("The first ten trials that did not pass.")]

@@ -35,7 +35,7 @@ internal sealed class Checks(Kernel kernel, bool explains)
             }
             catch (FailureException failure)
             {
-                kernel.Fail(failure.Kind, failure.Violation);
+                kernel.Report(failure.Kind, failure.Violation);
             }
             catch (InconclusiveException inconclusive)
             {

@@ -24,7 +24,7 @@ internal sealed partial class Kernel
     private readonly List<Fault> _faults = [];
     private readonly PrintedLines? _printed;
     private StopPoint? _stop;
-    private int _logLines;
+    private long _logLines;
     private SimulatedNode? _activeNode;
     private Thread? _thread = Thread.CurrentThread;
     private volatile bool _isOver;
@@ -90,8 +90,16 @@ internal sealed partial class Kernel
         {
             field = value;
             Waits?.Expect(value);
+            if (value is null)
+                Answers++;
         }
     }
+
+    /// <summary>A number that grows whenever an operation returns, or a wait of the scenario ends.</summary>
+    public long Answers { get; set; }
+
+    /// <summary>Whether the nodes have written as many log lines as a run keeps.</summary>
+    public bool IsLogFull => _logLines > _options.LogLineLimit;
 
     /// <summary>The last thing for which the scenario has waited successfully, for messages; null if there is none.</summary>
     public string? LastWait { get; set; }
@@ -130,6 +138,7 @@ internal sealed partial class Kernel
     {
         if (_isOver)
             return;
+        NoteAdvice(violation);
         Failure = Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(Now), ExceptionText.Shorten(details));
         if (kind == FailureKind.Liveness)
             Waits?.Note();
@@ -172,12 +181,12 @@ internal sealed partial class Kernel
     /// <summary>Counts a log line, even if log lines are not kept, because the result must not depend on that.</summary>
     public void CountLogLine(Incarnation node)
     {
-        if (++_logLines <= _options.LogLineLimit || !node.IsAlive)
-            return;
-        // The node's turn goes on. If it is an endless loop, it should use up its steps soon.
-        StepBudget.Charge(StepsOfExcessLogLine);
-        if (!_isOver)
-            Fail(FailureKind.Budget, $"all nodes together wrote more than {_options.LogLineLimit:N0} log lines in one run; log less");
+        _logLines++;
+        if (_logLines == _options.LogLineLimit + 1L)
+            Trace.Note(Now, "tester", EventKind.Note, $"the nodes have written {_options.LogLineLimit:N0} log lines; later ones are not shown");
+        // An endless loop that logs should use up its steps soon.
+        if (IsLogFull && node.IsAlive)
+            StepBudget.Charge(StepsOfExcessLogLine);
     }
 
     /// <summary>Records that a node's code runs on a thread outside the simulation.</summary>
@@ -267,7 +276,7 @@ internal sealed partial class Kernel
             return;
         }
 
-        // The loop itself may have ended the run, for example at the limit of log lines.
+        // The loop itself may have ended the run, for example at a budget.
         if (_isOver && Error is null && !HasProvenBug)
             Reopen();
         Fail(FailureKind.BusyLoop, $"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
@@ -307,7 +316,6 @@ internal sealed partial class Kernel
         try
         {
             Loop();
-            CheckAtEnd();
         }
         catch (Exception error)
         {
@@ -315,6 +323,7 @@ internal sealed partial class Kernel
             Abort(error);
         }
 
+        CheckAtEnd();
         UncontrolledWork.Watch(null);
         FirstChanceExceptions.Watch(null);
         StepBudget.Grant(null, long.MaxValue);

@@ -3,8 +3,26 @@ namespace Labs.Simulation;
 /// <summary>Counts the events and steps of a run, and finds code that never lets it end.</summary>
 internal sealed class WorkLimits(WorldOptions options)
 {
+    // The steps are sampled whenever the number of events has grown by this fraction.
+    private const int SampleFraction = 8;
+
     private long _stepsPerInstant = options.StepLimitPerInstant;
     private long _steps;
+    private long _nextSample;
+
+    /// <summary>The submission's steps before this instant.</summary>
+    public long Steps => _steps;
+
+    /// <summary>The submission's steps at the last sample.</summary>
+    /// <remarks>Two runs of a trial can differ by a few steps, for example those of a static initializer. Samples are so far apart that
+    /// both runs still pass a limit at the same event.</remarks>
+    public long SampledSteps { get; private set; }
+
+    /// <summary>The number of steps after which the submission counts as slow.</summary>
+    public long SlowSteps { get; set; } = long.MaxValue;
+
+    /// <summary>The number of events after which the submission counted as slow; null if it doesn't.</summary>
+    public long? SlowSince { get; private set; }
 
     /// <summary>The number of events since virtual time has last moved.</summary>
     public int EventsThisInstant { get; private set; }
@@ -15,6 +33,13 @@ internal sealed class WorkLimits(WorldOptions options)
         EventsThisInstant = 0;
         _steps += _stepsPerInstant - StepBudget.Left;
         StepBudget.Grant(kernel, _stepsPerInstant);
+        if (kernel.Events < _nextSample)
+            return;
+        _nextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
+        SampledSteps = _steps;
+        bool isSlow = options.SlowSince is { } given ? kernel.Events >= given : _steps > SlowSteps;
+        if (isSlow)
+            SlowSince ??= kernel.Events;
     }
 
     /// <summary>Gives this instant and all later ones a multiple of their steps.</summary>

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>The reason why a large trial has passed without reaching the end of its scenario.</summary>
-/// <remarks>Its history up to that moment was still checked.</remarks>
+/// <summary>The reason why a large trial was not checked.</summary>
+/// <remarks>Such a trial is inconclusive.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EarlyEnd
 {
@@ -11,13 +11,13 @@ public enum EarlyEnd
     /// <summary>It reached the cap on its work.</summary>
     Cap,
 
-    /// <summary>It exceeded a budget of the handout.</summary>
+    /// <summary>Its scenario could not go on after a budget was exceeded.</summary>
     Budget,
 
     /// <summary>It reached the simulation's total of events or steps.</summary>
     SimulationLimit,
 
-    /// <summary>It would have been inconclusive, for example because its history is too long to check.</summary>
+    /// <summary>A check was undecided, for example because the history is too long.</summary>
     Undecided,
 
     /// <summary>It came near the host's limit of time or memory. Only this end depends on the machine.</summary>

@@ -16,8 +16,12 @@ public sealed record SearchNotes
     /// <summary>Whether a step has made the trial large, so that budgets don't apply to it.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>The reason why the large trial has passed without reaching the end of its scenario.</summary>
+    /// <summary>The reason why the large trial was not checked.</summary>
     public EarlyEnd EarlyEnd { get; init; }
+
+    /// <summary>The number of events after which the trial could not grow, because the submission had taken too many steps;
+    /// <see langword="null"/> if it never had.</summary>
+    public long? SlowSince { get; init; }
 
     /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>
     public int WrongStep { get; init; }

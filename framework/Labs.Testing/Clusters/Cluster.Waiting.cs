@@ -5,6 +5,14 @@ namespace Labs.Testing;
 /// <content>Waits with a time limit. Each wait has one form for a rule, and one with a time and a link for suites without rules.</content>
 public abstract partial class Cluster
 {
+    private readonly List<Wait> _waits = [];
+
+    /// <summary>The newest wait that has not ended; null if there is none.</summary>
+    internal Wait? OpenWait => _waits.LastOrDefault();
+
+    /// <summary>Ends the faults under which a rule of advice demands an answer; null if the scenario can't do that.</summary>
+    internal Action? RepairAfterAdvice { get; set; }
+
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
     /// <param name="rule">The rule with the time limit.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial, because margins are collected
@@ -91,7 +99,7 @@ public abstract partial class Cluster
     private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        var wait = BeginWait($"{what} ({of})");
+        using var wait = BeginWait($"{what} ({of})", timedOut);
         var start = World.Now;
         while (!holds())
         {
@@ -110,14 +118,22 @@ public abstract partial class Cluster
     {
         using var ended = new CancellationTokenSource();
         var start = World.Now;
-        var wait = BeginWait($"{what} ({of})");
+        using var wait = BeginWait($"{what} ({of})", timedOut);
         // The trial may become large while this wait is under way.
         for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
         {
             left = start + Limit(within) - World.Now;
             if (left > TimeSpan.Zero && Grace > TimeSpan.Zero)
                 continue;
-            throw Overdue(wait, timedOut());
+            var error = timedOut();
+            if (RepairAfterAdvice is null || error is not FailureException late || World.Kernel.Counts(late.Kind, late.Violation))
+                throw Overdue(wait, error);
+            // The operation is still under way, so its client can't begin the final reads. Without the faults, it must return.
+            World.Kernel.NoteAdvice(late.Violation);
+            RepairAfterAdvice();
+            var violation = new Violation($"even after the end of all faults, {late.Violation.Text}", late.Violation.See);
+            await WaitAsync(within, what, of, task, () => new FailureException(FailureKind.Liveness, violation));
+            return;
         }
 
         ended.Cancel();
@@ -130,7 +146,7 @@ public abstract partial class Cluster
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(isRight);
         var start = World.Now;
-        var wait = BeginWait(what);
+        using var wait = BeginWait(what, timedOut: null);
         while (true)
         {
             var answer = await ask();
@@ -146,16 +162,18 @@ public abstract partial class Cluster
         }
     }
 
-    private TraceEvent? BeginWait(string what)
+    private Wait BeginWait(string what, Func<Exception>? timedOut)
     {
         World.WaitingFor = what;
-        return World.Kernel.Waits?.Current;
+        var wait = new Wait(_waits, what, timedOut, World.Kernel.Waits?.Current);
+        _waits.Add(wait);
+        return wait;
     }
 
-    private Exception Overdue(TraceEvent? wait, Exception error)
+    private Exception Overdue(Wait wait, Exception error)
     {
-        if (wait is not null)
-            World.Kernel.Waits!.TimeOut(wait, error);
+        if (wait.Event is not null)
+            World.Kernel.Waits!.TimeOut(wait.Event, error);
         return error;
     }
 
@@ -178,4 +196,10 @@ public abstract partial class Cluster
     }
 
     private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
+
+    /// <summary>A wait of the scenario. It is in the list of open waits until it is disposed.</summary>
+    internal sealed record Wait(List<Wait> Open, string What, Func<Exception>? TimedOut, TraceEvent? Event) : IDisposable
+    {
+        public void Dispose() => Open.Remove(this);
+    }
 }

@@ -95,7 +95,7 @@ public static class Expect
     {
         ArgumentNullException.ThrowIfNull(world);
         world.NoteMargin(what, used, limit);
-        if (used > limit)
+        if (used > limit && !world.Kernel.IsLarge)
         {
             // A number of messages can't be larger than that of all requests and replies.
             var traffic = used > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;

@@ -28,6 +28,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             Probing = Probing.Never,
             Schedule = trial.Attempt.Schedule,
             Servers = trial.Attempt.Servers,
+            SlowSince = trial.SlowSince,
             Stop = trial.StopBefore(stop) is { } point ? point with { Reached = Stop } : null,
         };
         var result = TrialRunner.Run(scenario, subject.WithModels([.. trial.Models.Union(subject.Models)]), trial.Attempt.Seed, options);

@@ -76,15 +76,20 @@ internal sealed class SuiteSession
     {
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
-        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed)) { HangLimit = _settings.TimeLimit }.Run();
+        int uncheckedMax = scenario.UncheckedMax(seeds.Count);
+        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed)) { HangLimit = _settings.TimeLimit, UncheckedMax = uncheckedMax };
+        var results = batch.Run();
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
             _remembered?.Update(_suite.Lab.Name, scenario.SeedName, SeedsOf(results, passed: false), SeedsOf(results, passed: true));
 
+        var notChecked = results.FindAll(result => result.Verdict == Verdict.Inconclusive);
         var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)
             ?? results.Find(result => result.Verdict == Verdict.Failed)
-            ?? results.Find(result => result.Verdict != Verdict.Passed);
+            ?? notChecked.ElementAtOrDefault(uncheckedMax);
         if (shown is null)
         {
+            if (notChecked.Count > 0)
+                test.OutWriter.WriteLine($"Not checked: {notChecked.Count} of {results.Count} trials; {notChecked[0].Run.Inconclusive}.");
             test.SetResult(ResultState.Success);
             return;
         }
@@ -134,7 +139,7 @@ internal sealed class SuiteSession
     private (FailureReport Report, ShownTrial Trial) Report(Scenario scenario, List<TrialResult> results, TrialResult shown, int left)
     {
         // A trial that never ended would not end the second time either.
-        bool canReplay = shown.Run.Failure is not { Kind: FailureKind.Hang };
+        bool canReplay = shown.Run.Failure is not { Kind: FailureKind.Hang } && shown.Run.Search?.EarlyEnd != EarlyEnd.HostLimit;
         string lab = _suite.Lab.Name;
         var traced = canReplay ? TrialRunner.Replay(scenario, _subject, shown) : shown;
         var report = FailureReport.Of(scenario, traced);
@@ -158,10 +163,10 @@ internal sealed class SuiteSession
     {
         int failed = results.Count(result => result.Verdict == Verdict.Failed);
         int inconclusive = results.Count(result => result.Verdict == Verdict.Inconclusive);
-        return $"{failed} of {results.Count} trials failed" + (inconclusive == 0 ? "" : $", {inconclusive} inconclusive")
+        return $"{failed} of {results.Count} trials failed" + (inconclusive == 0 ? "" : $", {inconclusive} not checked")
             + (left == 0 ? "" : $" (the other {left:N0} were not run)");
     }
 
     private static List<ulong> SeedsOf(List<TrialResult> results, bool passed) =>
-        [.. results.Where(result => result.Verdict == Verdict.Passed == passed).Select(result => result.Seed)];
+        [.. results.Where(result => result.Verdict != Verdict.Failed == passed).Select(result => result.Seed)];
 }

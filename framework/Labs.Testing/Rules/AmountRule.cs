@@ -23,7 +23,7 @@ public sealed record AmountRule : Rule
     /// <inheritdoc/>
     public override AmountRule WithHints(string anchor) => (AmountRule)base.WithHints(anchor);
 
-    /// <summary>Fails the run if an amount is on the wrong side of the limit.</summary>
+    /// <summary>Fails the run if an amount is on the wrong side of the limit. A large trial is not held to a budget.</summary>
     /// <param name="world">The world.</param>
     /// <param name="amount">The amount that was used or done.</param>
     /// <param name="what">What is counted, such as 'calls while idle for 1 s'. It must be the same in every trial, because margins are
@@ -39,7 +39,7 @@ public sealed record AmountRule : Rule
             if (amount < Limit)
             {
                 string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End("")}";
-                throw new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true };
+                world.Kernel.ThrowIfCounts(new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true });
             }
 
             world.NoteMargin(MarginOfProgress(what), 100 * Limit / Math.Max(1, amount), 100);
@@ -52,7 +52,7 @@ public sealed record AmountRule : Rule
         var violation = Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End("; check which node sends too much")}");
         // A number of messages can't be larger than that of all requests and replies.
         var traffic = amount > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;
-        throw new FailureException(Kind, otherwise is null ? violation with { Topic = traffic } : violation);
+        world.Kernel.ThrowIfCounts(new FailureException(Kind, otherwise is null ? violation with { Topic = traffic } : violation));
 
         string End(string byDefault) => otherwise is null ? byDefault : $"; {otherwise}";
     }

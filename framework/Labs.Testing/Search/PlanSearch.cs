@@ -100,22 +100,16 @@ public abstract class PlanSearch
         kernel.Gate = _gate;
         if (kernel.Explains)
             (World.Search, _run.Look) = (new() { Situations = _situations }, Look);
-        if (Given is { } schedule)
+        try
         {
-            _run.Follow(schedule, () => _starts.ForEach(start => start()));
+            RunPlan();
         }
-        else
+        catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
         {
-            _run.Draw = point =>
-            {
-                Scale.DrawAt(point);
-                DrawAt(point);
-            };
-            _ties.Draw();
-            Scale.Draw(Draw);
-            Endings.Draw();
+            kernel.NoteAdvice(failure.Violation);
         }
 
+        _run.End();
         kernel.Gate = null;
         if (kernel.Explains)
             World.Search = World.Search! with { Steps = _run.Notes() };
@@ -234,6 +228,24 @@ public abstract class PlanSearch
             }
         })));
         _ties.AfterOperationBegins();
+    }
+
+    private void RunPlan()
+    {
+        if (Given is { } schedule)
+        {
+            _run.Follow(schedule, () => _starts.ForEach(start => start()));
+            return;
+        }
+
+        _run.Draw = point =>
+        {
+            Scale.DrawAt(point);
+            DrawAt(point);
+        };
+        _ties.Draw();
+        Scale.Draw(Draw);
+        Endings.Draw();
     }
 
     private void Look(SearchPoint? point) => _unreached.RemoveAll(

@@ -25,6 +25,9 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
     /// <summary>The number of the run's last event; 0 if it kept none.</summary>
     public int LastEvent { get; init; }
 
+    /// <summary>The run's <see cref="SearchNotes.SlowSince"/>. Under a debugger, steps are not counted.</summary>
+    internal long? SlowSince { get; init; }
+
     /// <summary>The places before the code of the events, in order. An event that is not listed has the place of the one before.</summary>
     internal IReadOnlyList<(int Event, StopPoint Point)> Stops { get; init; } = [];
 
@@ -43,6 +46,7 @@ public sealed record ShownTrial(string Lab, string Scenario, Attempt Attempt, ul
         {
             IsMine = scenario.IsMine,
             LastEvent = trace.Count == 0 ? 0 : trace[^1].Id,
+            SlowSince = result.Run.Search?.SlowSince,
             Stops = StopsIn(trace),
         };
     }

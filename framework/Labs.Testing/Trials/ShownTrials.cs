@@ -110,7 +110,8 @@ public sealed partial class ShownTrials(string root)
         string? Picture,
         int LastEvent,
         IReadOnlyList<StoredStop> Stops,
-        IReadOnlyList<string>? Models = null)
+        IReadOnlyList<string>? Models = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? SlowSince = null)
     {
         public static StoredTrial Of(ShownTrial trial) => new(
             TrialSchema,
@@ -124,7 +125,8 @@ public sealed partial class ShownTrials(string root)
             trial.Picture,
             trial.LastEvent,
             [.. trial.Stops.Select(stop => new StoredStop(stop.Event, stop.Point.Iteration, stop.Point.Node, stop.Point.At.Ticks))],
-            trial.Models);
+            trial.Models,
+            trial.SlowSince);
 
         public ShownTrial? Read(string lab, string scenario)
         {
@@ -137,6 +139,7 @@ public sealed partial class ShownTrials(string root)
                 Models = Models ?? [],
                 Picture = Picture,
                 ShrunkFrom = ShrunkFrom is null ? null : Seeds.Parse(ShrunkFrom),
+                SlowSince = SlowSince,
                 LastEvent = LastEvent,
                 Stops = [.. Stops.Select(stop => (stop.Event, new StopPoint(stop.Iteration, stop.Node, TimeSpan.FromTicks(stop.Ticks))))],
             };

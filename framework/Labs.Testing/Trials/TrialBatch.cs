@@ -17,10 +17,14 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<Worker> _workers = [];
     private Exception? _error;
     private int _next;
-    private int _bad;
+    private int _failed;
+    private int _unchecked;
 
     /// <summary>The number of trials that did not pass after which the remaining ones are skipped.</summary>
     public int BadMax { get; init; } = 3;
+
+    /// <summary>The number of unchecked trials that don't count towards <see cref="BadMax"/>.</summary>
+    public int UncheckedMax { get; init; }
 
     /// <summary>The number of trials that run at the same time.</summary>
     public int Threads { get; init; } = Environment.ProcessorCount;
@@ -50,13 +54,25 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         if (_error is not null)
             ExceptionDispatchInfo.Throw(_error);
         var results = new List<TrialResult>();
-        for (int i = 0, bad = 0; i < seeds.Count && bad < BadMax; i++)
+        _failed = 0;
+        _unchecked = 0;
+        for (int i = 0; i < seeds.Count && !HasEnough(); i++)
         {
             results.Add(_results[i]!);
-            bad += _results[i]!.Verdict == Verdict.Passed ? 0 : 1;
+            Count(_results[i]);
         }
 
         return results;
+    }
+
+    private bool HasEnough() => _failed + Math.Max(0, _unchecked - UncheckedMax) >= BadMax;
+
+    private void Count(TrialResult? result)
+    {
+        if (result?.Verdict == Verdict.Failed)
+            _failed++;
+        else if (result?.Verdict == Verdict.Inconclusive)
+            _unchecked++;
     }
 
     private void StartWorker()
@@ -87,7 +103,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_workers.Contains(worker))
                 return false;
-            if (_error is null && _bad < BadMax && _next < seeds.Count)
+            if (_error is null && !HasEnough() && _next < seeds.Count)
             {
                 worker.Begin(_next++);
                 return true;
@@ -107,7 +123,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
                 return;
             _error ??= error;
             _results[worker.Trial] = result;
-            _bad += result is { Verdict: not Verdict.Passed } ? 1 : 0;
+            Count(result);
         }
     }
 
@@ -116,7 +132,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         _workers.Remove(worker);
         _results[worker.Trial] = Hung(seeds[worker.Trial]);
-        _bad++;
+        _failed++;
         StartWorker();
     }
 

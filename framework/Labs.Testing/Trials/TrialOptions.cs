@@ -23,10 +23,13 @@ public sealed record TrialOptions
 
     /// <summary>Returns whether the host will soon end the trial for its time or its memory; <see langword="null"/> if it never
     /// does.</summary>
-    /// <remarks>A large trial asks whenever virtual time has moved. If the answer is yes, the trial ends early, and its history is
-    /// checked.</remarks>
+    /// <remarks>A large trial asks whenever virtual time has moved. If the answer is yes, the trial stops. It fails if its history is
+    /// wrong, and is inconclusive otherwise.</remarks>
     public Func<bool>? IsNearHostLimit { get; init; }
 
     /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
     public StopPoint? Stop { get; init; }
+
+    /// <inheritdoc cref="WorldOptions.SlowSince"/>
+    internal long? SlowSince { get; init; }
 }

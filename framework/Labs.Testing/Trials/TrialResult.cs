@@ -13,9 +13,8 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 
-    /// <summary>Whether the trial passed without reaching the end of its scenario, because it was large or broke a rule of
-    /// advice.</summary>
-    public bool HasEndedEarly() => Verdict == Verdict.Passed && Run is { Advice: not null } or { Search.EarlyEnd: not EarlyEnd.None };
+    /// <summary>Whether the trial was large, and stopped before it was checked.</summary>
+    public bool HasEndedEarly() => Verdict != Verdict.Failed && Run.Search is { EarlyEnd: not EarlyEnd.None };
 
     /// <summary>Creates the result of a trial that failed without a complete run, and so has no figures and no events.</summary>
     /// <param name="seed">The trial's seed.</param>

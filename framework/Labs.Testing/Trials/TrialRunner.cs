@@ -7,7 +7,8 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrialRunner
 {
-    /// <summary>Runs a trial. The result depends only on suite, scenario, submission and seed.</summary>
+    /// <summary>Runs a trial. The result depends only on suite, scenario, submission and seed, unless the host stops it with
+    /// <see cref="TrialOptions.IsNearHostLimit"/>. A trial that is stopped never passes.</summary>
     /// <remarks>It returns when the trial has ended. The step budget doesn't detect an endless call in the base library, so the host needs
     /// a time limit.</remarks>
     /// <exception cref="SubjectException">The submission lacks something that the lab's contract requires.</exception>
@@ -30,14 +31,30 @@ public static class TrialRunner
     private static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
     {
         bool isProbed = options.KeepTrace || options.Probing == Probing.Always;
-        var result = Run(scenario, subject, seed, options, isProbed);
+        var result = RunSized(scenario, subject, seed, options, isProbed);
         if (isProbed || options.Probing == Probing.Never || result.Verdict != Verdict.Failed || !result.Run.CanBeExplained)
             return result;
 
-        var explained = Run(scenario, subject, seed, options, isProbed: true);
+        var explained = Run(scenario, subject, seed, WithSizeOf(result, options), isProbed: true);
         // If the probe changes the state that it reads, the explanation belongs to another run.
         return explained.Run.TraceHash == result.Run.TraceHash ? explained : result;
     }
+
+    // A slow submission gets a smaller trial. Its log lines and probes take steps, too, so a run without them decides the size.
+    private static TrialResult RunSized(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
+    {
+        var result = Run(scenario, subject, seed, options, isProbed);
+        if (result.Run.Search?.SlowSince is not { } slowSince || options.SlowSince is not null)
+            return result;
+        var plain = isProbed ? Run(scenario, subject, seed, options with { KeepTrace = false }, isProbed: false) : result;
+        // A saved plan was written to show a bug at its size, so slow code must not pass a smaller one.
+        bool isSaved = options.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind);
+        var sized = isSaved && plain.Verdict == Verdict.Passed ? options with { SlowSince = long.MaxValue } : WithSizeOf(plain, options);
+        return sized.SlowSince == slowSince ? result : Run(scenario, subject, seed, sized, isProbed);
+    }
+
+    private static TrialOptions WithSizeOf(TrialResult result, TrialOptions options) =>
+        options with { SlowSince = result.Run.Search?.SlowSince ?? long.MaxValue };
 
     private static TrialResult Run(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
     {
@@ -52,6 +69,7 @@ public static class TrialRunner
             TimeLimit = TimeSpan.FromSeconds(scenario.LimitSeconds),
             AdviceRules = scenario.AdviceRules,
             IsNearHostLimit = options.IsNearHostLimit,
+            SlowSince = options.SlowSince,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
         try
@@ -62,8 +80,7 @@ public static class TrialRunner
                 subject.StandIns?.Begin(world);
                 return scenario.RunAsync(new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed)));
             });
-            run = Blame.Judge(scenario, run);
-            return new TrialResult(seed, VerdictOf(run), run, console.ToString());
+            return Outcome.Of(world.Kernel, run) with { Console = console.ToString() };
         }
         catch (SubjectException missing)
         {
@@ -71,11 +88,11 @@ public static class TrialRunner
         }
         catch (SuiteException broken) when (scenario is { IsMine: true, Plan: null })
         {
-            return TrialResult.WithoutRun(seed, Scenario.FailureOf(broken.InnerException!, world.Now));
+            return TrialResult.WithoutRun(seed, Scenario.FailureOf(broken.GetBaseException(), world.Now));
         }
         catch (SuiteException broken)
         {
-            string reason = $"the scenario itself failed; this is not the submission's fault: {OneLine(broken.InnerException!)}";
+            string reason = $"the scenario itself failed; this is not the submission's fault: {OneLine(broken.GetBaseException())}";
             var nothing = new RunResult(null, reason, world.Now, 0, 0, 0, 0, [], []);
             return new TrialResult(seed, Verdict.Inconclusive, nothing, console.ToString());
         }
@@ -97,7 +114,8 @@ public static class TrialRunner
     public static TrialResult Replay(Scenario scenario, Subject subject, TrialResult untraced)
     {
         ArgumentNullException.ThrowIfNull(untraced);
-        var traced = Run(scenario, subject, untraced.Seed, new TrialOptions { KeepTrace = true, Schedule = Schedule.Everything });
+        var options = WithSizeOf(untraced, new TrialOptions { KeepTrace = true, Schedule = Schedule.Everything });
+        var traced = Run(scenario, subject, untraced.Seed, options);
         if (traced.Run.TraceHash == untraced.Run.TraceHash)
             return traced;
 
@@ -110,12 +128,5 @@ public static class TrialRunner
             traced.Run.VirtualTime,
             $"{logged}Without the log it {unlogged}");
         return traced with { Verdict = Verdict.Failed, Run = traced.Run with { Failure = failure, Inconclusive = null } };
-    }
-
-    private static Verdict VerdictOf(RunResult run)
-    {
-        if (run.Failure is not null)
-            return Verdict.Failed;
-        return run.Inconclusive is null ? Verdict.Passed : Verdict.Inconclusive;
     }
 }

@@ -284,16 +284,16 @@ public sealed class LimitTests
     }
 
     [Test]
-    public void Too_many_log_lines_fail_the_run_with_or_without_a_trace([Values] bool keepTrace)
+    public void At_the_limit_of_log_lines_the_log_stops_and_the_run_goes_on([Values] bool keepTrace)
     {
         var world = Worlds.Make(new WorldOptions { Seed = 1, KeepTrace = keepTrace, LogLineLimit = 100 });
         world.Add(1, node => node.Every(1.Milliseconds(), () => node.Log($"again")));
         var result = world.RunFor(1.Seconds());
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(result.Failure?.Kind, Is.EqualTo(FailureKind.Budget));
-            Assert.That(result.Failure?.Reason, Is.EqualTo("all nodes together wrote more than 100 log lines in one run; log less"));
-            Assert.That(result.Failure?.At, Is.EqualTo(101.Milliseconds()));
+            Assert.That(result.Failure, Is.Null);
+            Assert.That(result.VirtualTime, Is.EqualTo(1.Seconds()));
+            Assert.That(result.Trace.Count(line => line.Event == EventKind.Log), Is.EqualTo(keepTrace ? 100 : 0));
         }
     }
 

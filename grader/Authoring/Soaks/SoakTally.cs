@@ -59,9 +59,9 @@ internal sealed class SoakTally
             output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
             if (_hasUncheckedHistory)
-                output.WriteLine("  WARNING: a wrong answer passes if a trial ends early; give ClientHistory a model, or give World.AtAnyEnd the check of your own history");
+                output.WriteLine("  WARNING: a trial that stops early hides its wrong answers, unless each is checked at once; give ClientHistory a model, or give World.AtAnyEnd the check of your own history");
             foreach (var (rule, (trials, seed)) in _advice)
-                output.WriteLine($"  trials that passed, but broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
+                output.WriteLine($"  trials that broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
             // A soak has no time limit, but a grade reports a very slow trial as a hang.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
             if (_runs > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
@@ -79,7 +79,7 @@ internal sealed class SoakTally
         EarlyEnd.Cap => "ended early at the cap on their work",
         EarlyEnd.Budget => "ended early at a budget",
         EarlyEnd.SimulationLimit => "ended early at a total of the simulation",
-        EarlyEnd.Undecided => "passed only because they could not be decided",
+        EarlyEnd.Undecided => "could not be decided",
         _ => "were checked to their end",
     };
 

@@ -46,7 +46,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         _done++;
         _bar?.Increment(1);
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
-        if (result.Verdict != Verdict.Passed) _failures++;
+        if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
         {
             _bar.Description = $"Part {scenario.Part}, {Count(_failures, "failure")}";

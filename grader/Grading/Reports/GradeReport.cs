@@ -98,7 +98,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private void PrintFailures(LabResult result, TrialResult? traced)
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
-        foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failed > 0))
+        foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
             Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {test.Failures[0].Reason}");
         if (Overview(result) is not { } overview) return;
         var first = overview.First;
@@ -111,6 +111,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     // A failure that names a line of the student's code is the easiest to fix.
     private FailureReport Report(TestResult test) => test.Failures
+        .Take(test.Verdict == TestVerdict.Failed ? test.Failed : test.Trials)
         .Select(failure => new FailureReport(test.Part, test.Name, failure.Kind, "")
         {
             Violation = FailureCause.ViolationOf(failure) with { Demand = DemandOf(failure.Rule) },
@@ -133,7 +134,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private string Rate(TestResult test)
     {
         string rate = test.Failed == 0
-            ? $"{test.Inconclusive:N0} of {test.Trials:N0} trials were inconclusive, which never counts as passed"
+            ? $"{test.Inconclusive:N0} of {test.Trials:N0} trials were not checked"
             : $"{test.Failed:N0} of {test.Trials:N0} trials failed";
         if (test.Verdict == TestVerdict.Passed) rate += "; within its tolerance";
         int left = _planned[test.Name] - test.Trials;

@@ -14,8 +14,7 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
 
     private readonly int _trials = result.Tests.Sum(test => test.Trials);
     private readonly int _failed = result.Tests.Sum(test => test.Failed);
-    private readonly int _inconclusive = result.Tests.Sum(test => test.Inconclusive);
-    private readonly int _endedEarly = result.Tests.Sum(test => test.EndedEarly);
+    private readonly int _notChecked = result.NotChecked;
 
     private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));
 
@@ -25,18 +24,18 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
 
     private string Failures =>
         (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")
-        + (_inconclusive > 0 ? $", {_inconclusive:N0} inconclusive" : "");
+        + (_notChecked > 0 ? $", {_notChecked:N0} not checked" : "");
 
-    private bool IsClean => _failed + _inconclusive == 0 && _trials > 0;
+    private bool IsClean => _failed == 0 && _trials > 0 && !result.Tests.Any(IsUndecided);
 
     private bool HasFewTrials => IsClean && result.Tests.All(test => test.Trials <= FewTrials);
 
-    private string? Bound => IsClean && result.Tests.Min(test => test.Trials) is > FewTrials and var least
+    private string? Bound => IsClean && result.Tests.Min(test => test.Trials - test.NotChecked) is > FewTrials and var least
         ? $"{FailureRate.Describe(0, least)}, with 95 % confidence"
         : null;
 
     private bool FailsOnlyInOptionalParts =>
-        !isMine && _failed + _inconclusive > 0 && result.Tests.All(test => test.Points == 0 || test.Passed == test.Trials);
+        !isMine && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
 
     /// <summary>Returns the summary as a single line.</summary>
     public string Line()
@@ -45,16 +44,13 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
             : HasFewTrials ? " (too few trials to find rare failures)"
             : FailsOnlyInOptionalParts ? " (only in optional parts, which cost no points)"
             : "";
-        string early = _endedEarly == 0 ? "" : $"{Count(_endedEarly, "trial")} ended early; ";
-        return $"{Points}; {Failures}{remark}; {early}"
+        return $"{Points}; {Failures}{remark}; "
             + $"{result.VirtualTime.Ticks / TimeSpan.TicksPerSecond:N0} s of virtual time in {result.WallTime.TotalSeconds:0.0} s.";
     }
 
     /// <summary>Returns the summary as lines that fit a terminal.</summary>
     public IEnumerable<string> ShortLines()
     {
-        if (_endedEarly > 0)
-            yield return $"{Count(_endedEarly, "trial")} ended early, with right answers up to then. This costs no points.";
         if (Bound is { } bound) yield return $"Every scenario {bound}.";
         if (HasFewTrials) yield return "These are too few trials to find rare failures.";
         if (FailsOnlyInOptionalParts) yield return "Only optional parts have failures, which cost no points.";
@@ -62,9 +58,11 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
         if (last.Length > Screen.Width)
         {
             yield return $"{char.ToUpperInvariant(Failures[0])}{Failures[1..]}.";
-            last = $"{Points}; {(_failed + _inconclusive == 0 ? "no failure" : "not all trials passed")}.";
+            last = $"{Points}; {(_failed + _notChecked == 0 ? "no failure" : "not all trials passed")}.";
         }
 
         yield return last;
     }
+
+    private static bool IsUndecided(TestResult test) => test is { Verdict: TestVerdict.Inconclusive, Trials: > 0 };
 }

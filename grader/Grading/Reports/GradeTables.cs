@@ -40,7 +40,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
     {
         bool hasUndecided = result.Tests.Any(test => test.Inconclusive > 0);
         var table = new Table().Border(TableBorder.Simple).AddColumn("Scenario");
-        string[] titles = ["Points", "Trials", "Failed", .. hasUndecided ? ["Undecided"] : Array.Empty<string>(), "Virtual s", "RPCs"];
+        string[] titles = ["Points", "Trials", "Failed", .. hasUndecided ? ["Not checked"] : Array.Empty<string>(), "Virtual s", "RPCs"];
         foreach (string title in titles.Skip(isMine ? 1 : 0))
             table.AddColumn(new TableColumn(title).RightAligned().NoWrap());
         foreach (var test in isMine ? result.Tests : [])
@@ -80,7 +80,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
     {
         string all = Count(tests.Length, "scenario");
         TestResult[] lost = [.. tests.Where(test => test.Verdict != TestVerdict.Passed)];
-        if (lost.Length == 0) return tests.Any(test => test.Failed > 0) ? "passed, within tolerance" : $"{all} passed";
+        if (lost.Length == 0) return tests.Any(test => test.Passed < test.Trials) ? "passed, within tolerance" : $"{all} passed";
         if (lost.All(test => test.Failures is [{ IsUnwritten: true }, ..]))
             return lost.Length == tests.Length ? "not written yet" : $"{lost.Length} of {tests.Length} not written yet";
         int failed = lost.Count(test => test.Failed > 0);

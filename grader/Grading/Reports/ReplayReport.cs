@@ -91,8 +91,7 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     private static string Verdict(TrialResult result)
     {
         var (verdict, failure) = (result.Verdict, result.Run.Failure);
-        string early = result.HasEndedEarly() ? " The trial ended early, and its answers up to then were right." : "";
-        if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.{early}";
+        if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.";
         string reason = PlainText.Line(failure?.Reason ?? result.Run.Inconclusive ?? "");
         if (failure is null) return $"Inconclusive after {TraceText.Time(result.Run.VirtualTime)} of virtual time: {reason}";
         string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";

@@ -9,6 +9,10 @@ namespace Labs.Grader.Grading;
 internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong baseSeed)
 {
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
+    private readonly UncheckedTrials _unchecked = new();
+
+    /// <summary>The number of trials that were not checked.</summary>
+    public int NotChecked => _unchecked.Count;
 
     /// <summary>The number of trials that have passed.</summary>
     public long Passed { get; private set; }
@@ -30,8 +34,9 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
             bool isUnwritten = result.IsUnwritten();
             if (isUnwritten) _unwritten.TryAdd(trial.Scenario, Failure(trial.Scenario, result));
             if (result.Verdict == Verdict.Passed) Passed++;
+            _unchecked.Add(trial.Scenario, result);
             progressed();
-            return isUnwritten || result.Verdict == Verdict.Passed;
+            return isUnwritten || _unchecked.MayGoOn(trial.Scenario, result);
         });
         if (found is var ((scenario, _), failed)) return Failure(scenario, failed);
         return _unwritten.Count == scenarios.Count ? _unwritten[scenarios[0]] : null;

@@ -41,6 +41,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
     {
         if (search.InGrade == 0) return;
         PrintUnwritten(search.Unwritten);
+        if (search.NotChecked > 0) Print($"{Count(search.NotChecked, "trial")} could not be checked.");
         Print(found is null && search.Passed == 0 ? $"No trial has finished in {Elapsed}, so nothing was checked; give more --time."
             : found is null
             ? $"No failure in {search.Passed:N0} trials and {Elapsed}. A grade has {search.InGrade:N0} trials of these scenarios."

@@ -37,11 +37,14 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     private (Scenario Scenario, TrialResult Result)? Run(
         WorkerJob job, IEnumerable<(Scenario Scenario, ulong Seed)> trials, CancellationToken cancel)
     {
+        var notChecked = new UncheckedTrials();
         var sinceCheck = Stopwatch.StartNew();
         var results = pool.RunInOrder(job, trials.Select(trial => new TrialOrder(trial.Scenario.Name, 0, trial.Seed)), cancel);
         foreach (var ((scenario, _), result) in trials.Zip(results))
         {
-            if (result.Verdict != Verdict.Passed && !IsLeftOut(scenario, result)) return (scenario, Trace(job, scenario, result, cancel));
+            notChecked.Add(scenario, result);
+            if (!notChecked.MayGoOn(scenario, result) && !IsLeftOut(scenario, result))
+                return (scenario, Trace(job, scenario, result, cancel));
             if (sinceCheck.Elapsed < CheckPeriod) continue;
             if (files.HaveChanged) return null;
             sinceCheck.Restart();

@@ -113,18 +113,47 @@ public sealed class SearchEndings
     internal Task RunAsync(Action repair, Func<Task> finish)
     {
         // Another await would add an event, and so change the runs of plans that have no such ending.
-        return _first is null && _last is null ? finish() : AllAsync();
+        return _first is null && _last is null ? finish() : AllAsync(repair, finish);
+    }
 
-        async Task AllAsync()
+    // After a rule of advice, the trial goes on to its usual end, which has the final reads.
+    private async Task AllAsync(Action repair, Func<Task> finish)
+    {
+        var kernel = _search.World.Kernel;
+        if (_first is not null)
         {
-            if (_first is not null)
+            repair();
+            _search.Cluster.RepairAfterAdvice = RepairAll;
+            try
             {
-                repair();
                 await _first();
             }
+            catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
+            {
+                kernel.NoteAdvice(failure.Violation);
+                RepairAll();
+            }
 
-            await finish();
+            _search.Cluster.RepairAfterAdvice = null;
+        }
+
+        await finish();
+        try
+        {
             await (_last?.Invoke() ?? Task.CompletedTask);
+        }
+        catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
+        {
+            kernel.NoteAdvice(failure.Violation);
+        }
+
+        void RepairAll()
+        {
+            kernel.Gate = null;
+            kernel.WaitingFor = null;
+            _search.World.Network.Heal();
+            _search.Run.HasBadLinks = false;
+            repair();
         }
     }
 
@@ -148,7 +177,9 @@ public sealed class SearchEndings
             network.SetLatency(other, node, time, time);
         }
 
+        _search.Run.HasBadLinks = true;
         await check(node);
+        _search.Run.HasBadLinks = false;
         network.Heal();
         // What is still under way would eat into the limits of the usual end.
         await _search.Cluster.PassAsync(2 * time);
@@ -157,7 +188,9 @@ public sealed class SearchEndings
     private async Task LossyAsync(SimulatedNode node, int percent, Func<SimulatedNode, Task> check)
     {
         _search.World.Kernel.Gate = new LossyLinks(_search.World, node, percent);
+        _search.Run.HasBadLinks = true;
         await check(node);
+        _search.Run.HasBadLinks = false;
         _search.World.Kernel.Gate = null;
     }
 }

@@ -48,7 +48,7 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         string plan = $"the plan of seed {Seeds.Format(attempt.Seed)}";
         try
         {
-            var second = Run(PlanFile.Read(new PlanFile("lab", scenario.Name, recorded).Write()).Attempt);
+            var second = Run(PlanFile.Read(new PlanFile("lab", scenario.Name, recorded).Write()).Attempt, first.Search?.SlowSince);
             if (second.Search is { WrongStep: > 0 and int step })
                 return $"step {step} of {plan} can't be read: {second.Inconclusive}";
             return second.TraceHash == first.TraceHash
@@ -61,11 +61,11 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         }
     }
 
-    private RunResult Run(Attempt attempt) => TrialRunner.Run(
+    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.Run(
         scenario,
         subject,
         attempt.Seed,
-        new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always }).Run;
+        new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always, SlowSince = slowSince }).Run;
 
     private void Note(IReadOnlyList<StepNote> steps)
     {

@@ -38,6 +38,12 @@ internal sealed class PlanRun(World world)
     /// <summary>Whether a step is running.</summary>
     public bool IsInStep => _depth > 0;
 
+    /// <summary>Whether the last step is done, so that the trial's ending runs.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Whether the ending keeps the links of a node slow or lossy at the moment.</summary>
+    public bool HasBadLinks { get; set; }
+
     /// <summary>Whether the story mentions the steps that the current step consists of.</summary>
     public bool TellsParts { get; set; }
 
@@ -75,6 +81,14 @@ internal sealed class PlanRun(World world)
         (Draw, Look) = (draw is null ? null : static _ => { }, null);
         part();
         (Draw, Look) = (draw, look);
+    }
+
+    /// <summary>Ends the plan, even in the middle of a step.</summary>
+    public void End()
+    {
+        HasEnded = true;
+        Around = null;
+        _depth = 0;
     }
 
     /// <summary>Does steps after the end of the plan. They are not recorded.</summary>

@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// <summary>Makes some trials of a search large in one dimension, to find bugs that show only past a size or a time.</summary>
 /// <remarks>
 /// <para>The size is drawn log-uniformly, and becomes a step of the plan, so the trial shrinks and replays like any other.</para>
-/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It ends early
-/// at a cap on its counted work, at a budget, at a total of the simulation, near the host's limit of time or memory, and if it would be
-/// inconclusive. It then passes, unless a check of <see cref="World.AtAnyEnd"/> fails. An endless loop always fails it.</para>
+/// <para>A large trial never blames a solution for being large. It gets more time for each repetition and for long texts. It is not held to
+/// budgets. If the solution needs much work, the trial stops growing, and goes on to its ending. There, too much work without an answer
+/// fails it.</para>
 /// </remarks>
 public sealed class SearchScale
 {
@@ -24,8 +24,12 @@ public sealed class SearchScale
     private LargeSteps? _steps;
     private LargeTrial? _trial;
 
-    internal SearchScale(SearchParts search) =>
-        (_search, _cap, _dice) = (search, new WorkCap(search.World, search.Pending), new Dice(search.World.RandomFor("scale")));
+    internal SearchScale(SearchParts search)
+    {
+        _search = search;
+        _cap = new WorkCap(search.World, new AnswerWatch(search));
+        _dice = new Dice(search.World.RandomFor("scale"));
+    }
 
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>
     public Dimensions Drawn { get; private set; }
@@ -47,6 +51,7 @@ public sealed class SearchScale
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
+        _search.World.Kernel.Limits.SlowSteps = WorkCap.GrowthStepsMax;
         Dimensions[] weighted =
             [Dimensions.Repetitions, Dimensions.Repetitions, Dimensions.Losses, Dimensions.Lengths, Dimensions.Durations];
         if (_dice.Chance(percent) && Array.FindAll(weighted, one => dimensions.HasFlag(one)) is { Length: > 0 } allowed)
@@ -95,12 +100,33 @@ public sealed class SearchScale
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
-        _search.Run.Around = _trial is null ? null : _trial.Around;
-        draw();
+        _search.Run.Around = DoIfRoom;
+        try
+        {
+            draw();
+            _trial?.Enlarge();
+        }
+        catch (PlanFullException)
+        {
+            // Each beginning of a plan is a plan, too.
+        }
+
         _search.Run.Around = null;
-        _trial?.Enlarge();
         _trial = null;
     }
 
     internal void DrawAt(SearchPoint point) => _trial?.At(point);
+
+    private void DoIfRoom(StepCall call, Action perform)
+    {
+        if (_cap.IsPlanFull)
+            throw new PlanFullException();
+        if (_trial is null)
+            perform();
+        else
+            _trial.Around(call, perform);
+    }
+
+    /// <summary>Leaves the lab's code that draws, which may be waiting for the effect of a step.</summary>
+    private sealed class PlanFullException : Exception;
 }

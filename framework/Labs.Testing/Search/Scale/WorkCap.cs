@@ -2,27 +2,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Limits the work of a large trial. At the cap, the trial ends, and passes if its history is right.</summary>
-/// <remarks>Work is counted in events and bytes, so a trial ends at the same event on every machine, and under a debugger. Only a trial
-/// that is so slow, or needs so much memory, that the host would fail it ends before that.</remarks>
-internal sealed class WorkCap(World world, Func<int> pending)
+/// <summary>Counts the work of a large trial. The trial stops growing long before its cap, so that it reaches its final checks.</summary>
+/// <remarks>Work is counted in events, bytes and steps, so a trial has the same size on every machine. The cap and the host's limits are
+/// the last resort: a trial that stops there is not checked.</remarks>
+internal sealed class WorkCap(World world, AnswerWatch answers)
 {
-    private const long Cap = 250_000;
+    /// <summary>The number of the submission's steps after which a trial stops growing.</summary>
+    public const long GrowthStepsMax = 50_000_000;
 
-    // A loop that lets time pass shows only as a timeout. So a trial that waits for the solution goes on past the cap, up to here.
-    private const long CapOfWaits = 2_500_000;
-
-    // The steps that enlarge a trial stop here, so that most of the work is left for its end.
-    private const long CapOfSteps = 100_000;
+    // The steps that enlarge a trial stop at the first amount of work, and the drawn plan ends at the second.
+    private const long GrowthMax = 100_000;
+    private const long PlanMax = 250_000;
+    private const long Cap = 5_000_000;
 
     // A long step with less work leaves the trial at its usual size, as when all nodes sleep.
     private const long Small = 3000;
 
     // Encoding this many bytes costs about as much as an event.
     private const int BytesPerEvent = 200;
-
-    // An instant with more events may be a loop that never lets time pass. The cap waits for its end, so that the loop is found.
-    private const int UsualEventsOfInstant = 20;
 
     // One turn may rightly work through all keys or letters, even several times.
     private const int StepsFactor = 10;
@@ -33,21 +30,21 @@ internal sealed class WorkCap(World world, Func<int> pending)
     private readonly Dictionary<SimulatedNode, long> _snapshotSizes = [];
     private long _savedBytes;
     private long _instant;
-    private bool _isOn;
 
     /// <summary>Whether a step may go on enlarging the trial.</summary>
-    public bool HasRoom => Work < CapOfSteps;
+    public bool HasRoom => Work < GrowthMax && world.Kernel.Limits.SlowSince is null;
+
+    /// <summary>Whether the trial should draw no further step, and go on to its ending.</summary>
+    public bool IsPlanFull => world.Kernel.IsLarge && Work > PlanMax;
 
     private long Work => world.Kernel.Events + ((world.Network.Bytes + _savedBytes) / BytesPerEvent);
-
-    private bool IsReached => Work > CapOfWaits || (Work > Cap && world.WaitingFor is null && pending() == 0);
 
     /// <summary>Makes the trial a large one.</summary>
     public void Begin()
     {
-        if (_isOn)
+        if (world.Kernel.IsLarge)
             return;
-        _isOn = true;
+        world.Kernel.IsLarge = true;
         world.Search = (world.Search ?? new()) with { IsLarge = true };
         foreach (var node in world.Nodes)
             _saves[node] = node.Saves;
@@ -76,11 +73,15 @@ internal sealed class WorkCap(World world, Func<int> pending)
         if (node.SnapshotSize != _snapshotSizes.GetValueOrDefault(node))
             _savedBytes += _snapshotSizes[node] = node.SnapshotSize;
         var kernel = world.Kernel;
-        if (IsReached && kernel.Limits.EventsThisInstant <= UsualEventsOfInstant)
-            End(EarlyEnd.Cap, "it has done as much work as a large trial may");
-        else if (kernel.Now > _instant && kernel.IsNearHostLimit)
-            End(EarlyEnd.HostLimit, "it is large, and has come near its limit of processor time or memory");
+        // A loop that never lets time pass must run into its own limit, so these limits count only at the start of an instant.
+        if (kernel.Now == _instant)
+            return;
         _instant = kernel.Now;
+        answers.Check(Work);
+        if (answers.WorkBeforeWait > Cap)
+            End(EarlyEnd.Cap, "it has done as much work as a large trial may");
+        else if (kernel.IsNearHostLimit)
+            End(EarlyEnd.HostLimit, "it is large, and has come near its limit of processor time or memory");
     }
 
     private void End(EarlyEnd end, string reason)
@@ -89,6 +90,6 @@ internal sealed class WorkCap(World world, Func<int> pending)
             return;
         world.Tell($"the trial ends here, because {reason}");
         world.Search = world.Search! with { EarlyEnd = end };
-        world.Kernel.End();
+        world.Kernel.End($"the trial stopped before its final checks, because {reason}");
     }
 }

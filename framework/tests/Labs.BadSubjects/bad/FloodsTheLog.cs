@@ -1,4 +1,4 @@
-// Servers_greet_each_other fails (budget): log lines in one run
+// Servers_greet_each_other fails (busy-loop): is stuck in a loop that never ends
 using Labs.Framework;
 
 namespace Labs.Toy;
@@ -7,7 +7,7 @@ public sealed class Toy(INode node, IToyHost host) : ToyServer(node, host)
 {
     protected override HelloReply OnHello(Hello hello)
     {
-        for (int line = 0; line < 200_000; line++)
+        while (hello is not null)
             Node.Log($"greeted by {hello.From}, and logging it again");
         return base.OnHello(hello);
     }

@@ -55,7 +55,7 @@ public sealed class LargeTrialTests
     }
 
     [Test]
-    public void A_large_trial_ends_without_blame_at_the_cap_of_its_work()
+    public void A_large_trial_with_much_work_reaches_its_ending()
     {
         // The repetitions give the plan enough virtual time for its long wait.
         const string Repeat = "repeat the last step 3000 times, with the same texts";
@@ -63,7 +63,7 @@ public sealed class LargeTrialTests
 
         var run = Run(Plan(steps), isWide: true);
 
-        Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.Cap)));
+        Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.None)));
         Assert.That(run.Trace.Select(happened => happened.Text), Does.Not.Contain("told 1"));
     }
 

@@ -41,6 +41,7 @@ public sealed class EarlyEndTests
             public static readonly Rule Right = Rule.Safety("right", "A", "Answers are right.", path: Path);
             public static readonly Rule Soon = Rule.Progress("soon", "A", "Answers come.", path: Path);
             public static readonly Rule Neat = Rule.Safety("neat", "A", "State is neat.", path: Path) with { IsAdvice = true };
+            public static readonly TimeRule InTime = Rule.Within("in-time", "A", "Within {}.", 500.Seconds(), path: Path);
             public static readonly AmountRule Calls = Rule.AtMost("calls", "A", "At most {}.", 10, path: Path);
         }
 
@@ -57,20 +58,30 @@ public sealed class EarlyEndTests
         {
             readonly SimulatedNode _server;
             readonly SimulatedNode _busy;
+            readonly Bare _cluster;
+            string _bugAtEnd = "no bug";
+            bool _isEndless;
 
             public Stopping(Bare cluster) : base(cluster)
             {
                 _server = World.AddGroup("server", 1, (node, _) => cluster.Create(node))[0];
                 _busy = World.AddGroup("busy", 1, (node, _) => node)[0];
+                _cluster = cluster;
+                Steps.Define("the final reads show {}", StepWord.Text, bug => _bugAtEnd = bug);
                 Steps.Define("grow", () => Scale.Grow(1));
-                Steps.Define("show {}", StepWord.Text, Show);
+                Steps.Define("show {}", StepWord.Text, bug => { Show(bug); Time.WaitUntil(TimeSpan.Zero, () => false); });
                 Steps.Define("stop at {}", StepWord.Text, Stop);
-                Steps.Define("do a third of the work", () => Work(node => node.Persister.Save(new Large(new byte[17_000_000])), TimeSpan.Zero));
             }
 
             protected override void Draw() { }
 
-            protected override Task FinishAsync() => Task.CompletedTask;
+            protected override async Task FinishAsync()
+            {
+                Repair();
+                if (_isEndless) await _cluster.UntilAsync(Rules.InTime, "an answer", "the server", () => false);
+                Show(_bugAtEnd);
+                await _cluster.PassAsync(1.Milliseconds());
+            }
 
             void Show(string bug)
             {
@@ -83,7 +94,6 @@ public sealed class EarlyEndTests
                 versioned.EndPut(versioned.BeginPut(client, "k", "b", 1), result, "");
                 World.AtAnyEnd(() => Rules.Right.Check(bug != "a wrong answer in the lab's own history", "it is wrong"));
                 _server.InvokeAsync((IToy toy) => toy.Ask(bug));
-                Time.WaitUntil(TimeSpan.Zero, () => false);
             }
 
             void Stop(string stop)
@@ -92,7 +102,10 @@ public sealed class EarlyEndTests
                 Rules.Neat.Check(stop != "advice", "it is untidy");
                 Rules.Soon.Check(stop != "a timeout", "it is late");
                 if (stop == "an inconclusive check") throw new InconclusiveException("who knows");
-                if (stop == "the cap") Work(node => node.Every(1.Milliseconds(), () => node.Persister.Save(new Large(new byte[999_999]))), 1.Seconds());
+                if (stop == "an exception of the scenario") throw new AggregateException(new FormatException("the cause"));
+                if (stop == "the cap") Work(SaveAgainAndAgain, 2.Seconds());
+                _isEndless = stop == "work without an answer";
+                if (_isEndless) Work(SaveAgainAndAgain, TimeSpan.Zero);
                 if (stop == "the limit of log lines") Work(node => { for (int line = 0; line <= 100_000; line++) node.Log("a"); }, 1.Seconds());
                 if (stop is "the total of events" or "the host's limit") Work(node => node.Every(1.Milliseconds(), () => { }), 2.Seconds());
                 if (stop == "advice, with too long a history")
@@ -101,6 +114,13 @@ public sealed class EarlyEndTests
                     throw Rules.Neat.Broken("it is untidy");
                 }
             }
+
+            // Each save counts with the size that the state has at the end of the turn, so this is much work, but takes little time.
+            static void SaveAgainAndAgain(INode node) => node.Every(1.Milliseconds(), () =>
+            {
+                for (int i = 0; i < 1000; i++) node.Persister.Save(new Large([]));
+                node.Persister.Save(new Large(new byte[100_000]));
+            });
 
             void Work(Action<INode> work, TimeSpan time)
             {
@@ -129,18 +149,21 @@ public sealed class EarlyEndTests
         new("a timeout", IsLarge: false, "Liveness"),
         new("a timeout", IsLarge: true, "Liveness"),
         new("a budget", IsLarge: false, "Budget"),
-        new("a budget", IsLarge: true, "ended early: Budget"),
-        new("the limit of log lines", IsLarge: true, "ended early: Budget"),
-        new("advice", IsLarge: false, "ended early: neat"),
+        new("a budget", IsLarge: true, "passed"),
+        new("the limit of log lines", IsLarge: true, "passed"),
+        new("the limit of log lines", IsLarge: false, "passed"),
+        new("advice", IsLarge: false, "passed, with the advice neat"),
         new("advice, with too long a history", IsLarge: false, "inconclusive"),
-        new("advice, with too long a history", IsLarge: true, "ended early: Undecided"),
+        new("advice, with too long a history", IsLarge: true, "inconclusive: Undecided"),
         new("an inconclusive check", IsLarge: false, "inconclusive"),
-        new("an inconclusive check", IsLarge: true, "ended early: Undecided"),
+        new("an inconclusive check", IsLarge: true, "inconclusive: Undecided"),
         new("the total of events", IsLarge: false, "BusyLoop"),
-        new("the total of events", IsLarge: true, "ended early: SimulationLimit"),
-        new("the cap", IsLarge: true, "ended early: Cap"),
+        new("the total of events", IsLarge: true, "inconclusive: SimulationLimit"),
+        new("an exception of the scenario", IsLarge: false, "inconclusive"),
+        new("work without an answer", IsLarge: true, "Liveness"),
+        new("the cap", IsLarge: true, "inconclusive: Cap"),
         new("the host's limit", IsLarge: false, "passed"),
-        new("the host's limit", IsLarge: true, "ended early: HostLimit"),
+        new("the host's limit", IsLarge: true, "inconclusive: HostLimit"),
     ];
 
     private static readonly Bug[] Bugs =
@@ -160,6 +183,59 @@ public sealed class EarlyEndTests
     public void A_bug_fails_a_trial_however_it_stops([ValueSource(nameof(Stops))] Ending stop, [ValueSource(nameof(Bugs))] Bug bug) =>
         Assert.That(Outcome(stop, bug.Name), Is.EqualTo(bug.Kind?.ToString() ?? stop.Outcome));
 
+    [Test]
+    public void A_bug_that_only_the_final_reads_show_never_passes([ValueSource(nameof(Stops))] Ending stop)
+    {
+        var verdict = Run(stop, "a wrong get", isShownAtEnd: true).Verdict;
+
+        bool reachesEnd = stop.Outcome.StartsWith("passed", StringComparison.Ordinal);
+        Assert.That(verdict, reachesEnd ? Is.EqualTo(Verdict.Failed) : Is.Not.EqualTo(Verdict.Passed));
+    }
+
+    // A limit of time or memory reaches a trial only as the moment from which the host says that it is near.
+    [Test]
+    public void A_lower_limit_of_the_host_never_turns_a_failure_into_a_pass()
+    {
+        var random = new Random(70);
+        var verdicts = new HashSet<Verdict>();
+        Ending[] large = [.. Stops.Where(stop => stop.IsLarge)];
+        for (int round = 0; round < 60; round++)
+        {
+            var stop = large[random.Next(large.Length)];
+            var bug = Bugs[random.Next(1, Bugs.Length)];
+            bool isShownAtEnd = random.Next(3) > 0;
+            int limit = random.Next(1 << random.Next(13));
+            int used = 0;
+
+            var verdict = Run(stop, bug.Name, isShownAtEnd, IsNearLimit).Verdict;
+
+            Assert.That(verdict, Is.Not.EqualTo(Verdict.Passed), $"{bug} and {stop}, with the limit {limit}");
+            verdicts.Add(verdict);
+
+            bool IsNearLimit()
+            {
+                used++;
+                return used > limit;
+            }
+        }
+
+        Assert.That(verdicts, Is.EquivalentTo([Verdict.Failed, Verdict.Inconclusive]));
+    }
+
+    [Test]
+    public void Work_without_an_answer_breaks_the_rule_of_the_wait()
+    {
+        var failure = Run(new Ending("work without an answer", IsLarge: true, ""), "no bug").Run.Failure;
+
+        Assert.That(failure?.Rule, Is.EqualTo("in-time"));
+        Assert.That(failure?.Reason, Does.StartWith("no answer after the faults: ").And.Contain("waiting for an answer (the server)"));
+    }
+
+    [Test]
+    public void A_scenario_that_throws_shows_the_innermost_exception() => Assert.That(
+        Run(new Ending("an exception of the scenario", IsLarge: false, ""), "no bug").Run.Inconclusive,
+        Does.Contain("FormatException: the cause"));
+
     [TestCase(false, "BusyLoop")]
     [TestCase(true, "passed")]
     public void A_large_trial_allows_more_steps_at_one_instant(bool isLarge, string expected) =>
@@ -175,27 +251,26 @@ public sealed class EarlyEndTests
     private static string Outcome(Ending stop, string bug) => Run(stop, bug) switch
     {
         { Run.Failure: { } failure } => $"{failure.Kind}",
+        { Verdict: Verdict.Inconclusive, Run.Search.EarlyEnd: not EarlyEnd.None and var end } => $"inconclusive: {end}",
         { Verdict: Verdict.Inconclusive } => "inconclusive",
-        var passed when !passed.HasEndedEarly() => "passed",
-        { Run.Search.EarlyEnd: not EarlyEnd.None and var end } => $"ended early: {end}",
-        var advised => $"ended early: {advised.Run.Advice?.Rule}",
+        { Run.Advice: { } advice } => $"passed, with the advice {advice.Rule}",
+        _ => "passed",
     };
 
     // A loop passes the cap, the host's limit and the limit of log lines while it runs.
-    private static TrialResult Run(Ending stop, string bug)
+    private static TrialResult Run(Ending stop, string bug, bool isShownAtEnd = false, Func<bool>? isNearHostLimit = null)
     {
         string[] steps =
         [
             stop.IsLarge ? "grow" : "wait 0 ms",
-            stop.Name == "the cap" ? "do a third of the work" : "wait 0 ms",
-            $"show \"{bug}\"",
+            isShownAtEnd ? $"the final reads show \"{bug}\"" : $"show \"{bug}\"",
             $"stop at \"{stop.Name}\"",
         ];
         var options = new TrialOptions
         {
             Schedule = Searching.CounterSearch.Plan(steps),
             EventLimit = stop.Name != "the total of events" ? null : bug == "a loop that yields" ? 205_000 : 1000,
-            IsNearHostLimit = () => stop.Name == "the host's limit",
+            IsNearHostLimit = isNearHostLimit ?? (() => stop.Name == "the host's limit"),
         };
         return TrialRunner.Run(Suite.Find("Search_it")!, Toy, seed: 1, options);
     }

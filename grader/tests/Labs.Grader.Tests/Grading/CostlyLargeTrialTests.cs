@@ -18,14 +18,14 @@ public sealed class CostlyLargeTrialTests
             .First(seed => TrialRunner.Run(lab.Suite.Find(Search)!, lab.Subject, seed).Run is { Search.IsLarge: true, Calls: > 1500 });
     });
 
-    [TestCase("for (int i = 0; i < 300; i++) Array.Reverse(_kept[0]);")]
-    [TestCase("_kept.Add(new byte[1_000_000]);")]
-    public void A_costly_solution_ends_early_and_the_grade_says_so(string cost)
+    [TestCase("for (int i = 0; i < 300; i++) Array.Reverse(_kept[0]);", 1, TestVerdict.Inconclusive)]
+    [TestCase("_kept.Add(new byte[1_000_000]);", 2, TestVerdict.Passed)]
+    public void A_costly_trial_is_not_checked_and_the_grade_says_so(string cost, int trials, TestVerdict verdict)
     {
-        var (outcome, test) = Grade(cost);
+        var (outcome, test) = Grade(cost, trials);
 
-        Assert.That((outcome.Status, test.Passed, test.EndedEarly), Is.EqualTo((0, 1, 1)), outcome.Output);
-        Assert.That(outcome.Output, Does.Contain("1 trial ended early"));
+        Assert.That((test.Verdict, test.Passed, test.NotChecked), Is.EqualTo((verdict, trials - 1, 1)), outcome.Output);
+        Assert.That(outcome.Output, Does.Contain("1 not checked"));
     }
 
     [Test]
@@ -33,7 +33,7 @@ public sealed class CostlyLargeTrialTests
     {
         var (outcome, test) = Grade("while (_kept.Count > 0) _kept.Add(new byte[50_000_000]);");
 
-        Assert.That((test.Failures.SingleOrDefault()?.Kind, test.EndedEarly), Is.EqualTo(("memory", 0)), outcome.Output);
+        Assert.That((test.Failures.SingleOrDefault()?.Kind, test.NotChecked), Is.EqualTo(("memory", 0)), outcome.Output);
     }
 
     [Test]
@@ -50,7 +50,7 @@ public sealed class CostlyLargeTrialTests
     }
 
     // The server has this cost for each request after the 500th.
-    private static (LabsProcess.Outcome Outcome, TestResult Test) Grade(string cost)
+    private static (LabsProcess.Outcome Outcome, TestResult Test) Grade(string cost, int trials = 1)
     {
         using var folder = new ScratchFolder();
         string members = "int _requests; readonly List<byte[]> _kept = [new byte[1_000_000]]; "
@@ -63,7 +63,7 @@ public sealed class CostlyLargeTrialTests
         var outcome = LabsProcess.RunWith(
             [("LABS_ROOT", Releases.Root)],
             folder.Path,
-            ["grade", "kv-server", "--submission", ".", "--scenario", Search, "--trials", "1", "--seed", Seeds.Format(Seed.Value),
+            ["grade", "kv-server", "--submission", ".", "--scenario", Search, "--trials", $"{trials}", "--seed", Seeds.Format(Seed.Value),
                 "--time-limit", "4", "--jobs", "1", "--json", result]);
 
         Assert.That(outcome.Error, Is.Empty);
