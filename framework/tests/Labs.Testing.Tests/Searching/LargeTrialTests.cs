@@ -64,7 +64,7 @@ public sealed class LargeTrialTests
         var run = Run(Plan(steps), isWide: true);
 
         Assert.That((run.Failure, run.Inconclusive, run.Search!.EarlyEnd), Is.EqualTo(((Failure?)null, (string?)null, EarlyEnd.None)));
-        Assert.That(run.Trace.Select(happened => happened.Text), Does.Not.Contain("told 1"));
+        Assert.That(run.Trace.Select(happened => happened.Text), Does.Contain("told 1"));
     }
 
     [Test]

@@ -46,7 +46,7 @@ public sealed class SoakTests
             "  slowest trial: 0x0000000000000002 took 41.0 s; a grade allows 30 s of processor time",
             "  large trials that were checked to their end: 1",
             "  large trials that ended early at the cap on their work: 2",
-            "  large trials that passed only because they could not be decided: 1",
+            "  large trials that could not be decided: 1",
         ]));
     }
 
@@ -64,7 +64,7 @@ public sealed class SoakTests
         tally.Print(output, "Search_it", TimeSpan.Zero);
 
         Assert.That(tally.HavePassed, Is.True);
-        Assert.That(output.ToString(), Does.Contain("trials that passed, but broke the rule of advice soon: 2, such as 0x0000000000000004"));
+        Assert.That(output.ToString(), Does.Contain("trials that broke the rule of advice soon: 2, such as 0x0000000000000004"));
     }
 
     [Test]

@@ -129,7 +129,7 @@ public sealed partial class GradeTests
 
         Assert.That(outcome.Status, Is.EqualTo(1));
         Assert.That(outcome.Output, Does.Contain(
-            "Start here: It says back what it hears (part A)\n  inconclusive: ").And.Contains("3 of 3 trials were inconclusive, which never counts as passed"));
+            "Start here: It says back what it hears (part A)\n  inconclusive: ").And.Contains("3 of 3 trials were not checked"));
     }
 
     [Test]
