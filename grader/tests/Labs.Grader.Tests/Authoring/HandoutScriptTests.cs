@@ -8,7 +8,7 @@ namespace Labs.Grader.Tests;
 /// <remarks>They need Bash, Git, jq and Python.</remarks>
 [Platform(Exclude = "Win", Reason = "The scripts run on GitHub's and Gradescope's machines.")]
 [Category("Thorough")]
-public sealed class HandoutScriptTests
+public sealed partial class HandoutScriptTests
 {
     private static readonly string Templates = Path.Combine(
         Labs.Testing.Repository.RootAbove(AppContext.BaseDirectory)!, "grader", "Authoring", "Handouts");
@@ -92,14 +92,14 @@ public sealed class HandoutScriptTests
             "repository/.github/grade one", [.. Job(), ("summary", At("summary")), ("classroom_file", At("classroom"))]);
 
         Assert.That(status, Is.EqualTo(1), error);
-        Assert.That(_folder.Read("job-summary"), Is.EqualTo("# one: 2 of 5 points\n"));
-        Assert.That(_folder.Read("job-output"), Is.EqualTo("runners=S1,S2\n"));
+        Assert.That(_folder.Read("job-summary"), Is.EqualTo("# one: 2 of 5 points\n\n"));
+        Assert.That(_folder.Read("job-output"), Is.EqualTo("runners=S1,S2\nfinished=true\n"));
         string[] variables = _folder.Read("job-env").TrimEnd('\n').Split('\n');
         Assert.That(variables.Select(line => line.Split('=')[0]), Is.EqualTo(["S1_RESULTS", "S2_RESULTS"]));
         using var second = JsonDocument.Parse(Convert.FromBase64String(variables[1]["S2_RESULTS=".Length..]));
         Assert.That(second.RootElement.GetProperty("status").GetString(), Is.EqualTo("fail"));
         Assert.That(second.RootElement.GetProperty("max_score").GetInt32(), Is.EqualTo(3));
-        Assert.That(second.RootElement.GetProperty("tests")[0].GetProperty("name").GetString(), Is.EqualTo("b '"));
+        Assert.That(second.RootElement.GetProperty("tests")[0].GetProperty("name").GetString(), Is.EqualTo("one b '"));
     }
 
     [Test]
@@ -248,10 +248,13 @@ public sealed class HandoutScriptTests
         [("GITHUB_STEP_SUMMARY", At("job-summary")), ("GITHUB_OUTPUT", At("job-output")), ("GITHUB_ENV", At("job-env"))];
 
     // Each option --name VALUE becomes a variable in the body.
-    private void FakeDotnet(string body)
+    private void FakeDotnet(string body) =>
+        FakeProgram("dotnet", $"while [[ $# -gt 1 ]]; do\n  if [[ $1 == --?* ]]; then declare \"${{1#--}}=$2\" 2> /dev/null; fi\n  shift\ndone\n{body}");
+
+    private void FakeProgram(string name, string body)
     {
-        Write("bin/dotnet", $"#!/usr/bin/env bash\nwhile [[ $# -gt 1 ]]; do\n  if [[ $1 == --?* ]]; then declare \"${{1#--}}=$2\" 2> /dev/null; fi\n  shift\ndone\n{body}\n");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(At("bin/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Write($"bin/{name}", $"#!/usr/bin/env bash\n{body}\n");
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(At($"bin/{name}"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
     private void Commit()
@@ -280,7 +283,8 @@ public sealed class HandoutScriptTests
             UseShellExecute = false,
             WorkingDirectory = _folder.Path,
         };
-        foreach (string name in (string[])["GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "GITHUB_ENV"]) start.Environment.Remove(name);
+        foreach (string name in (string[])["GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "GITHUB_ENV", "GITHUB_EVENT_NAME"])
+            start.Environment.Remove(name);
         foreach (var (name, value) in environment) start.Environment[name] = value;
         start.Environment["PATH"] = At("bin") + Path.PathSeparator + start.Environment["PATH"];
         using var process = Process.Start(start)!;

@@ -1,56 +1,70 @@
-# Grades the labs that the student has begun, on each push. The points are only a forecast: students can change this file, so the instructor
-# grades the same commit again.
+# Grades the labs that a push has changed, and those that build on them. A manual run grades all labs that the student has begun.
+# The points are only a forecast: students can change this file, so the instructor grades the same commit again.
 name: Classroom
 on:
   push:
     branches: ['**']
+    paths:
+      - 'labs/*/**'
+      - 'course/suites/**'
+      - 'course/version'
+      - '!labs/*/my-tests/**'
+      - '!**.md'
   workflow_dispatch:
+# A push cancels the run of the previous push, and takes over its labs. It doesn't cancel a manual run.
 concurrency:
-  group: classroom-${{ github.ref }}
+  group: classroom-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 permissions:
+  actions: read
   contents: read
 jobs:
-  begun:
-    name: Find the labs to grade
-    # Each job costs at least a minute. A variable of the organization can save it.
-    if: vars.LABS_WORKFLOW != 'off'
-    runs-on: ubuntu-latest
-    timeout-minutes: 5
-    outputs:
-      labs: ${{ steps.begun.outputs.labs }}
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - id: begun
-        run: bash .github/begun >> "$GITHUB_OUTPUT"
-      - name: Look for a newer release of the course
-        env:
-          LABS_RELEASE: ${{ vars.LABS_RELEASE }}
-        run: bash .github/behind
+  # GitHub rounds each job up to a whole minute, so there is only one.
   grade:
-    name: Grade ${{ matrix.lab }}
-    needs: begun
-    if: needs.begun.outputs.labs != '[]'
-    strategy:
-      fail-fast: false
-      matrix:
-        lab: ${{ fromJSON(needs.begun.outputs.labs) }}
+    name: Grade
+    if: vars.LABS_WORKFLOW != 'off'
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # All commits, but not the contents of old files.
+          fetch-depth: 0
+          filter: blob:none
+      - name: Find the labs to grade
+        id: begun
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GIT_TERMINAL_PROMPT: 0
+        run: LAST_GRADED=$(bash .github/last-graded) bash .github/begun
+      - name: Look for a newer release of the course
+        timeout-minutes: 1
+        continue-on-error: true
+        env:
+          LABS_RELEASE: ${{ vars.LABS_RELEASE }}
+        run: bash .github/behind
+      - name: Look for the .NET SDK
+        id: sdk
+        if: steps.begun.outputs.labs != '[]'
+        run: dotnet --version || echo 'missing=true' >> "$GITHUB_OUTPUT"
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        if: steps.sdk.outputs.missing
         with:
           global-json-file: global.json
       - name: Grade
         id: grade
+        if: steps.begun.outputs.labs != '[]'
         env:
-          LAB: ${{ matrix.lab }}
-        run: bash .github/grade "$LAB"
+          LABS: ${{ join(fromJSON(steps.begun.outputs.labs), ' ') }}
+          DEPENDENTS: ${{ steps.begun.outputs.dependents }}
+        run: |
+          read -ra labs <<< "$LABS"
+          bash .github/grade "${labs[@]}"
+      # In later runs, .github/last-graded looks for a step with this name.
+      - name: Mark the commit as graded
+        if: always() && (steps.grade.outputs.finished || steps.begun.outputs.labs == '[]')
+        run: echo "The next push is compared with $GITHUB_SHA."
       # Each scenario has its own runner, so that the points in the reporter's table add up to its total.
       - name: Report to the classroom
         if: always() && steps.grade.outputs.runners != ''
