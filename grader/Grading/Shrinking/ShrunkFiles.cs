@@ -39,13 +39,14 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
             return (replay with { NamesRelease = false }).For(scenario.Name, finding.Attempt.Seed, path.Shown);
         }
 
-        string command = replay.Plan(path.Shown);
+        // A plan may be handed out later. The submission's path may name its author, and so may the plan's own path.
+        string command = replay.Submission is null ? replay.Plan(path.Shown) : (replay with { Submission = null }).Plan("FILE");
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
             "You can remove, change and add steps; see labs/README.md#the-search. To run it:",
             $"  {command}");
         OutputFile.Write(path, Encoding.UTF8.GetBytes(text));
-        return command;
+        return replay.Plan(path.Shown);
     }
 
     /// <summary>Draws the smallest run, and lets a debugger run it.</summary>

@@ -22,6 +22,8 @@ public sealed class SearchTests
         Assert.That(outcome.Output, Does.Match(@"Smaller run: 2 steps instead of \d+\.").And.Contain("\nStart here: Search in crashes (part A)\n"));
         string[] command = outcome.Output.Split("./lab ")[^1].Trim().Split(' ');
         Assert.That(File.ReadAllText(command[3]), Does.Match("\n1\\. write \".+\"\n *2\\. .*crash keeper/0 .*\n$"));
+        Assert.That(command, Does.Contain("--submission"));
+        Assert.That(File.ReadAllText(command[3]), Does.Contain(" replay keeper --plan FILE\n").And.Not.Contain(folder.Path));
         var replay = LabsProcess.RunIn(folder.Path, command);
         Assert.That((replay.Status, replay.Error), Is.EqualTo((1, "")));
         Assert.That(replay.Output, Does.Contain("Failed (safety)"));
