@@ -47,6 +47,9 @@ public sealed record Lab(
     /// <summary>Whether handouts contain the hidden scenarios.</summary>
     public bool HandsOutHidden { get; init; }
 
+    /// <summary>Whether a handout has the lab only if the course asks for it.</summary>
+    public bool IsOptIn { get; init; }
+
     /// <summary>The error of a retired name whose scenario is not listed. It counts only if no part was dropped.</summary>
     internal string? StrayName { get; init; }
 

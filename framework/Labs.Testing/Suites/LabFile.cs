@@ -5,7 +5,7 @@ using System.Text.Unicode;
 namespace Labs.Testing;
 
 /// <summary>Parses a <c>lab.json</c>. Missing, unknown and duplicate members are errors.</summary>
-internal sealed class LabFile
+internal sealed partial class LabFile
 {
     /// <summary>The largest number of trials of a scenario.</summary>
     public const int TrialsMax = 100_000;
@@ -41,12 +41,14 @@ internal sealed class LabFile
         return text.ReadToEnd();
     }
 
-    public static Lab Read(string json, string path)
+    public static Lab Read(string json, string path) => Read(json, path, (file, root) => file.Lab(root));
+
+    private static T Read<T>(string json, string path, Func<LabFile, JsonElement, T> read)
     {
         try
         {
             using var source = new JsonSource(json);
-            return new LabFile(path, source).Lab(source.Root);
+            return read(new LabFile(path, source), source.Root);
         }
         catch (JsonException error)
         {
@@ -62,7 +64,10 @@ internal sealed class LabFile
             root,
             "",
             ["name", "title", "assembly", "parts", "scenarios"],
-            ["owns", "buildsOn", "models", "withModel", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden"]);
+            [
+                "owns", "buildsOn", "models", "withModel", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden",
+                "optIn",
+            ]);
         HashSet<string> parts = [];
         string[] below = Items(root, "", "buildsOn", TextOf);
         string? release = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
@@ -84,6 +89,7 @@ internal sealed class LabFile
             SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
             ReportsHidden = release is not null,
             HandsOutHidden = release == "all",
+            IsOptIn = Flag(root, "optIn") ?? false,
             StrayName = _strayName,
         };
     }
@@ -211,6 +217,8 @@ internal sealed class LabFile
     private bool Boolean(JsonElement value, string at) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
         ? value.GetBoolean()
         : throw Wrong(value, at, $"is {JsonSource.Show(value)}", "write true or false, without quotation marks");
+
+    private bool? Flag(JsonElement root, string name) => Has(root, name) ? Boolean(root.GetProperty(name), name) : null;
 
     private int Number(JsonElement item, string at, string name, int min, int max)
     {
