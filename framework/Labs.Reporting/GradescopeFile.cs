@@ -8,16 +8,23 @@ namespace Labs.Reporting;
 public static class GradescopeFile
 {
     /// <summary>Writes the file.</summary>
-    public static void Write(Stream stream, StudentReport report)
+    public static void Write(Stream stream, StudentReport report) => Write(stream, report, withholdsHidden: false);
+
+    /// <summary>Writes the file.</summary>
+    /// <param name="stream">The stream to write to.</param>
+    /// <param name="report">The report.</param>
+    /// <param name="withholdsHidden">Whether the results of hidden scenarios show only after the grades are published. Gradescope then
+    /// withholds its total, too.</param>
+    public static void Write(Stream stream, StudentReport report, bool withholdsHidden)
     {
-        string notes = string.Concat(report.Notes.Select(note => $"\nNote: {note}"));
+        bool withholds = withholdsHidden && !report.ShowsHidden && report.Tests.Any(test => test.IsHidden);
         var tests = report.Tests.GroupBy(test => test.Part)
-            .SelectMany(part => part.Select((test, i) => Test(report, test, $"{PlainText.Line(part.Key)}.{i + 1}")));
-        ReportJson.Write(stream, new()
+            .SelectMany(part => part.Select((test, i) => Test(report, test, $"{PlainText.Line(part.Key)}.{i + 1}", withholds)));
+        var file = new JsonObject
         {
             ["score"] = report.Score,
             ["execution_time"] = (int)Math.Ceiling(report.Result.WallTime.TotalSeconds),
-            ["output"] = $"{report.Lab}: {report.Total}" + (report.Refusal is null ? notes : $"\n{report.RefusalText}"),
+            ["output"] = string.Join('\n', Output(report, withholds)),
             ["output_format"] = "text",
             ["test_output_format"] = "text",
             ["test_name_format"] = "text",
@@ -25,10 +32,26 @@ public static class GradescopeFile
             ["stdout_visibility"] = "hidden",
             ["tests"] = ReportJson.List(tests),
             ["extra_data"] = new JsonObject(report.Receipt.Select(entry => KeyValuePair.Create(entry.Name, (JsonNode?)entry.Value))),
-        });
+        };
+        // Without a score, Gradescope adds up the tests.
+        if (withholds) file.Remove("score");
+        ReportJson.Write(stream, file);
     }
 
-    private static JsonObject Test(StudentReport report, TestResult test, string number) => new()
+    private static IEnumerable<string> Output(StudentReport report, bool withholds)
+    {
+        var tests = report.Result.Tests.Where(test => !withholds || !test.IsHidden);
+        var shown = report with { Result = report.Result with { Tests = [.. tests] } };
+        yield return $"{report.Lab}: {shown.Total}";
+        if (withholds)
+            yield return $"Hidden scenarios can add up to {report.MaxScore - shown.MaxScore} more. You see their results when the grades are published.";
+        if (report.Result.HiddenPoints > 0)
+            yield return "This grade is incomplete, because the autograder lacks the course's hidden scenarios. Tell your instructor.";
+        var details = report.Refusal is null ? shown.Notes.Select(note => $"Note: {note}") : [report.RefusalText];
+        foreach (string line in details) yield return line;
+    }
+
+    private static JsonObject Test(StudentReport report, TestResult test, string number, bool withholds) => new()
     {
         ["name"] = StudentReport.TitleOf(test),
         ["number"] = number,
@@ -37,6 +60,6 @@ public static class GradescopeFile
         ["status"] = report.IsPassed(test) ? "passed" : "failed",
         ["output"] = string.Join('\n', report.FailureLines(test).Prepend(report.Outcome(test))),
         ["output_format"] = "text",
-        ["visibility"] = "visible",
+        ["visibility"] = withholds && test.IsHidden ? "after_published" : "visible",
     };
 }

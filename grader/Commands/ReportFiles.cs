@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
@@ -17,13 +19,15 @@ internal sealed class ReportFiles(CommandContext context)
     private readonly Option<string?> _classroom50 = Option(
         "--classroom50", $"Write a result.json for Classroom 50 to this file, in the schema {Classroom50File.Schema}");
     private readonly Option<string?> _gradescope = Option("--gradescope", "Write a results.json for Gradescope to this file");
+    private bool _withholdsHidden;
 
     public IEnumerable<Option<string?>> Options => [_json, _markdown, _junit, _classroom, _classroom50, _gradescope];
 
-    /// <summary>Checks early, before hours of grading, that all files can be written.</summary>
+    /// <summary>Checks early, before hours of grading, that all files can be written, and reads the course's settings for them.</summary>
     /// <exception cref="InputException">A file can't be written, or two options name the same file.</exception>
     public void Check(ParseResult parsed)
     {
+        _withholdsHidden = parsed.GetValue(_gradescope) is not null && CourseSettings.Load(LabCatalog.Find(context).Course).WithholdHidden;
         UserPath[] paths = [.. Options.Select(parsed.GetValue).Select(context.PathOf).OfType<UserPath>()];
         foreach (var path in paths) OutputFile.Check(path);
         // Several reports may go to the same terminal or pipe.
@@ -43,7 +47,7 @@ internal sealed class ReportFiles(CommandContext context)
         Write(_junit, stream => JUnitFile.Write(stream, report));
         Write(_classroom, stream => ClassroomFile.Write(stream, report));
         Write(_classroom50, stream => Classroom50File.Write(stream, report, Submission(report.Result)));
-        Write(_gradescope, stream => GradescopeFile.Write(stream, report));
+        Write(_gradescope, stream => GradescopeFile.Write(stream, report, _withholdsHidden));
         if (failed.Count > 0) throw new InputException(string.Join('\n', failed));
 
         void Write(Option<string?> option, Action<Stream> write)
