@@ -7,13 +7,15 @@ namespace Labs.Grader.Updating;
 /// <param name="AddedLabs">The labs that the repository gets.</param>
 /// <param name="RemovedLabs">The labs that the new handout lacks.</param>
 /// <param name="BegunLabs">The labs in which the student has edited a skeleton or added a file.</param>
+/// <param name="Disclosed">The <see cref="Disclosures"/> of the new handout that the repository lacks.</param>
 internal sealed record UpdatePlan(
     RepositoryState From,
     NewHandout To,
     IReadOnlyList<FileChange> Changes,
     IReadOnlyList<string> AddedLabs,
     IReadOnlyList<string> RemovedLabs,
-    IReadOnlyList<string> BegunLabs)
+    IReadOnlyList<string> BegunLabs,
+    IReadOnlyList<string> Disclosed)
 {
     /// <summary>The folder for the report, for copies of replaced files, and for new skeletons.</summary>
     public string Folder => $"{RepositoryState.StateFolder}/{To.Manifest.Number}-{To.Manifest.Id}";

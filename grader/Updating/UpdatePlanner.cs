@@ -47,7 +47,16 @@ internal sealed class UpdatePlanner
             [.. changes.OrderBy(change => change.Path, StringComparer.Ordinal)],
             [.. _to.Labs.Where(lab => !IsPresent(lab))],
             [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
-            _begun);
+            _begun,
+            [.. Disclosures.In(handout.Contents.Keys, path => handout.Contents[path]).Except(Disclosures.In(_old.Keys, OldContent))]);
+
+        // A page that the student has edited or deleted doesn't tell what was handed out.
+        byte[] OldContent(string path)
+        {
+            if (_new.GetValueOrDefault(path) is { } file && file.Hash == _old[path].Hash) return handout.Contents[file.Path];
+            var local = _tree.Find(path);
+            return local is not null && local.Hash == _old[path].Hash ? InputFile.Read(Path.Combine(_from.Root, local.Path)) : [];
+        }
     }
 
     // A file that the new handout lacks.

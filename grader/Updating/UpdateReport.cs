@@ -26,6 +26,7 @@ internal sealed class UpdateReport
         report.AddCourseEdits();
         report.AddSkeletons();
         report.AddNotes();
+        report.AddDisclosures();
         return report._text.ToString();
     }
 
@@ -128,6 +129,12 @@ internal sealed class UpdateReport
                 Paragraph([$"Your instructor's notes on release {number}:",
                     .. PlainText.Lines(text, TextMax).Split('\n').Select(line => "  " + line)]);
         }
+    }
+
+    private void AddDisclosures()
+    {
+        if (_plan.Disclosed.Count > 0)
+            Paragraph(["With this release, students get for the first time:", .. _plan.Disclosed.Select(item => "  " + item)]);
     }
 
     private void Paragraph(IEnumerable<string> lines)
