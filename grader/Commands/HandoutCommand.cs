@@ -3,7 +3,6 @@ using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Testing;
-using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
@@ -20,7 +19,9 @@ internal sealed class HandoutCommand(CommandContext context)
     private readonly Option<string?> _gradescope = Inputs.Value(
         "--gradescope", "DIR", "Write an autograder for Gradescope for each lab to this folder, with a zip archive to upload");
 
-    private readonly Option<string[]> _labs = Inputs.Values("--labs", "LAB,LAB", "Only these labs");
+    private readonly Option<string[]> _labs = Inputs.Values(
+        "--labs", "LAB,LAB", $"Only these labs, or 'all' (default: those in {CourseSettings.FilePath}, or else the standard labs)");
+
     private readonly Option<string?> _feed = Inputs.Value(
         "--feed", "SOURCE", "Get the packages of Labs from this NuGet feed, an address or a folder (default: the handout contains them)");
 
@@ -28,8 +29,9 @@ internal sealed class HandoutCommand(CommandContext context)
         "--packages", "DIR", "Write the packages of Labs to this folder; with --feed, those that the handout expects in that feed");
 
     private readonly Option<bool> _noHints = Inputs.Flag("--no-hints", "Leave the folded hints out of the labs' pages");
+    private readonly Option<bool> _hints = Inputs.Flag("--hints", $"Keep the hints, even if {CourseSettings.FilePath} leaves them out");
 
-    protected override Symbol[] Symbols => [_students, _labs, _gradescope, _feed, _packages, _noHints];
+    protected override Symbol[] Symbols => [_students, _labs, _gradescope, _feed, _packages, _noHints, _hints];
 
     protected override int Run(ParseResult parsed)
     {
@@ -38,40 +40,57 @@ internal sealed class HandoutCommand(CommandContext context)
         bool hasHandout = students is not null || bundles is not null;
         if (!hasHandout && (folder is null || source is not null))
             throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
-        var course = new CourseFiles(Catalog) { HasHints = !parsed.GetValue(_noHints) };
-        var labs = course.Choose([.. (parsed.GetValue(_labs) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))]);
+        var stated = CourseSettings.Load(Catalog.Course);
+        var course = new CourseFiles(Catalog) { Settings = WithOptions(stated, parsed) };
+        var labs = course.Choose(withOptIn: !hasHandout);
+        var report = new HandoutReport(Catalog, course.Settings);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
         if (hasHandout)
         {
             var feed = source is null ? Feed.InRepository(packages.Value) : Feed.Named(source, folder is null ? null : packages.Value);
             var files = new HandoutFiles(Catalog, course, feed);
-            if (students is not null) WriteStudents(students, files.ForStudents(labs), labs);
-            if (bundles is not null) WriteBundles(bundles, files, labs);
+            if (students is not null) WriteStudents(students, files.ForStudents(labs), labs, report);
+            if (bundles is not null) WriteBundles(bundles, files, labs, report);
             if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
         }
 
-        if (students is not null && !course.HasHints) Context.Print("The hints are left out. Give --no-hints for each update, too.");
+        if (Catalog.Labs().Except(labs).ToList() is [_, ..] others && parsed.GetResult(_labs) is null)
+            Context.Print($"Left out: {string.Join(", ", others)}. To choose the labs, list them in {CourseSettings.FilePath}, or give --labs.");
+        if (students is not null) Context.Print(HintsLine(course.Settings.Hints, stated.Hints));
         if (folder is not null) WritePackages(folder, packages.Value);
         if (SuiteBuild.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
         if (students is not null) PrintNextSteps(students, labs);
+        if (course.Warnings.Count > 0) Context.Print("\nCheck before you publish:");
+        foreach (string warning in course.Warnings) Context.Print($"  {warning}");
         return ExitStatus.Passed;
     }
 
-    private void WriteStudents(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs)
+    private CourseSettings WithOptions(CourseSettings settings, ParseResult parsed)
+    {
+        if (parsed.GetValue(_hints) && parsed.GetValue(_noHints))
+            throw new InputException("--hints and --no-hints contradict each other; remove one of them");
+        if (parsed.GetValue(_hints) || parsed.GetValue(_noHints)) settings = settings with { Hints = parsed.GetValue(_hints) };
+        string[] labs = [.. (parsed.GetValue(_labs) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))];
+        return labs.Length == 0 ? settings : settings with { Labs = labs };
+    }
+
+    private static string HintsLine(bool hasHints, bool hasHintsInFile) => (hasHints, hasHintsInFile) switch
+    {
+        (true, true) => $"Students get the hints. To leave them out, write \"hints\": false in {CourseSettings.FilePath}.",
+        (true, false) => "Students get the hints, because of --hints.",
+        (false, true) => $"The hints are left out. To leave them out of each update, too, write \"hints\": false in {CourseSettings.FilePath}.",
+        (false, false) => $"The hints are left out, as {CourseSettings.FilePath} says.",
+    };
+
+    private void WriteStudents(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs, HandoutReport report)
     {
         HandoutFolder.Write(folder, files);
         Context.Print(
             $"{folder}: {files.Count:N0} files for students, with the labs {string.Join(", ", labs)}; release {CourseRelease.Of(folder)}.");
-        foreach (var suite in labs.Select(lab => new SuiteCopy(Catalog, lab, isForStudents: true)))
-        {
-            foreach (string line in DroppedParts.Describe(Catalog, suite.Built.Suite)) Context.Print(line);
-            string lab = suite.Built.Suite.Lab.Name;
-            foreach (string lower in suite.Built.Suite.Lab.WithModel) Context.Print($"{lab} runs on the model of {lower}.");
-            if (suite.Built.Suite.Scenarios.Where(scenario => scenario.IsHidden).ToList() is not [_, ..] hidden) continue;
-            string what = $"{Count(hidden.Count, "hidden scenario")} of {lab}, with {Count(hidden.Sum(one => one.Points), "point")}";
-            Context.Print(suite.HasHidden ? $"Students get {what}, because of \"releaseHidden\" in its lab.json." : $"Students don't get {what}.");
-        }
+        foreach (string line in labs.SelectMany(report.ForStudents)) Context.Print(line);
+        var news = report.RecordNews(labs, files);
+        if (news.Count > 0) Context.Print($"New since your previous handout: {string.Join(", ", news)}.");
     }
 
     private void PrintNextSteps(UserPath folder, IReadOnlyList<string> labs)
@@ -81,7 +100,7 @@ internal sealed class HandoutCommand(CommandContext context)
         Context.Print($"  {ShellWord.Launcher} grade {(labs.Count == 1 ? labs[0] : "LAB")} --part A --trials 1");
     }
 
-    private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs)
+    private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs, HandoutReport report)
     {
         foreach (string lab in labs)
         {
@@ -90,6 +109,7 @@ internal sealed class HandoutCommand(CommandContext context)
             HandoutFolder.Write(bundle, files);
             OutputFile.Write(bundle.Change(path => path + ".zip"), stream => HandoutFolder.WriteArchive(stream, files));
             Context.Print($"{bundle}.zip: {files.Count:N0} files for Gradescope to grade {lab}.");
+            if (report.ForGradescope(lab) is { } hidden) Context.Print($"  {hidden}");
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Testing;
@@ -12,16 +14,27 @@ internal sealed class CourseFiles(LabCatalog catalog)
     private static readonly string[] Extensions =
         [".cs", ".csproj", ".css", ".gif", ".jpg", ".js", ".json", ".md", ".plan", ".png", ".props", ".svg", ".targets", ".txt"];
 
-    /// <summary>Whether the pages keep their folded hints.</summary>
-    public bool HasHints { get; init; } = true;
+    private static readonly JsonSerializerOptions SettingsFormat =
+        new(JsonSerializerDefaults.Web) { WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
-    /// <summary>Lists the labs that the user has named, or all.</summary>
+    /// <summary>The course's settings, after the options have overridden them.</summary>
+    public CourseSettings Settings { get; init; } = new();
+
+    /// <summary>What the instructor should check in the files that were listed so far.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Lists the labs that the settings name; if they name none, the standard ones.</summary>
+    /// <param name="withOptIn">Whether the standard ones include those that a course must ask for.</param>
     /// <exception cref="InputException">One of the names is not a lab's.</exception>
-    public IReadOnlyList<string> Choose(IReadOnlyList<string> names)
+    public IReadOnlyList<string> Choose(bool withOptIn)
     {
         var all = catalog.Labs();
         if (all.Count == 0) throw new InputException($"{catalog.LabsFolder} contains no lab; create one with 'labs new NAME'");
-        return names.Count == 0 ? all : [.. all.Intersect(names.Select(catalog.Require))];
+        if (Settings.Labs is { } names) return names is ["all"] ? all : [.. all.Intersect(names.Select(catalog.Require))];
+        // A course that began as a handout has asked for its labs already.
+        if (withOptIn || File.Exists(Path.Combine(catalog.Course, CourseRelease.ManifestName))) return all;
+        string[] standard = [.. all.Where(lab => !catalog.LabOf(lab).IsOptIn)];
+        return standard.Length > 0 ? standard : all;
     }
 
     /// <summary>Lists a lab, and the labs that must be handed out with it. A lab that a model replaces is not among them.</summary>
@@ -45,10 +58,11 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
         bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !lent.Contains(path);
         var sources = new FileTree(catalog.Course)
-            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path))
+            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath)
             .Select(file => PageLinks.Without(file, IsLeftOut))
             .ToList();
         foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
+        foreach (var file in sources.Where(file => !IsHidden(file))) StrayFiles.RefuseMisplaced(file);
         SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
         var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
         if (suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList() is [_, ..] gaps)
@@ -63,12 +77,13 @@ internal sealed class CourseFiles(LabCatalog catalog)
             .. labs.SelectMany(lab => suites[lab].Files()),
             .. labs.Select(lab => SolutionFilter.Of(lab, FoldersOf(lab), paths)),
             SolutionFile.Of(paths),
+            .. SettingsFile(labs),
         ];
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
         {
             // Another lab may have a visible scenario with the same name.
             string[] others = [.. labs.Where(lab => hidden.Any(one => suites[lab].Built.Suite.Find(one.Name) is { IsHidden: false }))];
-            HiddenLeak.Refuse(files.Where(file => !file.Path.Split('/').Intersect(others).Any()), hidden);
+            Warnings.UnionWith(HiddenLeak.Refuse(files.Where(file => !file.Path.Split('/').Intersect(others).Any()), hidden));
         }
 
         return files;
@@ -93,14 +108,39 @@ internal sealed class CourseFiles(LabCatalog catalog)
         }
     }
 
-    private IReadOnlyList<SourceFile> ForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites) => HandoutPages.Cut(
-        [
-            .. from file in sources
-               let suite = suites.GetValueOrDefault(file.Path.Split('/')[1])
-               where !IsHidden(file) || suite?.HasHidden == true
-               select file.Path.Split('/') is [_, _, Lab.FileName] ? StudentsLabFile.Of(file, suite.Built.Suite, suite.Withheld) : file,
-        ],
-        suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, HasHints)));
+    private IReadOnlyList<SourceFile> ForStudents(List<SourceFile> sources, Dictionary<string, SuiteCopy> suites)
+    {
+        SourceFile[] withheld = [.. sources.Where(file => IsHidden(file) && SuiteOf(file)?.HasHidden != true)];
+        // Even after its release, students get only those files of the hidden folder from which the suite is built.
+        var given = sources.Except(withheld).Where(file => !IsHidden(file) || SuiteInputs.IsSource(file.Path));
+        var files = HandoutPages.Cut(
+            [.. given.Select(file => SuiteOf(file) is { } suite ? ForStudents(file, suite) : file)],
+            suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, Settings.Hints)));
+        Warnings.UnionWith(HiddenCopies.Refuse(files, withheld));
+        foreach (var file in files) StrayFiles.RefuseSubmissionPath(file);
+        Warnings.UnionWith(StrayFiles.Warnings(files));
+        Warnings.UnionWith(suites.Values.SelectMany(suite => suite.Tables.Missing()));
+        return files;
+
+        SuiteCopy? SuiteOf(SourceFile file) => suites.GetValueOrDefault(file.Path.Split('/')[1]);
+    }
+
+    private SourceFile ForStudents(SourceFile file, SuiteCopy suite)
+    {
+        if (file.Path.Split('/') is not [_, var lab, var name]) return file;
+        if (name == Lab.FileName) return StudentsLabFile.Of(file, suite.Built.Suite, suite.Withheld);
+        var current = Path.GetExtension(name) == ".md" ? suite.Tables.Current(file) : file;
+        if (current != file)
+            Warnings.Add($"{file.Path} differs from the suite's rules. Students get the current rules; to update your own page, run 'labs rules {lab} --write'.");
+        return current;
+    }
+
+    // The workflow and the autograder read this copy. It lacks the instructor's comments.
+    private IEnumerable<SourceFile> SettingsFile(IReadOnlyList<string> labs)
+    {
+        if (!File.Exists(Path.Combine(catalog.Course, CourseSettings.FilePath))) yield break;
+        yield return SourceFile.OfText(CourseSettings.FilePath, JsonSerializer.Serialize(Settings with { Labs = labs }, SettingsFormat));
+    }
 
     private static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);
 
@@ -111,7 +151,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
             string all = string.Join(',', needed.Concat(labs));
             string instead = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>
                 $", or add \"withModel\": [\"{name}\"] to the {Lab.FileName} of each lab that builds on {name}"));
-            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}{instead}");
+            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}, or list these labs in {CourseSettings.FilePath}{instead}");
         }
 
         foreach (string part in (string[])["README.md", "api/*.csproj", "src/*.csproj", "tests/*.csproj"])

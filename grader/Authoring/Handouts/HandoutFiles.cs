@@ -25,9 +25,20 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
     /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
-    public IReadOnlyList<SourceFile> ForGradescope(string lab) => Complete(
-        course.Of(course.WithNeeded(lab), isForStudents: false),
-        Kit.Files.ContentOf(Kit.Gradescope).Append(SourceFile.OfText("lab.txt", lab)));
+    public IReadOnlyList<SourceFile> ForGradescope(string lab)
+    {
+        List<SourceFile> more = [.. Kit.Files.ContentOf(Kit.Gradescope), SourceFile.OfText("lab.txt", lab)];
+        int missing = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
+        if (missing > 0)
+        {
+            string warning = $"The autograder for {lab} is incomplete: it lacks the hidden scenarios, with {missing} of the points. "
+                + "A handout and the packed tool don't have them, so make the autograder in your own course.";
+            course.Warnings.Add(warning);
+            more.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
+        }
+
+        return Complete(course.Of(course.WithNeeded(lab), isForStudents: false), more);
+    }
 
     // The file in the root of a clone is for the instructor's own assistant. Only in a course that began as a handout is it the students'.
     private SourceFile? OwnOr(SourceFile standard)

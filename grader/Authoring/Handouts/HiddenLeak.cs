@@ -7,30 +7,43 @@ namespace Labs.Grader.Authoring;
 /// <summary>Prevents a hidden scenario's name from being handed out, for example in a hint or a comment.</summary>
 internal static class HiddenLeak
 {
-    /// <summary>Refuses files that name a hidden scenario, as text or in compiled code.</summary>
-    /// <param name="files">The files.</param>
-    /// <param name="hidden">The scenarios.</param>
-    /// <exception cref="InputException">A file has such a name.</exception>
-    public static void Refuse(IEnumerable<SourceFile> files, IReadOnlyList<Scenario> hidden)
+    // Any text may contain a shorter title by chance.
+    private const int TitleWordsMin = 3;
+
+    /// <summary>Refuses files that name a hidden scenario as Labs spells it: with underscores, or with spaces as in a report.</summary>
+    /// <returns>A warning for each name that appears in another spelling, which may be a coincidence.</returns>
+    /// <exception cref="InputException">A file has such a name in its path, its text or its compiled code.</exception>
+    public static IReadOnlyList<string> Refuse(IEnumerable<SourceFile> files, IReadOnlyList<Scenario> hidden)
     {
         // A plan may be named by a word such as 'crash', which any text can have.
         string[] names = [.. hidden.SelectMany(one => one.Names.Where(name => one.Plan is null || !name.All(char.IsLetter)))];
-        if (names.Length == 0) return;
-        var pattern = new Regex(
-            $@"(?<![\w-])(?:{string.Join('|', names.Select(Regex.Escape))})(?![\w-])", RegexOptions.None, TimeSpan.FromMinutes(1));
+        List<string> warnings = [];
+        foreach (string name in names)
+        {
+            string[] words = [.. name.Split('_').Select(Regex.Escape)];
+            string separator = words.Length >= TitleWordsMin ? @"(?:\\?_|\s+)" : @"\\?_";
+            if (Find(files, $@"(?<![\w-]){string.Join(separator, words)}(?![\w-])") is { } place)
+                throw new InputException($"{place}: students would see '{name}', the name of a hidden scenario; remove the name there, or rename the scenario");
+            if (Find(files, $@"(?i)(?<![a-z0-9]){string.Join(@"[\W_]{1,20}", words)}(?![a-z0-9])") is { } similar)
+                warnings.Add($"{similar} has the words of the hidden scenario '{name}'.");
+        }
+
+        return warnings;
+    }
+
+    private static string? Find(IEnumerable<SourceFile> files, string spelling)
+    {
+        var pattern = new Regex(spelling, RegexOptions.CultureInvariant, TimeSpan.FromMinutes(1));
         foreach (var file in files)
         {
             string text = file.Text();
             if (pattern.Match(text) is { Success: true } match)
-                throw Leak(text.Contains('\0') ? file.Path : $"{file.Path}, line {text.AsSpan(0, match.Index).Count('\n') + 1}", match);
+                return text.Contains('\0') ? file.Path : $"{file.Path}, line {text.AsSpan(0, match.Index).Count('\n') + 1}";
             // Compiled code has its strings in UTF-16, at any offset.
-            var others = Enumerable.Range(0, Math.Min(2, file.Content.Length))
-                .Select(skip => Encoding.Unicode.GetString(file.Content[skip..]));
-            if (others.Append(file.Path).Select(other => pattern.Match(other)).FirstOrDefault(found => found.Success) is { } elsewhere)
-                throw Leak(file.Path, elsewhere);
+            var others = Enumerable.Range(0, text.Contains('\0') ? 2 : 0).Select(skip => Encoding.Unicode.GetString(file.Content[skip..]));
+            if (others.Append(file.Path).Any(pattern.IsMatch)) return file.Path;
         }
-    }
 
-    private static InputException Leak(string place, Match name) =>
-        new($"{place}: students would see '{name.Value}', the name of a hidden scenario; remove the name there, or rename the scenario");
+        return null;
+    }
 }

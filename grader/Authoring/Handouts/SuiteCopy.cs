@@ -30,6 +30,9 @@ internal sealed class SuiteCopy
     /// <summary>The scenarios that the copy lacks, because they are hidden.</summary>
     public IReadOnlyList<Scenario> Withheld => [.. Built.Suite.Scenarios.Where(scenario => scenario.IsHidden && !HasHidden)];
 
+    /// <summary>The tables of rules in the lab's pages.</summary>
+    public RuleTables Tables => new(Path.Combine(_catalog.LabsFolder, _lab), Built.Suite);
+
     /// <summary>The build that is copied.</summary>
     /// <exception cref="InputException">The suite can't be built without its hidden scenarios.</exception>
     public SuiteFiles Build => field ??= SourcesHash == SuiteInputs.HashOf(_catalog.LabsFolder, _lab)

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Labs.Grader.Files;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -9,7 +10,12 @@ namespace Labs.Grader.Authoring;
 /// <param name="suite">The lab's suite.</param>
 internal sealed partial class RuleTables(string folder, Suite suite)
 {
+    private const string Header = "| rule | what must hold |";
+
     private string[] Pages => [.. Directory.EnumerateFiles(folder, "*.md").Order(StringComparer.Ordinal)];
+
+    private IEnumerable<string> Tables =>
+        Pages.SelectMany(page => Table().Matches(File.ReadAllText(page))).Select(table => table.Groups["name"].Value);
 
     private HashSet<string?> Anchors =>
         [.. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile).SelectMany(File.ReadLines).Select(Handout.AnchorOf)];
@@ -30,14 +36,27 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         }
     }
 
+    /// <summary>Returns a page for students, whose tables state the rules as they are checked. A current page stays as it is.</summary>
+    /// <exception cref="InputException">A table has lost its mark, so it can't be written again.</exception>
+    public SourceFile Current(SourceFile page)
+    {
+        string text = TextDecoder.Decode(page.Content).Text;
+        if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
+            throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
+        string current = WithTables(text);
+        return current == text ? page : SourceFile.OfText(page.Path, current);
+    }
+
+    /// <summary>Lists the tables that no page has.</summary>
+    public IEnumerable<string> Missing() => suite.KeptRules.Select(rule => rule.Table).Except(Tables).Select(table =>
+        $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong");
+
     /// <summary>Lists the ways in which the pages differ from the rules that are checked.</summary>
     public IEnumerable<string> Problems()
     {
         var texts = Pages.ToDictionary(page => Name(page), File.ReadAllText);
-        var tables = texts.Values.SelectMany(text => Table().Matches(text)).Select(table => table.Groups["name"].Value).ToList();
-        foreach (string table in suite.KeptRules.Select(rule => rule.Table).Except(tables))
-            yield return $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong";
-        foreach (string table in tables.Except(suite.Rules.Select(rule => rule.Table)))
+        foreach (string problem in Missing()) yield return problem;
+        foreach (string table in Tables.Except(suite.Rules.Select(rule => rule.Table)))
             yield return $"no rule belongs to the table '{table}'; remove the line <!-- rules: {table} -->";
         foreach (var (page, text) in texts)
         {
@@ -63,12 +82,16 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         var rows = suite.Rules.Where(rule => rule.Table == name).Select(rule =>
             $"| [{rule.Id}]({Rule.HintsFile}#{rule.Hints}) | {rule.Sentence.Replace("|", "\\|", StringComparison.Ordinal)}{Note(rule)} |");
         string end = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
-        return string.Join(end, [$"<!-- rules: {name} -->", "| rule | what must hold |", "|---|---|", .. rows]) + end;
+        return string.Join(end, [$"<!-- rules: {name} -->", Header, "|---|---|", .. rows]) + end;
     });
 
     private string Note(Rule rule) =>
         rule.IsAdvice && !suite.Lab.Demands.Contains(rule.Id) ? " *This is advice, and costs no points.*" : "";
 
-    [GeneratedRegex(@"^<!-- rules: (?<name>[^\r\n]+) -->\r?\n(?:\|[^\n]*\n)*", RegexOptions.Multiline, matchTimeoutMilliseconds: 60_000)]
+    // A formatter of Markdown puts a blank line above a table, and pads its cells.
+    [GeneratedRegex(
+        @"^<!-- rules: (?<name>[^\r\n]+) --> *\r?\n(?:\s*(?=\| *rule *\|))?(?:\|[^\n]*(?:\n|\z))*",
+        RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Table();
 }

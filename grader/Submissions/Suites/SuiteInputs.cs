@@ -36,6 +36,9 @@ internal static partial class SuiteInputs
     public static bool IsHidden(string path) =>
         path.Replace(Path.DirectorySeparatorChar, '/').StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal);
 
+    /// <summary>Whether a file is of a kind from which suites are built.</summary>
+    public static bool IsSource(string path) => Extensions.Contains(Path.GetExtension(path));
+
     /// <summary>Lists the places that contain the files of <see cref="FilesOf"/>. They don't have to exist.</summary>
     /// <remarks>Of a lab that a model replaces, only the contract counts, and the files that projects name. A handout may lack the
     /// rest.</remarks>

@@ -37,6 +37,10 @@ internal static partial class PageLinks
             Resolve(path, link) is var target && (cut.Contains(target) || cut.Contains($"{target}#{link.Groups["anchor"]}"));
     }
 
+    /// <summary>Lists the paths to which a page links; none for any other file.</summary>
+    public static IEnumerable<string> TargetsOf(SourceFile file) =>
+        Path.GetExtension(file.Path) == ".md" ? Link().Matches(file.Text()).Select(link => Resolve(file.Path, link)) : [];
+
     private static string AsText(string text, Func<Match, bool> isDead) =>
         Link().Replace(text, link => isDead(link) ? link.Groups["text"].Value : link.Value);
 

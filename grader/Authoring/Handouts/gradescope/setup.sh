@@ -13,3 +13,4 @@ if ! command -v dotnet > /dev/null; then
 fi
 
 sh ./lab --version
+if [[ -f INCOMPLETE.txt ]]; then cat INCOMPLETE.txt; fi

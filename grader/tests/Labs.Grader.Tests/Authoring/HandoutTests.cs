@@ -24,8 +24,9 @@ public sealed class HandoutTests
     {
         _folder = new ScratchFolder();
         CommandHost.BuildSuites(_ => true);
-        var outcome = Run(Repository, Students);
+        var outcome = Run(Repository, Students, "--labs", "all");
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(outcome.Output, Does.Not.Contain("Check before you publish"));
         _files = Read(Students);
     }
 
@@ -165,6 +166,37 @@ public sealed class HandoutTests
             select $"{file.Path} links to {link}";
 
         Assert.That(broken, Is.Empty);
+    }
+
+    // A course can leave out any of the other labs.
+    [Test]
+    public void A_command_in_a_page_names_only_the_lab_of_that_page()
+    {
+        string labs = string.Join('|', new LabCatalog(Repository).Labs());
+        var others =
+            from file in Texts()
+            where file.Path.EndsWith(".md", StringComparison.Ordinal)
+            from command in Regex.Matches(file.Text, $@"(?:(?:\./lab|[` ]labs) [a-z]+ |dotnet \w+ labs/)({labs})(?![\w-])")
+            where !file.Path.StartsWith($"labs/{command.Groups[1].Value}/", StringComparison.Ordinal)
+            select $"{file.Path}: {command.Value}";
+
+        Assert.That(others, Is.Empty);
+    }
+
+    [Test]
+    public void Students_get_the_rules_that_are_checked_even_if_the_page_is_old()
+    {
+        const string Page = "labs/kv-server/README.md";
+        var course = Copy("rules");
+        string path = Path.Combine(course.Root, Page);
+        string current = File.ReadAllText(path);
+        File.WriteAllText(path, current.Replace("-->\n| rule | what must hold |", "-->\n\n| rule   | what must hold |\n| old | Old. |"));
+        var files = new CourseFiles(course);
+
+        Assert.That(files.Of(["kv-server"]).Single(file => file.Path == Page).Text(), Is.EqualTo(current));
+        Assert.That(files.Warnings.Single(), Does.Contain("labs rules kv-server --write"));
+        File.WriteAllText(path, current.Replace("<!-- rules: B -->", ""));
+        Assert.That(Refusal(course), Does.StartWith($"{Page} has a table of rules without a line"));
     }
 
     [Test]
