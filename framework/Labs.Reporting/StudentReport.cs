@@ -147,8 +147,18 @@ public sealed record StudentReport(LabResult Result)
     private IEnumerable<string> Lines(TestResult test, TrialFailure failure)
     {
         yield return ReasonLine(failure);
+        foreach (string line in CodeLines(failure.IsUnwritten ? null : failure.Place)) yield return line;
         yield return ShowsSeeds ? $"  trial {failure.Trial}, seed {Hex.Format(failure.Seed)}" : $"  trial {failure.Trial}";
         if (ShowsSeeds) yield return $"  {Replay(test, failure)}";
+    }
+
+    private static IEnumerable<string> CodeLines(FailurePlace? innermost)
+    {
+        for (var place = innermost; place is not null; place = place.Caller)
+        {
+            yield return $"  {(place == innermost ? "at" : "called from")} {PlainText.Line($"{place.File}:{place.Line} in {place.Method}")}";
+            if (place.Text is { } text) yield return $"    {PlainText.Line(text)}";
+        }
     }
 
     private static IEnumerable<string> Others(TestResult[] tests)

@@ -10,21 +10,42 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record CodePlace(string File, int Line, string Method)
 {
+    private const int FramesMax = 4;
+
     /// <summary>Finds the submission's innermost frame that has a line number; <see langword="null"/> if there is none.</summary>
     /// <param name="stackTrace">A stack trace, as .NET writes it.</param>
-    public static CodePlace? In(string stackTrace)
+    public static CodePlace? In(string stackTrace) => WithCallersIn(stackTrace).FirstOrDefault();
+
+    /// <summary>Finds up to four different frames of the submission that have line numbers, the innermost first.</summary>
+    /// <param name="stackTrace">A stack trace, as .NET writes it.</param>
+    public static IEnumerable<CodePlace> WithCallersIn(string stackTrace)
     {
         ArgumentNullException.ThrowIfNull(stackTrace);
-        var frame = stackTrace.Split('\n').Where(StudentFrames.Has).Select(line => Frame().Match(line))
-            .FirstOrDefault(match => match.Success);
-        return frame is null ? null : new CodePlace(
-            frame.Groups["file"].Value,
-            int.Parse(frame.Groups["line"].Value, CultureInfo.InvariantCulture),
-            string.Join('.', frame.Groups["method"].Value.Split('.').TakeLast(2)));
+        return stackTrace.Split('\n').Where(StudentFrames.Has).Select(line => Frame().Match(line)).Where(match => match.Success)
+            .Select(Of).Where(place => !ContractFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line)).Take(FramesMax);
     }
 
     /// <summary>Formats the place as <c>FILE:LINE in METHOD</c>.</summary>
     public override string ToString() => $"{File}:{Line} in {Method}";
+
+    private static CodePlace Of(Match frame) => new(
+        frame.Groups["file"].Value,
+        int.Parse(frame.Groups["line"].Value, CultureInfo.InvariantCulture),
+        NameInSource(frame.Groups["method"].Value));
+
+    // The compiler moves lambdas and local functions: 'Raft.<>c.<Start>b__7_0' is a part of Raft.Start.
+    private static string NameInSource(string method)
+    {
+        string[] names = method.Replace(".ctor", "ctor").Replace(".cctor", "cctor").Split('.', '+');
+        int generated = Array.FindIndex(names, name => name.StartsWith('<'));
+        if (generated < 1)
+            return string.Join('.', names.TakeLast(2));
+        string? owner = names[generated..].Select(name => name.TrimStart('<').Split('>')[0]).FirstOrDefault(name => name.Length > 0);
+        return $"{names[generated - 1]}.{owner}";
+    }
+
+    [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\]api[/\\][^/\\]+\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex ContractFile();
 
     [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).* in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

@@ -65,7 +65,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, Context.Cancel);
 
         var report = new ReplayReport(
-            Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere);
+            Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere, submission.Sources);
         report.Print(scenario, graded, traced);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
         {

@@ -92,13 +92,13 @@ internal sealed class SearchCommand(CommandContext context)
 
     private FailureReport Shrink(LoadedSubmission submission, FoundFailure found, int jobs)
     {
-        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(Context), submission.FromHere));
+        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(Context), submission.FromHere, submission.Sources));
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
         var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
         report.Print(scenario, shrinker, run);
         var smallest = run.Smallest(shrinker);
         var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
-        var failure = FailureReport.Of(scenario, smallest.Result).With(submission) with
+        var failure = FailureReport.Of(scenario, ExactLines.Merge(smallest.Result, run.Traced!)).With(submission) with
         {
             Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],
         };

@@ -48,7 +48,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
         string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.Doubt();
         if (doubt is not null) Context.Print($"{doubt}\n");
-        var report = new ShrinkReport(Screen.Open(Context), submission.FromHere);
+        var report = new ShrinkReport(Screen.Open(Context), submission.FromHere, submission.Sources);
         var run = new ShrinkRun(
             submission.Job,
             scenario,

@@ -12,7 +12,7 @@ internal static class FailureCause
 
     /// <summary>Returns the cause of a failure, which is equal for failures to report together.</summary>
     public static object Of(TrialFailure failure) =>
-        IsJudgement(failure) ? (failure.Kind, failure.Reason) : MarkOf(failure);
+        IsJudgement(failure) ? (failure.Kind, failure.Reason) : (MarkOf(failure), failure.Place?.File, failure.Place?.Line);
 
     /// <summary>Returns what is equal for failures that probably have the same bug.</summary>
     public static FailureMark MarkOf(TrialFailure failure) => FailureMark.Of(failure.Kind, ViolationOf(failure));

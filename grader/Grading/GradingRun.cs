@@ -72,6 +72,7 @@ internal sealed class GradingRun : IDisposable
             if (_queue.Results[index] is { } known) _finished(ScenarioOf(index), known);
         _pool.Run(_queue, cancel);
         new RepeatCheck(_pool, cancel).Run(_queue, FinishAgain, order => _request.Journal?.Find(order, isAgain: true));
+        ExactLines.Correct(_queue, _pool, cancel);
         if (choose?.Invoke(Result) is { } order)
         {
             var shown = new TrialQueue(_queue.Job, [order], (_, _) => { });
@@ -116,6 +117,7 @@ internal sealed class GradingRun : IDisposable
                 trials.Add((_queue.Orders[index].Trial, result));
         }
 
-        return Scoring.Combine(scenario, trials, _request.Submission.Replay);
+        var test = Scoring.Combine(scenario, trials, _request.Submission.Replay);
+        return test with { Failures = [.. test.Failures.Select(_request.Submission.Sources.Describe)] };
     }
 }

@@ -17,6 +17,9 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <summary>Rewrites the paths of its files in a text, so that they can be opened from the terminal.</summary>
     public Func<string, string> FromHere { get; init; } = SourcePaths.InRepository;
 
+    /// <summary>The lines of its files, for reports.</summary>
+    public SourceLines Sources { get; init; } = new([]);
+
     /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
@@ -133,6 +136,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         {
             Root = checkedOne.Root,
             FromHere = new SourcePaths(choice, checkedOne.Root).FromHere,
+            Sources = new SourceLines([.. checkedOne.Sources.SelectMany(files => files)]),
             Warnings = checkedOne.Warnings,
             FormerHashes = checkedOne.FormerHashes,
             Notes = [.. checkedOne.Notes.Select(SourcePaths.InRepository)],

@@ -126,9 +126,15 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     // Up to release 1.2.0, a failure had its reason only as a sentence. Only 1.4.0 counted early ends among the passes.
     private TestResult WithMembersOf(TestResult stored, TestResult now) => now with
     {
-        Failures = stored.Failures is [{ Text: null }, ..] ? [.. now.Failures.Select(AsSentence)] : now.Failures,
+        Failures = stored.Failures is [{ Text: null }, ..] ? [.. WordedAs(stored, now).Select(AsSentence)] : [.. WordedAs(stored, now)],
         EndedEarly = stored.EndedEarly,
     };
+
+    // A later release may describe the same run in other words, and with a more exact line.
+    private static IEnumerable<TrialFailure> WordedAs(TestResult stored, TestResult now) => now.Failures.Select(failure =>
+        stored.Failures.FirstOrDefault(one => one.Trial == failure.Trial && one.TraceHash == failure.TraceHash) is { } same
+            ? failure with { Reason = same.Reason, Text = same.Text, Cause = same.Cause, Place = same.Place }
+            : failure);
 
     private static TrialFailure AsSentence(TrialFailure failure) =>
         failure with { Text = null, See = null, Rule = null, Cause = null, Place = null };

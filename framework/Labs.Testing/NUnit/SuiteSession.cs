@@ -152,6 +152,7 @@ internal sealed class SuiteSession
             Share = (double)results.Count(result => result.Verdict == Verdict.Failed) / results.Count,
             Handout = $"labs/{lab}/README.md",
             PathFor = _place.PathFor,
+            TextOf = place => SourceExcerpts.LinesOf(place.File).ElementAtOrDefault(place.Line - 1),
             Picture = report.IsUnwritten || _place.Root is null ? null : PictureFile.Write(_place.Root, lab, scenario, traced, commands),
             Commands = commands,
             ModelAdvice = _place.ModelAdvice(_suite.Lab, scenario),

@@ -59,7 +59,7 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     private static string[] Describe(FailureReport[] alike)
     {
         var failure = alike[0];
-        string what = $"     {failure.Kind}{(failure.HasLine ? $" at {failure.Frame()}" : "")}: ";
+        string what = $"     {failure.Kind}{(failure.HasLine ? $" at {PlaceOf(failure)}" : "")}: ";
         string reason = failure.ReasonText;
         // Only the reason is cut, because a path must stay whole.
         int room = Math.Max(WidthMax / 3, WidthMax - what.Length);
@@ -87,5 +87,8 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 
     // Many bugs break one rule, and many lines throw one exception. So the words and the line must be equal, too.
     private static (FailureMark Rule, FailureMark Words, string Code) MessageOf(FailureReport failure) =>
-        (RuleOf(failure), FailureMark.Of(failure.Kind, new Violation(failure.ReasonText)), failure.Frame());
+        (RuleOf(failure), FailureMark.Of(failure.Kind, new Violation(failure.ReasonText)), PlaceOf(failure));
+
+    // Different bugs often fail in the same accessor, so its caller counts, too.
+    private static string PlaceOf(FailureReport failure) => string.Join(", called from ", failure.Frames().Take(2));
 }

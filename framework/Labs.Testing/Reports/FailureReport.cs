@@ -67,6 +67,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Converts the path of a source file into one that the reader can open.</summary>
     public Func<string, string> PathFor { get; init; } = static path => path;
 
+    /// <summary>Returns the text of a line of the submission; null if it is unknown.</summary>
+    public Func<CodePlace, string?> TextOf { get; init; } = static _ => null;
+
     /// <summary>Whether the submission lacks code that the scenario needs: a method throws <see cref="NotImplementedException"/>, or a
     /// handler or a class is missing.</summary>
     public bool IsUnwritten => Violation.IsUnwritten();
@@ -125,7 +128,14 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         var stall = Stall.In(traced.Run);
         var why = stall?.Clues.LastOrDefault(clue => clue.Source is not null) ?? stall?.Clues[^1];
         string thrown = why?.Event.Event == EventKind.Throw ? "" : LastThrown(traced);
-        return this with { Thrown = thrown, Why = why, Chain = stall, HasPrinted = traced.Console.Length > 0 };
+        return this with
+        {
+            Details = traced.Run.Failure is { Place: not null } exact && Word(exact.Kind) == Kind ? exact.Details : Details,
+            Thrown = thrown,
+            Why = why,
+            Chain = stall,
+            HasPrinted = traced.Console.Length > 0,
+        };
     }
 
     /// <summary>Returns the last exception that a server threw in a run with events; empty if there was none, or if it is the failure
@@ -150,9 +160,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public IReadOnlyList<string> Lines()
     {
         List<string> after = [];
-        foreach (var (i, line) in WhyLines().Index())
-            Add(after, i == 0 ? "why" : "", line);
-        Add(after, "code", Code());
+        Add(after, "why", WhyLines());
+        after.AddRange(CodeLines());
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "rule", Violation.RuleText());
         Add(after, "read", Violation.FirstSection() ?? Explanation());
@@ -169,6 +178,14 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         return [.. lines, .. after];
     }
 
+    /// <summary>Returns only the lines about the code that has failed.</summary>
+    public IReadOnlyList<string> CodeLines()
+    {
+        List<string> lines = [];
+        Add(lines, "code", Callers().Prepend(Code()));
+        return lines;
+    }
+
     /// <summary>Returns the report as one text.</summary>
     public override string ToString() => string.Join('\n', Lines());
 
@@ -176,6 +193,23 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     {
         if (text.Length > 0)
             lines.Add($"  {title,-7}  {text}");
+    }
+
+    private static void Add(List<string> lines, string title, IEnumerable<string> texts)
+    {
+        foreach (var (i, text) in texts.Index())
+            Add(lines, i == 0 ? title : "", text);
+    }
+
+    // The text of the innermost line, and the lines that have led there.
+    private IEnumerable<string> Callers()
+    {
+        if (IsUnwritten || CodePlace.In(Details) is not { } place)
+            yield break;
+        if (TextOf(place) is { } text)
+            yield return $"  {TraceText.Plain(text.Trim())}";
+        foreach (string caller in Frames().Skip(1))
+            yield return $"called from {caller}";
     }
 
     private IEnumerable<string> WhyLines() => Why is null ? [] : (Chain ?? new Stall(null, [Why])).Lines(PathFor);
@@ -209,7 +243,10 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     }
 
     /// <summary>Finds the submission's innermost frame with a line number; empty if there is none.</summary>
-    internal string Frame() => CodePlace.In(Details) is { } place ? $"{place with { File = PathFor(place.File) }}" : "";
+    internal string Frame() => Frames().FirstOrDefault("");
+
+    /// <summary>Lists that frame and its callers.</summary>
+    internal IEnumerable<string> Frames() => CodePlace.WithCallersIn(Details).Select(place => $"{place with { File = PathFor(place.File) }}");
 
     private string[] Shorten(string[] evidence, int linesMax) => evidence.Length <= linesMax
         ? evidence

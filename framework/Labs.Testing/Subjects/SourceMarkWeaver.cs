@@ -149,8 +149,9 @@ internal sealed class SourceMarkWeaver
         }
     }
 
-    // The instruction becomes the first added one, so that jumps to it include them. A prefix must stay with its call.
-    private static void InsertBefore(ILProcessor processor, Instruction instruction, Instruction[] added)
+    /// <summary>Adds instructions before another one.</summary>
+    /// <remarks>The instruction becomes the first added one, so that jumps to it include them. A prefix must stay with its call.</remarks>
+    public static void InsertBefore(ILProcessor processor, Instruction instruction, Instruction[] added)
     {
         while (instruction.Previous is { OpCode.OpCodeType: OpCodeType.Prefix } prefix)
             instruction = prefix;

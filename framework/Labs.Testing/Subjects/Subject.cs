@@ -66,6 +66,16 @@ public sealed class Subject
         return [.. images.Select(image => Weaver.Weave(image, resolver))];
     }
 
+    /// <summary>Gives each woven assembly its <see cref="SubmissionAssembly.Unoptimized"/> copy.</summary>
+    /// <inheritdoc cref="Weave(IReadOnlyList{SubmissionAssembly}, IEnumerable{string}, IEnumerable{byte[]})"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static IReadOnlyList<SubmissionAssembly> AddUnoptimized(
+        IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references, IEnumerable<byte[]> libraries)
+    {
+        using var resolver = new SubjectReferences([.. libraries.Select(bytes => new SubmissionAssembly(bytes)), .. images], references);
+        return [.. images.Select(image => image with { Unoptimized = Weaver.Unoptimize(image, resolver) })];
+    }
+
     /// <summary>Returns the same submission, with other <see cref="Models"/>.</summary>
     public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs };
 

@@ -8,4 +8,7 @@ public sealed record SubmissionAssembly(byte[] Assembly, byte[]? Symbols = null)
 {
     /// <summary>Whether the step budget and the stack probe were already added.</summary>
     public bool IsWoven { get; init; }
+
+    /// <summary>A copy that runs more slowly, but has exact stack traces; null if none was made.</summary>
+    public SubmissionAssembly? Unoptimized { get; init; }
 }

@@ -39,6 +39,15 @@ internal sealed class Weaver
     public static SubmissionAssembly WeaveLineEnds(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => new LineEndWeaver(module).Weave() ? Write(module) : image);
 
+    /// <summary>Returns a copy of an assembly that the runtime doesn't optimize.</summary>
+    /// <exception cref="SubjectException">The assembly can't be read.</exception>
+    public static SubmissionAssembly Unoptimize(SubmissionAssembly image, IAssemblyResolver references) =>
+        Change(image, references, module =>
+        {
+            UnoptimizedWeaver.Weave(module);
+            return Write(module) with { IsWoven = image.IsWoven };
+        });
+
     /// <summary>Adds a call before an instruction.</summary>
     /// <remarks>The instruction itself becomes the call, and a copy follows it. So all jumps to it, and all protected blocks that begin or
     /// end at it, include the call without further changes.</remarks>

@@ -62,13 +62,19 @@ internal sealed partial class SourceExcerpts(RunPage page)
     {
         if (_files.TryGetValue(path, out string[]? known))
             return known;
+        return _files[path] = LinesOf(path);
+    }
+
+    /// <summary>Reads a source file; returns no lines if it can't be read.</summary>
+    public static string[] LinesOf(string path)
+    {
         try
         {
-            return _files[path] = path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) ? File.ReadAllLines(path, Encoding.UTF8) : [];
+            return path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) ? File.ReadAllLines(path, Encoding.UTF8) : [];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return _files[path] = [];
+            return [];
         }
     }
 

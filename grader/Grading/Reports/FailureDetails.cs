@@ -17,6 +17,7 @@ internal static class FailureDetails
             Handout = $"labs/{replay.Lab}/README.md",
             Violation = report.Violation.WithTexts(submission.FromHere),
             PathFor = submission.FromHere,
+            TextOf = submission.Sources.TextOf,
             ModelAdvice = replay.ModelAdvice(report.Scenario),
             Commands = report.IsUnwritten ? [replay.Watch()]
                 : report.CanShrink ? [replay.Shrink(report.Scenario, report.Seed), again]
@@ -24,11 +25,12 @@ internal static class FailureDetails
         };
     }
 
-    /// <summary>Returns the lines that follow the failure of a single run: the rule that it broke, and the clues of a stall.</summary>
-    public static IEnumerable<string> After(RunResult run)
+    /// <summary>Returns the lines that follow the failure of a single run: its code, the rule that it broke, and the clues of a stall.</summary>
+    public static IEnumerable<string> After(Scenario scenario, TrialResult traced, SourceLines sources)
     {
-        var clues = Stall.In(run)?.Lines() ?? [];
-        return run.Failure is { Rule: not null } failure ? clues.Prepend($"The rule {failure.Violation.RuleText()}") : clues;
+        var report = FailureReport.Of(scenario, traced) with { TextOf = sources.TextOf };
+        string[] rule = report.Violation.Rule is null ? [] : [$"The rule {report.Violation.RuleText()}"];
+        return [.. report.CodeLines(), .. rule, .. Stall.In(traced.Run)?.Lines() ?? []];
     }
 
     /// <summary>Creates the order for the trial that a picture shows; null if the trial has no useful events.</summary>

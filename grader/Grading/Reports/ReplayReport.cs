@@ -8,7 +8,8 @@ namespace Labs.Grader.Grading;
 /// <param name="output">The writer to print to.</param>
 /// <param name="events">The filter for the events.</param>
 /// <param name="fromHere">Rewrites the paths of the submission's files in a text.</param>
-internal sealed class ReplayReport(TextWriter output, EventLines events, Func<string, string> fromHere)
+/// <param name="sources">The lines of these files.</param>
+internal sealed class ReplayReport(TextWriter output, EventLines events, Func<string, string> fromHere, SourceLines sources)
 {
     private const int LineMax = 2000;
 
@@ -26,10 +27,10 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
 
         // Printed lines are among the events, if there are any.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
-        PrintBlock("Details:", graded.Run.Failure?.Details ?? "");
+        PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
         output.WriteLine();
         output.WriteLine(fromHere(Verdict(graded)));
-        foreach (string line in FailureDetails.After(traced.Run).Concat(Advice.Lines(traced.Run)))
+        foreach (string line in FailureDetails.After(scenario, traced, sources).Concat(Advice.Lines(traced.Run)))
             output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
         if (HostEnded.Is(graded)) return;
         output.WriteLine($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");

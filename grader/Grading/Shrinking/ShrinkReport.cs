@@ -9,7 +9,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Prints how a failing trial is shrunk, and the events of the shortest run.</summary>
 /// <param name="console">The console to print on.</param>
 /// <param name="fromHere">Rewrites the paths of the submission's files in a text.</param>
-internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fromHere)
+/// <param name="sources">The lines of these files.</param>
+internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fromHere, SourceLines sources)
 {
     private const int LineMax = 2000;
 
@@ -37,7 +38,7 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
         Print($"{scenario.Title}:");
         foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
         foreach (string line in Story.Of(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
-        foreach (string line in FailureDetails.After(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in FailureDetails.After(scenario, smallest, sources)) Print(fromHere(PlainText.Line(line, LineMax)));
         Print("");
         foreach (string line in ShrinkDoubts.Of(before, after, run.OriginalStall, Stall.In(smallest.Run)))
             Print(fromHere(PlainText.Line(line, LineMax)));

@@ -6,19 +6,27 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Runs trials of one suite in a worker.</summary>
-internal sealed class TrialExecutor(WorkerJob job)
+internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 {
-    private readonly Lazy<Suite> _suite = new(() => BuiltSuite.Load(job.Suite));
+    private readonly Lazy<Suite> _suite = suite ?? new(() => BuiltSuite.Load(job.Suite));
     private Lazy<Subject> _subject = new(() => Subject.Load(job.Images).WithModels(job.Models));
     private MyTests? _myTests = job.MyTests;
     private Suite? _mine;
+
+    /// <summary>Creates an executor that shares this one's suite.</summary>
+    public TrialExecutor WithCodeOf(WorkerJob other) => new(other, _suite);
+
+    /// <summary>Changes to the submission and the tests that an order brings, if it brings any.</summary>
+    public void Load(TrialOrder order)
+    {
+        if (order.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(order.Models));
+        if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
+    }
 
     /// <summary>Runs a trial.</summary>
     public TrialReport Answer(TrialOrder order)
     {
         var meter = order.TimeIfLarge is { } time ? new HostMeter(time) : null;
-        if (order.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(order.Models));
-        if (order.MyTests is { } tests) (_myTests, _mine) = (tests, null);
         Subject subject;
         try
         {

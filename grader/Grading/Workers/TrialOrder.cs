@@ -19,6 +19,9 @@ internal sealed record TrialOrder(
     /// <summary>The student's own tests to load first; null for the current ones.</summary>
     public MyTests? MyTests { get; init; }
 
+    /// <summary>Whether to run the copy of the submission that has exact stack traces.</summary>
+    public bool IsUnoptimized { get; init; }
+
     /// <summary>The times at which the suite reads the submission's probe.</summary>
     public Probing Probing { get; init; } = Probing.AfterFailure;
 

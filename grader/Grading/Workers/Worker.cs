@@ -16,7 +16,7 @@ internal static class Worker
         if (side.Incoming.Read<WorkerJob>() is not { } job) return ChildExit.Done;
 
         var inbox = new OrderInbox<TrialOrder>(side.Incoming);
-        var executor = new TrialExecutor(job);
+        var executor = new ExactExecutor(job);
         var missing = job.RequiredSandbox & ~side.Sandbox;
         while (true)
         {

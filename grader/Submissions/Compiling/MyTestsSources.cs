@@ -39,7 +39,8 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
         // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
         var found = SourceRules.Check(compiled.Compilation, BanList.Read(isForScenarios: true), CancellationToken.None);
         var banned = Causes.Of([.. found.Where(one => one.Rule == BanList.Rule).OrderBy(one => one.Location)]);
-        return new CheckedSubmission(sources.Files.Count, "", Subject.Weave([compiled.Image], framework, job.Libraries), banned)
+        var woven = Subject.Weave([compiled.Image], framework, job.Libraries);
+        return new CheckedSubmission(sources.Files.Count, "", Subject.AddUnoptimized(woven, framework, job.Libraries), banned)
         {
             Warnings = compiled.Warnings,
         };

@@ -68,7 +68,7 @@ internal static class SubmissionCheck
         return new CheckedSubmission(
             files.Length,
             SourceHash.Of(files),
-            job.Kind == CompileKind.Simulated ? Weave(job, images) : images,
+            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [Api], job.Libraries) : images,
             [.. findings.SelectMany(one => one.Violations).OrderBy(found => found.Location)])
         {
             Warnings = [.. findings.SelectMany(one => one.Warnings), .. submitted.SelectMany(one => one.Warnings)],

@@ -1,0 +1,44 @@
+using Labs.Reporting;
+using Labs.Simulation;
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Takes the stack traces of a failure from a second run without optimization. The verdict is that of the first run.</summary>
+/// <remarks>Optimized code reports an exception in an earlier line, and leaves out the methods that were inlined.</remarks>
+internal static class ExactLines
+{
+    /// <summary>Whether a trial shows a stack trace, in its failure or in its events.</summary>
+    /// <remarks>A method that is not written yet only throws, so its line is right.</remarks>
+    public static bool AreNeeded(TrialResult result) => !result.IsUnwritten()
+        && (HasFrames(result.Run.Failure) || result.Run.Trace.Any(happened => happened.Event == EventKind.Throw));
+
+    /// <summary>Returns a trial with the stack traces of its unoptimized run, unless that run took another course.</summary>
+    public static TrialResult Merge(TrialResult first, TrialResult unoptimized)
+    {
+        var (run, again) = (first.Run, unoptimized.Run);
+        if (again.TraceHash != run.TraceHash || again.Failure?.Kind != run.Failure?.Kind) return first;
+        var failure = run.Failure is null ? null : run.Failure with { Details = again.Failure!.Details };
+        return first with { Run = run with { Failure = failure, Trace = again.Trace } };
+    }
+
+    /// <summary>Corrects the exceptions that a result will list.</summary>
+    public static void Correct(TrialQueue trials, WorkerPool pool, CancellationToken cancel)
+    {
+        if (trials.Job.Images[0].Unoptimized is null) return;
+        var listed = Enumerable.Range(0, trials.Orders.Count)
+            .Where(index => trials.Results[index] is { Verdict: not Verdict.Passed })
+            .GroupBy(index => trials.Orders[index].Scenario)
+            .SelectMany(scenario => scenario.Take(TestResult.FailuresMax));
+        foreach (int index in listed)
+        {
+            if (trials.Results[index] is not { Run.Failure.Kind: FailureKind.Exception } first || !AreNeeded(first)) continue;
+            var order = trials.Orders[index] with { IsUnoptimized = true, Probing = Probing.Never };
+            // One worker runs them all, because loading the second copy takes longer than the trials.
+            trials.Results[index] = Merge(first, pool.RunWithRetry(place: 0, trials.Job, order, cancel));
+        }
+    }
+
+    // In optimized code, even all frames of the submission may lack a line.
+    private static bool HasFrames(Failure? failure) => failure is not null && failure.Details.Split('\n').Any(StudentFrames.Has);
+}

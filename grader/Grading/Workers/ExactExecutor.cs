@@ -1,0 +1,32 @@
+namespace Labs.Grader.Grading;
+
+/// <summary>Chooses between the optimized and the unoptimized copy of a submission in a worker. A trial that keeps its events always gets
+/// <see cref="ExactLines"/>.</summary>
+internal sealed class ExactExecutor(WorkerJob job)
+{
+    private readonly TrialExecutor _optimized = new(job);
+    private WorkerJob _job = job;
+    private TrialExecutor? _unoptimized;
+
+    /// <summary>Runs a trial.</summary>
+    public TrialReport Answer(TrialOrder order)
+    {
+        _optimized.Load(order);
+        if (order.Images is { } images) _job = _job with { Images = images, Models = order.Models };
+        if (order.MyTests is { } tests) _job = _job with { MyTests = tests };
+        if (order is not { Images: null, MyTests: null }) _unoptimized = null;
+        if (order.IsUnoptimized) return Unoptimized().Answer(order);
+
+        var report = _optimized.Answer(order);
+        bool isShown = order.KeepTrace && _job.Images[0].Unoptimized is not null;
+        if (!isShown || report.Result is not { } first || !ExactLines.AreNeeded(first)) return report;
+        var again = Unoptimized().Answer(order).Result;
+        return again is null ? report : new TrialReport(ExactLines.Merge(first, again));
+    }
+
+    private TrialExecutor Unoptimized() => _unoptimized ??= _optimized.WithCodeOf(_job with
+    {
+        Images = [.. _job.Images.Select(image => image.Unoptimized ?? image)],
+        MyTests = _job.MyTests is { Image.Unoptimized: { } copy } tests ? tests with { Image = copy } : _job.MyTests,
+    });
+}
