@@ -125,4 +125,7 @@ public enum EventKind
 
     /// <summary>The run fails.</summary>
     Failure,
+
+    /// <summary>The suite calls a method of a node's code.</summary>
+    Enter,
 }

@@ -42,4 +42,7 @@ public enum EventVariant
 
     /// <summary>A wait is for a channel.</summary>
     ForChannel,
+
+    /// <summary>A request or a reply arrives long after the request was sent, or after that of a later call.</summary>
+    Delayed,
 }

@@ -22,6 +22,19 @@ public static class SourceMarks
     public static void Makes(object? reply, string file, int line, string method) =>
         Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method);
 
+    /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
+    public static void CallsContract(string method) => Kernel?.Trail!.Entries.LeaveOut(method);
+
+    /// <summary>Marks the start of a method of a lab's contract.</summary>
+    /// <returns>Whether the call is an event. Only then do its arguments and <see cref="EndsEntry"/> follow.</returns>
+    public static bool BeginsEntry(string method) => Kernel is { } kernel && kernel.Trail!.Entries.Begin(kernel, method);
+
+    /// <summary>Marks an argument of that method.</summary>
+    public static void Argument(string name, object? value) => Kernel?.Trail!.Entries.Add(name, value);
+
+    /// <summary>Marks the end of the arguments.</summary>
+    public static void EndsEntry() => Kernel?.Trail!.Entries.End(Kernel);
+
     /// <summary>Marks a line that is about to await a task.</summary>
     public static void Awaits(Task? task, string file, int line)
     {

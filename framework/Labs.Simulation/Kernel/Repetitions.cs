@@ -19,7 +19,8 @@ internal static class Repetitions
         // A call is removed as a whole, so that none seems to lack its reply.
         bool IsRepetition(TraceEvent happened) => happened.State is null && (happened.Peer is not null
             ? happened.Call >= firstId && happened.Call < endId
-            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call && happened.Id >= firstId && happened.Id < endId);
+            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter
+                && happened.Id >= firstId && happened.Id < endId);
     }
 
     // Returns the earliest place after which at most one message in a hundred is new.

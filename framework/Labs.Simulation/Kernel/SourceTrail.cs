@@ -10,8 +10,12 @@ internal sealed class SourceTrail
     private readonly ConditionalWeakTable<object, Origin> _replies = [];
     private Origin? _acting;
 
+    /// <summary>The calls of the submission by the suite.</summary>
+    public EntryEvents Entries { get; } = new();
+
     public void BeginTurn()
     {
+        Entries.LeaveOut(null);
         _callers.Clear();
         _acting = null;
     }

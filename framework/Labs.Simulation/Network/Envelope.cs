@@ -5,6 +5,8 @@ namespace Labs.Simulation;
 /// <summary>A request that was sent, with the call that waits for the reply.</summary>
 internal sealed class Envelope(SimulatedNode source, SimulatedNode target, MessageType type, byte[] payload, ulong key, Call call)
 {
+    private static readonly TimeSpan Long = TimeSpan.FromMilliseconds(100);
+
     public SimulatedNode Source => source;
 
     public SimulatedNode Target => target;
@@ -56,9 +58,20 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
             EventKind.Timeout => Unanswered,
             _ => $"{value} from {peer}",
         };
+        bool isDelayed = kind == EventKind.Late;
+        if (kind is EventKind.Receive or EventKind.Answer)
+        {
+            var newest = at.World.Network.LinkBetween(source, target).NewestArrived;
+            newest[kind] = Math.Max(Sent, newest.GetValueOrDefault(kind));
+            isDelayed = Sent < newest[kind] || at.World.Now - SentAt >= Long;
+        }
+
+        if (isDelayed)
+            text += $" (the request was sent at {SentAt.TotalSeconds:0.000} s)";
         return kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), at.Address, kind, text) with
         {
             Value = value,
+            Variant = isDelayed ? EventVariant.Delayed : EventVariant.None,
             Cause = cause,
             Call = Sent,
             Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,

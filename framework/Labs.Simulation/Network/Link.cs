@@ -32,6 +32,9 @@ internal sealed class Link
     /// <summary>Whether the link's usual delays vary in a run with a schedule; null before the first draw.</summary>
     public bool? IsUneven { get; set; }
 
+    /// <summary>For requests and for replies, the event that began the newest call of which one has arrived, if events are kept.</summary>
+    public Dictionary<EventKind, int> NewestArrived => field ??= [];
+
     /// <summary>Cuts the link, unless the schedule suppresses the fault.</summary>
     public void Cut(bool happens) => _cut.Inject(happens);
 

@@ -45,6 +45,7 @@ internal class Effects<TContract> : DispatchProxy
 
         _owner.Node.World.RunAsTester(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
         trace.Cause = cause;
+        _owner.Kernel.Trail?.Entries.LeaveOut(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;
     }

@@ -8,6 +8,9 @@ internal sealed partial class Incarnation
     /// <summary>Whether the node's code shows any state.</summary>
     internal bool ShowsState => _shown is not null;
 
+    /// <summary>Whether the suite is only reading the node's state.</summary>
+    internal bool IsInspected => _isInspected;
+
     public void Show(string name, Func<object?> read)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

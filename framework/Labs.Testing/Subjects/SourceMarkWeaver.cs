@@ -112,7 +112,7 @@ internal sealed class SourceMarkWeaver
     // Calls of a lab's contract that return nothing may be effects.
     private bool IsCallback(Site site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
-        && method.DeclaringType.Scope != _module && method.DeclaringType.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
+        && method.DeclaringType.Scope != _module && EntryWeaver.IsOfContract(method.DeclaringType);
 
     private bool MakesReply(Site site) => site.Instruction.Operand switch
     {

@@ -23,7 +23,7 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
         if (_names.Distinct().Count() < _names.Length)
             throw new SubjectException($"Two assemblies of the submission have the same name ({string.Join(", ", _names)}).");
 
-        var references = _host.Assemblies.Concat(Default.Assemblies).Select(assembly => assembly.Location);
+        var references = References();
         _images = images.All(image => image.IsWoven) ? images
             : weave ? Subject.Weave(images, references)
             : WithUnixLineEnds(images, references);
@@ -35,6 +35,15 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
     {
         int own = Array.IndexOf(_names, assemblyName.Name);
         return own < 0 ? FindInHost(assemblyName) : LoadOwn(own);
+    }
+
+    private IEnumerable<string> References()
+    {
+        foreach (var assembly in _host.Assemblies.Concat(Default.Assemblies))
+            yield return assembly.Location;
+        // A test host may not have loaded the suite's contracts yet.
+        foreach (string contract in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.Api.dll", new EnumerationOptions()))
+            yield return contract;
     }
 
     // Under a debugger and in real processes, a submission must write the same text as in a grade.

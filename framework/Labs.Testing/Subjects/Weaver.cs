@@ -76,6 +76,7 @@ internal sealed class Weaver
     private static SubmissionAssembly Rewrite(ModuleDefinition module)
     {
         SourceMarkWeaver.Weave(module);
+        new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
         foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
             weaver.Weave(method);

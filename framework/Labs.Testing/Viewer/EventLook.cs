@@ -30,7 +30,7 @@ internal sealed record EventLook(
         EventKind.Lost or EventKind.Call or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Pause or EventKind.Resume
             or EventKind.Cut or EventKind.Join or EventKind.Partition or EventKind.Heal or EventKind.Drift
             or EventKind.Clock or EventKind.Invoke or EventKind.Return or EventKind.Order or EventKind.Called or EventKind.Returned
-            or EventKind.Expects or EventKind.Pending or EventKind.Other => new(),
+            or EventKind.Expects or EventKind.Pending or EventKind.Enter or EventKind.Other => new(),
     };
 #pragma warning restore CS8524
 }

@@ -79,7 +79,7 @@ internal sealed class RunData(RunPage page)
         Column("at", happened => -before + (before = happened.At.Ticks));
         Column("node", happened => TextOf(happened.Node));
         Column("kind", happened => TextOf(happened.Kind));
-        Column("text", happened => TextOf(ShortText(happened)));
+        Column("text", happened => TextOf(ShortText(happened, index)));
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
         Column("call", happened => happened.Call == 0 ? -1 : happened.Id - happened.Call);
         Column("peer", happened => TextOf(happened.Peer));
@@ -175,10 +175,12 @@ internal sealed class RunData(RunPage page)
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not "applied" });
 
     // The row already has the other node, and less punctuation lets most messages fit.
-    private static string ShortText(TraceEvent happened) => happened switch
+    private static string ShortText(TraceEvent happened, RunIndex index) => happened switch
     {
         { Event: EventKind.Lost } => $"{happened.Type} to {happened.Peer}: {happened.Value}",
         { Event: EventKind.Save or EventKind.Call } => RecordText.Compact(happened.Text),
+        { Variant: EventVariant.Delayed, Value: { } message } when index.CallOf(happened) is { } call =>
+            $"{RecordText.Compact(message)}, request sent at {Wording.When(call.Send)}",
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
         _ => happened.Text,
     };

@@ -1,0 +1,38 @@
+namespace Labs.Simulation;
+
+/// <summary>Turns the suite's calls of a submission's methods into events. They are not part of the trace hash.</summary>
+internal sealed class EntryEvents
+{
+    private readonly List<string> _arguments = [];
+    private string _method = "";
+    private string? _leftOut;
+
+    /// <summary>Leaves out the next call if it is one of this method: the submission makes it, or another event shows it.</summary>
+    public void LeaveOut(string? method) => _leftOut = method;
+
+    /// <summary>Begins a call, and returns whether it is shown. A call that only reads the node's state is not.</summary>
+    public bool Begin(Kernel kernel, string method)
+    {
+        if (kernel.IsOver || kernel.Current is not { IsAlive: true, IsTester: false, IsInspected: false })
+            return false;
+        bool isShown = method != _leftOut;
+        _leftOut = null;
+        _method = method;
+        _arguments.Clear();
+        return isShown;
+    }
+
+    public void Add(string name, object? value)
+    {
+        // Texts and bytes look as they do in messages, so that a search finds both.
+        string text = value is string or byte[] or ReadOnlyMemory<byte> ? Content.Describe([value]) : ValueText.Of(value);
+        _arguments.Add($"{name}: {text}");
+    }
+
+    public void End(Kernel kernel)
+    {
+        string text = $"{_method}({string.Join(", ", _arguments)})";
+        var entry = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), kernel.Current!.Node.Address, EventKind.Enter, text);
+        kernel.Trace.Note(entry with { Value = text });
+    }
+}

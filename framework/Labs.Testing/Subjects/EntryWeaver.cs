@@ -1,0 +1,99 @@
+using Labs.Simulation;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+
+namespace Labs.Testing;
+
+/// <summary>Marks the methods of a submission that implement a lab's contract, so that each call by the suite becomes an event.</summary>
+/// <remarks>The submission's own calls of such methods get another mark, which leaves them out.</remarks>
+internal sealed class EntryWeaver(ModuleDefinition module)
+{
+    // The types of the namespace System that can't be boxed, or whose content may be the student's own code.
+    private static readonly string[] Opaque = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
+
+    /// <summary>Whether a type is in the contract of a lab.</summary>
+    public static bool IsOfContract(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
+
+    /// <summary>Adds the marks.</summary>
+    public void Weave()
+    {
+        var declared = module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf).ToHashSet();
+        var methods = module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody).ToList();
+        var entries = methods.Where(method => method.IsVirtual && !method.IsGetter && declared.Contains(SignatureOf(method))).ToHashSet();
+        foreach (var method in methods)
+            MarkOwnCalls(method.Body, entries);
+        foreach (var method in entries)
+            MarkEntry(method);
+    }
+
+    private static IEnumerable<TypeDefinition> ContractsOf(TypeDefinition type) =>
+        type.Interfaces.Select(implemented => implemented.InterfaceType).Append(type.BaseType).OfType<TypeReference>()
+            .Where(IsOfContract).Select(contract => contract.Resolve()).Where(contract => contract is not null && !IsRecord(contract));
+
+    // The name of an explicit implementation begins with that of its interface.
+    private static string NameOf(MethodReference method) => method.Name.Split('.')[^1];
+
+    private static string SignatureOf(MethodReference method) => $"{NameOf(method)}/{method.Parameters.Count}";
+
+    private static bool IsRecord(TypeDefinition type) => type.Methods.Any(method => method.Name == "PrintMembers");
+
+    // Only plain data is shown, because reading anything else might change the run.
+    private static bool IsShown(TypeReference type)
+    {
+        if (type.IsByReference || type.IsRequiredModifier || type.ContainsGenericParameter)
+            return false;
+        if (type is GenericInstanceType generic && !generic.GenericArguments.All(IsShown))
+            return false;
+        if (IsOfContract(type))
+            return type.Resolve() is { } definition && (definition.IsEnum || IsRecord(definition));
+        string name = type.GetElementType().Name.Split('`')[0];
+        if (type.Namespace.StartsWith("System.Collections.", StringComparison.Ordinal))
+            return !name.Contains("Enumera", StringComparison.Ordinal);
+        return type.Namespace == "System" && !Opaque.Contains(name);
+    }
+
+    private static bool CallsContract(Instruction call, HashSet<MethodDefinition> entries)
+    {
+        if (call is not { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference { HasThis: true } callee })
+            return false;
+        if (callee is MethodDefinition own)
+            return entries.Contains(own);
+        return call.OpCode.Code == Code.Callvirt && IsOfContract(callee.DeclaringType)
+            && !callee.Name.StartsWith("get_", StringComparison.Ordinal);
+    }
+
+    private void MarkOwnCalls(MethodBody body, HashSet<MethodDefinition> entries)
+    {
+        foreach (var call in body.Instructions.Where(instruction => CallsContract(instruction, entries)).ToList())
+        {
+            body.SimplifyMacros();
+            var name = Instruction.Create(OpCodes.Ldstr, NameOf((MethodReference)call.Operand));
+            SourceMarkWeaver.InsertBefore(body.GetILProcessor(), call, [name, Call(nameof(SourceMarks.CallsContract))]);
+        }
+    }
+
+    private void MarkEntry(MethodDefinition method)
+    {
+        var instructions = method.Body.Instructions;
+        List<Instruction> marks =
+        [
+            Instruction.Create(OpCodes.Ldstr, NameOf(method)),
+            Call(nameof(SourceMarks.BeginsEntry)),
+            Instruction.Create(OpCodes.Brfalse, instructions[0]),
+        ];
+        foreach (var parameter in method.Parameters.Where(parameter => IsShown(parameter.ParameterType)))
+        {
+            marks.Add(Instruction.Create(OpCodes.Ldstr, parameter.Name));
+            marks.Add(Instruction.Create(OpCodes.Ldarg, parameter));
+            marks.Add(Instruction.Create(OpCodes.Box, parameter.ParameterType));
+            marks.Add(Call(nameof(SourceMarks.Argument)));
+        }
+
+        marks.Add(Call(nameof(SourceMarks.EndsEntry)));
+        for (int i = 0; i < marks.Count; i++)
+            instructions.Insert(i, marks[i]);
+    }
+
+    private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, module.ImportReference(typeof(SourceMarks).GetMethod(mark)));
+}
