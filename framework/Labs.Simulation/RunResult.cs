@@ -24,6 +24,9 @@ public sealed record RunResult(
     /// <summary>The faults, delays and unusual orders of the run, by time; empty for a run without a schedule.</summary>
     public IReadOnlyList<Deviation> Deviations { get; init; } = [];
 
+    /// <summary>The messages that have broken a budget; <see langword="null"/> for other runs, and if no events were kept.</summary>
+    public Traffic? Traffic { get; init; }
+
     /// <summary>The first wrong state that a probe showed; <see langword="null"/> if there was none, or probes were not read.</summary>
     /// <remarks>If the run failed, the failure's reason begins with it. Otherwise it is advice.</remarks>
     public Explanation? Explanation { get; init; }

@@ -9,10 +9,10 @@ public enum ViolationTopic
     /// <summary>No order of the clients' operations explains their results. Reports show other failures first.</summary>
     Order,
 
-    /// <summary>The nodes have sent too many messages. The picture counts them by sender.</summary>
+    /// <summary>The nodes have sent too many requests in the whole run. The report counts them by sender.</summary>
     Calls,
 
-    /// <summary>The nodes have sent too many bytes. The picture adds them up by sender.</summary>
+    /// <summary>The nodes have sent too many bytes in the whole run. The report adds them up by sender.</summary>
     Bytes,
 
     /// <summary>A method throws <see cref="NotImplementedException"/>, or a handler is missing.</summary>

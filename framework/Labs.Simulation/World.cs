@@ -323,6 +323,7 @@ public sealed partial class World
         {
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
+            Traffic = Network.Meter?.Explain(Kernel.Failure),
             Explanation = Kernel.Checks.Explanation,
             Advice = Kernel.Advice,
             Search = Kernel.Limits.SlowSince is { } events ? (Search ?? new()) with { SlowSince = events } : Search,

@@ -51,7 +51,7 @@ public sealed partial class SimulatedNode
     public long Turns { get; internal set; }
 
     /// <summary>The number of calls that this node has sent, in all incarnations.</summary>
-    public long Calls { get; internal set; }
+    public long Calls => World.Network.Meter?.Read(this, isBytes: false, CallsSent) ?? CallsSent;
 
     /// <summary>The number of times that this node has saved its state, in all incarnations.</summary>
     public long Saves { get; internal set; }
@@ -63,13 +63,19 @@ public sealed partial class SimulatedNode
     public long CallsAnswered { get; internal set; }
 
     /// <summary>The payload bytes that this node has sent in requests and replies, in all incarnations.</summary>
-    public long Bytes { get; internal set; }
+    public long Bytes => World.Network.Meter?.Read(this, isBytes: true, BytesSent) ?? BytesSent;
 
     /// <summary>The size of the saved state on the node's disk, in bytes.</summary>
     public long PersistedSize => Disk.State?.Size ?? 0;
 
     /// <summary>The size of the snapshot on the node's disk, in bytes.</summary>
     public long SnapshotSize => Disk.Snapshot.Length;
+
+    /// <inheritdoc cref="Network.CallsSent"/>
+    internal long CallsSent { get; set; }
+
+    /// <inheritdoc cref="Network.BytesSent"/>
+    internal long BytesSent { get; set; }
 
     internal string Group { get; }
 

@@ -10,6 +10,7 @@ namespace Labs.Testing;
 /// <see cref="FailureKind"/>.</summary>
 public static class Expect
 {
+    // Compiled suites pass this default. It isn't printed, because the report names the senders.
     private const string CheckTraffic = "check which node sends too much";
 
     private static readonly TimeSpan DefaultInterval = 10.Milliseconds();
@@ -95,13 +96,11 @@ public static class Expect
     {
         ArgumentNullException.ThrowIfNull(world);
         world.NoteMargin(what, used, limit);
-        if (used > limit && !world.Kernel.IsLarge)
-        {
-            // A number of messages can't be larger than that of all requests and replies.
-            var traffic = used > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;
-            var violation = Violation.Read($"{used:N0} {what}, but at most {limit:N0} are allowed; {otherwise}");
-            throw new FailureException(FailureKind.Budget, otherwise == CheckTraffic ? violation with { Topic = traffic } : violation);
-        }
+        world.Network.Meter?.Check(used, limit);
+        if (used <= limit || world.Kernel.IsLarge)
+            return;
+        string advice = otherwise == CheckTraffic ? "" : $"; {otherwise}";
+        throw new FailureException(FailureKind.Budget, $"{used:N0} {what}, but at most {limit:N0} are allowed{advice}");
     }
 
     /// <summary>Fails the run if a server keeps too much on its disk.</summary>

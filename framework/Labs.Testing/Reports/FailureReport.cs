@@ -89,6 +89,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The whole chain that ends in <see cref="Why"/>; null if only that link is known.</summary>
     private Stall? Chain { get; init; }
 
+    /// <summary>The messages that have broken a budget; null for other failures, and if the run has kept no events.</summary>
+    private TrafficTable? Traffic { get; init; }
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
@@ -121,7 +124,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         }.WithEventsOf(result);
     }
 
-    /// <summary>Adds what only the events of a trial show: an exception that was lost, and the reason of a stall.</summary>
+    /// <summary>Adds what only the events of a trial show: a lost exception, the reason of a stall, and who used up a budget.</summary>
     public FailureReport WithEventsOf(TrialResult traced)
     {
         ArgumentNullException.ThrowIfNull(traced);
@@ -134,6 +137,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Thrown = thrown,
             Why = why,
             Chain = stall,
+            Traffic = TrafficTable.Of(traced.Run),
             HasPrinted = traced.Console.Length > 0,
         };
     }
@@ -178,11 +182,12 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         return [.. lines, .. after];
     }
 
-    /// <summary>Returns only the lines about the code that has failed.</summary>
+    /// <summary>Returns only the lines about the code that has failed, or that has used up a budget.</summary>
     public IReadOnlyList<string> CodeLines()
     {
         List<string> lines = [];
         Add(lines, "code", Callers().Prepend(Code()));
+        Add(lines, "sent", Traffic?.Lines(PathFor).Select(TraceText.Plain) ?? []);
         return lines;
     }
 

@@ -13,7 +13,10 @@ public static partial class HiddenCode
         ArgumentNullException.ThrowIfNull(result);
         var run = result.Run;
         var failure = run.Failure is { } known ? known with { Details = Frames().Replace(known.Details, "").TrimEnd() } : null;
-        return result with { Run = run with { Failure = failure, Trace = [.. run.Trace.Select(WithoutCode)] } };
+        var traffic = run.Traffic is { } counted
+            ? counted with { Rows = [.. counted.Rows.Select(row => row with { Source = null, Caller = null })] }
+            : null;
+        return result with { Run = run with { Failure = failure, Traffic = traffic, Trace = [.. run.Trace.Select(WithoutCode)] } };
     }
 
     private static TraceEvent WithoutCode(TraceEvent happened) => happened with

@@ -24,12 +24,13 @@ public sealed record AmountRule : Rule
     public override AmountRule WithHints(string anchor) => (AmountRule)base.WithHints(anchor);
 
     /// <summary>Fails the run if an amount is on the wrong side of the limit. A large trial is not held to a budget.</summary>
+    /// <remarks>If the scenario has taken the amount from <c>Calls</c> or <c>Bytes</c> of the network or of nodes, the report lists the
+    /// messages that were counted.</remarks>
     /// <param name="world">The world.</param>
     /// <param name="amount">The amount that was used or done.</param>
     /// <param name="what">What is counted, such as 'calls while idle for 1 s'. It must be the same in every trial, because margins are
     /// collected by it.</param>
-    /// <param name="otherwise">The end of the message: what to check. Without it, a budget's picture shows which node has sent
-    /// most.</param>
+    /// <param name="otherwise">The end of the message: what to check.</param>
     /// <exception cref="FailureException">The rule was broken.</exception>
     public void Check(World world, long amount, string what, string? otherwise = null)
     {
@@ -38,7 +39,7 @@ public sealed record AmountRule : Rule
         {
             if (amount < Limit)
             {
-                string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End("")}";
+                string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End()}";
                 world.Kernel.ThrowIfCounts(new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true });
             }
 
@@ -47,14 +48,11 @@ public sealed record AmountRule : Rule
         }
 
         world.NoteMargin(what, amount, Limit);
-        if (amount <= Limit)
-            return;
-        var violation = Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End("; check which node sends too much")}");
-        // A number of messages can't be larger than that of all requests and replies.
-        var traffic = amount > 2 * world.Network.Calls ? ViolationTopic.Bytes : ViolationTopic.Calls;
-        world.Kernel.ThrowIfCounts(new FailureException(Kind, otherwise is null ? violation with { Topic = traffic } : violation));
+        world.Network.Meter?.Check(amount, Limit);
+        if (amount > Limit)
+            world.Kernel.ThrowIfCounts(new FailureException(Kind, Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End()}")));
 
-        string End(string byDefault) => otherwise is null ? byDefault : $"; {otherwise}";
+        string End() => otherwise is null ? "" : $"; {otherwise}";
     }
 
     internal static string MarginOfProgress(string what) => $"{what}: the minimum is this percentage of what was done";

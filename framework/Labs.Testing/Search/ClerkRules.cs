@@ -20,7 +20,7 @@ internal sealed class ClerkRules(VersionedHistory history)
     public async Task WatchAsync(NodeHandle client, Func<Task<OperationResult>> run)
     {
         var node = client.Node;
-        var (sent, delivered, answered) = (node.Calls, node.CallsDelivered, node.CallsAnswered);
+        var (sent, delivered, answered) = (node.CallsSent, node.CallsDelivered, node.CallsAnswered);
         var pending = run();
         var operation = history.Operations[^1];
         var result = await pending;
@@ -29,7 +29,7 @@ internal sealed class ClerkRules(VersionedHistory history)
         if (node.CallsAnswered == answered && !(result == OperationResult.Version && operation.Version < operation.Floor))
             throw Unsafe(operation, "but no reply has reached the client since the call", "answer-from-nowhere");
         if (result == OperationResult.Maybe)
-            CheckMaybe(operation, node.Calls - sent, node.CallsDelivered - delivered);
+            CheckMaybe(operation, node.CallsSent - sent, node.CallsDelivered - delivered);
         else if (operation.Kind == OperationKind.Get || result == OperationResult.Ok)
             CheckAfterMaybes(operation);
     }

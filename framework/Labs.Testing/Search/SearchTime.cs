@@ -68,8 +68,8 @@ public sealed class SearchTime
     public void TimeOut(SimulatedNode node, TimeSpan atMost)
     {
         ArgumentNullException.ThrowIfNull(node);
-        var (calls, life, left) = (node.Calls, node.Incarnation, atMost.Ticks);
-        for (int timers = 0; timers < TimersMax && left > 0 && (node.Calls, node.Incarnation) == (calls, life); timers++)
+        var (calls, life, left) = (node.CallsSent, node.Incarnation, atMost.Ticks);
+        for (int timers = 0; timers < TimersMax && left > 0 && (node.CallsSent, node.Incarnation) == (calls, life); timers++)
         {
             if (node.Clock.Stopped is not { Next: not null } clock || node.IsPaused)
                 return;

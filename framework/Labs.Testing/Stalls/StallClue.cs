@@ -18,12 +18,6 @@ public sealed record StallClue(string Text, TraceEvent Event)
     internal bool IsAside { get; init; }
 
     /// <summary>Returns the whole sentence, with its place in the code.</summary>
-    internal string Sentence(Func<string, string> pathFor) => (Source, Caller) switch
-    {
-        (null, _) => $"{Text}.",
-        ({ } line, null) => $"{Text} ({pathFor(line.File)}:{line.Line}).",
-        ({ } line, { } caller) when caller.File == line.File =>
-            $"{Text} ({pathFor(line.File)}:{line.Line}{(caller == line ? "" : $", called from line {caller.Line}")}).",
-        ({ } line, { } caller) => $"{Text} ({pathFor(line.File)}:{line.Line}, called from {pathFor(caller.File)}:{caller.Line}).",
-    };
+    internal string Sentence(Func<string, string> pathFor) =>
+        Source is null ? $"{Text}." : $"{Text} ({Wording.Place(Source, Caller, pathFor)}).";
 }

@@ -20,6 +20,15 @@ internal sealed class Wording(StalledRun run)
     /// <summary>Formats a duration, to the millisecond.</summary>
     public static string Span(TimeSpan time) => TraceText.Seconds(TimeSpan.FromMilliseconds((long)Math.Round(time.TotalMilliseconds)));
 
+    /// <summary>Formats a line of code with the line that has called its method.</summary>
+    public static string Place(SourceLine line, SourceLine? caller, Func<string, string> pathFor)
+    {
+        string place = $"{pathFor(line.File)}:{line.Line}";
+        if (caller is null || caller == line)
+            return place;
+        return $"{place}, called from {(caller.File == line.File ? "line " : $"{pathFor(caller.File)}:")}{caller.Line}";
+    }
+
     /// <summary>Joins words, as in <c>a, b and c</c>.</summary>
     public static string List(IReadOnlyList<string> words) =>
         words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} and {words[^1]}";

@@ -11,7 +11,6 @@ internal sealed class RunData(RunPage page)
     private const int StoryMax = 200;
     private const int AccusedMax = 3;
     private const int SilentMax = 6;
-    private const int TrafficMax = 10;
 
     private readonly Dictionary<string, int> _texts = new(StringComparer.Ordinal) { [""] = 0 };
     private readonly SourceExcerpts _code = new(page);
@@ -149,18 +148,17 @@ internal sealed class RunData(RunPage page)
             ["steps"] = List(focus.StepsOf(operation), step => Place(step)),
         });
         data["silent"] = List(focus.SilentLinks(NodeColumns.Of(index)).Take(SilentMax), send => Place(send));
-        data["traffic"] = List(Traffic().Take(TrafficMax), row => new JsonArray(row.Sender, row.Count, row.Bytes));
-    }
-
-    // A budget counts all messages together, so the table shows which node sends which message most often.
-    private IEnumerable<(string Sender, int Count, long Bytes)> Traffic()
-    {
-        var topic = Run.Failure?.Violation.Topic;
-        return topic is not (ViolationTopic.Calls or ViolationTopic.Bytes) ? [] : Run.Trace
-            .Where(happened => happened.Event is EventKind.Send or EventKind.Reply)
-            .GroupBy(sent => $"{sent.Node} {sent.Type}{(sent.Event == EventKind.Reply ? ", replies" : "")}")
-            .Select(alike => (alike.Key, Count: alike.Count(), Bytes: alike.Sum(sent => sent.Size)))
-            .OrderByDescending(row => topic == ViolationTopic.Bytes ? row.Bytes : row.Count);
+        var table = TrafficTable.Of(Run);
+        data["trafficTitle"] = table?.Title ?? "";
+        data["traffic"] = List(table?.Rows ?? [], row => new JsonObject
+        {
+            ["sender"] = row.Sender,
+            ["message"] = TrafficTable.MessageOf(row),
+            ["count"] = row.Count,
+            ["bytes"] = row.Bytes,
+            ["source"] = _code.NumberOf(row.Source),
+            ["event"] = table?.ExampleOf(row) is { } example ? Place(example) : null,
+        });
     }
 
     // The step of a plan says what a call of the scenario is for.

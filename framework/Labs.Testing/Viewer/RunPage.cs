@@ -7,8 +7,8 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <summary>The picture of a run, as one HTML file that needs no server and loads no other files. It opens at the failure, or at the
-/// last clue of a <see cref="Stall"/>.</summary>
+/// <summary>The picture of a run, as one HTML file that needs no server and loads no other files. It opens at the failure, at the
+/// last clue of a <see cref="Stall"/>, or at a message that has used up a budget.</summary>
 /// <remarks>A picture reveals the faults of its scenario, so students get none for trials with secret seeds.</remarks>
 /// <param name="Title">The scenario as a sentence.</param>
 /// <param name="Result">The trial, run with its events and with <see cref="Simulation.Schedule.Everything"/> or a smaller schedule.</param>

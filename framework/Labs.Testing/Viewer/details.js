@@ -19,9 +19,10 @@ function detailElements(page) {
   /** @type {(isShown: boolean, part: (page: ShownPage) => HTMLElement[]) => HTMLElement[]} */
   const when = (isShown, part) => isShown ? part(page) : [];
   return [
+    when(isStart || run.traffic.some(row => row.event === selected), trafficPart),
     when(isClue || isTimeout, cluesPart), eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
     when(isStart, operationsPart), isTrace ? [] : code, logsPart(page),
-    when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)), when(isStart, trafficPart),
+    when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)),
     when(isStart || isClue, statesPart), when(isClue && !isStart, operationsPart), when(!isTimeout, causesPart), when(!isStart, statePart),
     effectsPart(page), isTrace ? [] : details, isStart ? textPart('The submission printed', run.console) : [],
     textPart('To repeat this run', run.replays.length ? [...run.replays, `trace ${run.hash}`].join('\n') : ''),
@@ -106,7 +107,13 @@ function effectsPart(page) {
 }
 
 /** @param {ShownPage} page */
-function trafficPart({ run }) {
-  return tablePart('Messages of the whole run', ['sent by', 'number', 'bytes'], run.traffic.map(([sender, ...numbers]) =>
-    element('tr', {}, element('td', {}, sender), ...numbers.map(number => element('td', {}, number.toLocaleString('en'))))));
+function trafficPart(page) {
+  const { run } = page;
+  const rows = run.traffic.map(({ sender, message, count, bytes, source, event }) => {
+    const name = event === null ? message : element('button', { class: 'link', click: () => page.select(event, true) }, message);
+    const place = source ? element('div', {}, placeElement(run.code[source - 1])) : null;
+    const numbers = [count, bytes].map(number => element('td', {}, number.toLocaleString('en')));
+    return element('tr', {}, element('td', {}, sender), element('td', {}, name, place), ...numbers);
+  });
+  return tablePart(run.trafficTitle, ['sender', 'message', 'count', 'bytes'], rows);
 }

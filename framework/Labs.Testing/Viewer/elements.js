@@ -31,7 +31,8 @@
  * @property {{ text: string, event: number, source: number }[]} clues The chain from what was late; none unless the run stalled.
  * @property {{ title: string, steps: number[] }[]} accused
  * @property {number[]} silent
- * @property {[string, number, number][]} traffic
+ * @property {{ sender: string, message: string, count: number, bytes: number, source: number, event: number | null }[]} traffic
+ * @property {string} trafficTitle
  * @property {number[]} nodes
  * @property {CodeLine[]} code
  * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.

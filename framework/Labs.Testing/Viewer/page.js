@@ -97,7 +97,7 @@ class Page {
     this.selected = i;
     if (!this.list.only) this.list.setPath(i);
     // A clue may be one of thousands of similar events, which should stay folded.
-    if (this.run.clues.some(clue => clue.event === i)) this.list.build();
+    if ([...this.run.clues, ...this.run.traffic].some(shown => shown.event === i)) this.list.build();
     this.list.open(i);
     this.list.build();
     if (this.list.rowOf[i] < 0) this.showAll();

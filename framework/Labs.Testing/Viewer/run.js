@@ -3,7 +3,7 @@
 class Run {
   constructor(data) {
     // An older picture, which is opened for comparison, lacks these parts.
-    Object.assign(this, { clues: [], conditions: [], looks: [], arrives: [], fate: [], hidden: [] }, data);
+    Object.assign(this, { clues: [], traffic: [], conditions: [], looks: [], arrives: [], fate: [], hidden: [] }, data);
     const count = this.count = data.at.length;
     this.seconds = new Float64Array(count);
     this.causeOf = new Int32Array(count).fill(-1);
@@ -24,7 +24,7 @@ class Run {
     }
     this.stretches = new Map(this.conditions);
     this.lookByKind = new Map(this.looks.map(look => [look.kind, look]));
-    this.opening = this.clues.at(-1)?.event ?? this.violation;
+    this.opening = this.clues.at(-1)?.event ?? this.traffic[0]?.event ?? this.violation;
     this.readStates();
   }
 

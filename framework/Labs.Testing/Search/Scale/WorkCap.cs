@@ -37,7 +37,7 @@ internal sealed class WorkCap(World world, AnswerWatch answers)
     /// <summary>Whether the trial should draw no further step, and go on to its ending.</summary>
     public bool IsPlanFull => world.Kernel.IsLarge && Work > PlanMax;
 
-    private long Work => world.Kernel.Events + ((world.Network.Bytes + _savedBytes) / BytesPerEvent);
+    private long Work => world.Kernel.Events + ((world.Network.BytesSent + _savedBytes) / BytesPerEvent);
 
     /// <summary>Makes the trial a large one.</summary>
     public void Begin()
