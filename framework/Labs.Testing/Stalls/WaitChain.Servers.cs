@@ -102,12 +102,17 @@ internal sealed partial class WaitChain
         var groups = late.Select(TracedEvents.GroupOf).ToHashSet();
         var calls = _run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
         string others = calls.Exists(call => _run.IsRecent(call.Send)) ? $" by {_words.Names(late)}, or arrived there," : "";
+        // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
+        if (!late.Any(_run.HasPeers) && calls.Exists(call => !late.Contains(call.Caller)))
+            others = $" by {_words.Names(late)}";
         if (others.Length > 0)
             calls = calls.FindAll(call => late.Contains(call.Caller) || (late.Contains(call.Target) && call.Receive is not null));
         if (calls is not [.., var last])
         {
+            var thrown = Thrown(_run.Events.Where(happened => late.Contains(happened.Node) && _run.IsCurrent(happened))) ?? [];
             var none = new StallClue($"No request has been sent{others.TrimEnd(',')}", _run.Expected!);
-            return [none, .. Thrown(_run.Events.Where(happened => late.Contains(happened.Node) && _run.IsCurrent(happened))) ?? []];
+            // A single server has nobody to call.
+            return _run.Index.Nodes.Count == 1 ? thrown : [none, .. thrown];
         }
 
         var batch = calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));

@@ -33,6 +33,8 @@ internal sealed class RunFocus
     /// <summary>Whether a single event of a server or client broke the run. A timeout and a budget have no such event.</summary>
     public bool IsBrokenByEvent { get; }
 
+    private bool HasWaited => _isStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
+
     /// <summary>Returns the cause that the picture shows.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
@@ -80,8 +82,9 @@ internal sealed class RunFocus
     }
 
     /// <summary>Returns the last request of each link that is silent at the end of a stall, the longest silence first.</summary>
-    public IEnumerable<TraceEvent> SilentLinks(IReadOnlyCollection<string> callers) => _index.Calls
-        .Where(call => _isStall && callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
+    /// <remarks>If a check has failed without a wait, no link was awaited, so there are none.</remarks>
+    public IEnumerable<TraceEvent> SilentLinks(IReadOnlyCollection<string> callers) => !HasWaited ? [] : _index.Calls
+        .Where(call => callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
         .Where(last => _index.Events[^1].At - last.At > Silence).OrderBy(last => last.Id);
 
     private IEnumerable<TraceEvent> CausesOf(TraceEvent happened)

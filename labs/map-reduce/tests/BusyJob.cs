@@ -34,13 +34,13 @@ internal static class BusyJob
             return;
 
         watch.ForgetPeaks();
-        await cluster.UntilAsync(
+        await cluster.UntilAllWorkAsync(
             Rules.TwelveMaps,
             "three maps for each worker, with all workers at the same time",
             "while nothing is wrong",
             () => watch.Maps.Count >= due && watch.MapsAtOnce == workers.Count);
         await cluster.WhenAsync(Rules.JobWithFaults, "the first reduce", () => watch.HasReduced);
-        await cluster.UntilAsync(
+        await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => watch.ReducesAtOnce == workers.Count);
 
         bool IsBack(JobWorker worker) => !hadFaults || watch.LastWorkOf(worker.Node) > repaired + (2 * MapTime);

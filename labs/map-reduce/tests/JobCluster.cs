@@ -112,6 +112,13 @@ public sealed class JobCluster : Cluster
     /// <summary>Waits until workers do something that happens in every job, within the limit of a rule.</summary>
     public Task WhenAsync(TimeRule rule, string what, Func<bool> holds) => UntilAsync(rule, what, "while the job is under way", holds);
 
+    /// <summary>Waits for something that needs all workers. If it takes too long, the explanation begins at the idle ones.</summary>
+    internal Task UntilAllWorkAsync(TimeRule rule, string what, string of, Func<bool> holds) => UntilAsync(rule, what, of, () =>
+    {
+        _ = AllHave(Workers, worker => worker.IsMapping || worker.IsReducing);
+        return holds();
+    });
+
     /// <summary>Waits until a worker does something that happens in every job, and returns this worker.</summary>
     /// <remarks>A scenario can't know which worker gets a task. If workers can do several tasks at once, one may get none.</remarks>
     /// <param name="what">A description of what the worker does, for the message.</param>
@@ -138,7 +145,7 @@ public sealed class JobCluster : Cluster
             Rules.WorkersEnd.Plus(forFiles),
             "the end of all workers",
             "after the end of the job",
-            () => Workers.All(worker => worker.HasEnded || !worker.IsUp));
+            () => AllHave(Workers, worker => worker.HasEnded || !worker.IsUp));
     }
 
     /// <summary>Checks that only one worker did each task.</summary>

@@ -42,7 +42,7 @@ public sealed class JobScenarios
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 8);
         cluster.Start(plan with { KeyTime = _ => 500.Milliseconds() });
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
-        await cluster.UntilAsync(
+        await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => cluster.Watch.ReducesAtOnce == cluster.Workers.Count);
         await cluster.FinishAsync(Rules.Job);
         var (atOnce, all) = (cluster.Watch.MapsAtOnce, cluster.Workers.Count);
@@ -56,7 +56,8 @@ public sealed class JobScenarios
     {
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 12, reduces: 4);
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
-        await cluster.WhenAsync(Rules.TwelveMaps, "the first reduce after 12 maps of 2 s on 4 workers", () => cluster.Watch.HasReduced);
+        await cluster.UntilAllWorkAsync(
+            Rules.TwelveMaps, "the first reduce after 12 maps of 2 s on 4 workers", "while the job is under way", () => cluster.Watch.HasReduced);
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
     }
