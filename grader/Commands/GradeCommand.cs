@@ -86,7 +86,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         report.Print(result, isComplete: true, run.Traced);
         if (parsed.GetValue(_mine))
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
-        if (choice.IsAsInCourse(suite.Suite.Lab) && check is null && request.Secret is null)
+        if (choice.IsOwnWork && check is null && request.Secret is null)
             new LastGrades(Catalog).Keep(suite.Suite, result);
         var forStudent = ReportOn(result, suite) with { ShowsSeeds = request.Secret is null };
         Publish(parsed, forStudent, request.Submission.Root);

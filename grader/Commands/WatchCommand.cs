@@ -23,7 +23,9 @@ internal sealed class WatchCommand(CommandContext context)
         using var session = new WatchSession(suite, choice, scenarios, report)
         {
             ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, pattern) : own.Suite.Scenarios,
-            Findings = choice.IsAsInCourse(suite.Suite.Lab) ? new WatchFindings(Catalog, suite.Suite.Lab.Name) : null,
+            Findings = choice.IsOwnWork
+                ? new WatchFindings(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
+                : null,
         };
         try
         {

@@ -53,6 +53,9 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>Writes the command that grades a scenario.</summary>
     public string Grade(string scenario) => Complete(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));
 
+    /// <summary>Writes the command that grades the whole lab.</summary>
+    public string Grade() => Complete($"grade {Lab}");
+
     /// <summary>Writes the command that runs the submission whenever a file is saved.</summary>
     public string Watch() => Complete($"watch {Lab}");
 

@@ -23,8 +23,8 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <inheritdoc cref="ModelChoice.Of"/>
     public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Of(lab, WithModel, WithReference);
 
-    /// <summary>Whether this is the student's own work, run as the course grades it.</summary>
-    public bool IsAsInCourse(Lab lab) => Given is null && WithReference is [] && ModelsOf(lab).ToHashSet().SetEquals(lab.WithModel);
+    /// <summary>Whether this is the student's own work, with or without models.</summary>
+    public bool IsOwnWork => Given is null && WithReference is [];
 
     /// <summary>Lists the lower labs whose sources are compiled, which are those without a model.</summary>
     public IReadOnlyList<Lab> LabsBelow(Lab lab) => Catalog.LabsBelow(lab, except: ModelsOf(lab));

@@ -10,7 +10,8 @@ internal sealed class LabStatus
     private readonly Lab _lab;
     private readonly (LabPart Part, LabResult? Grade, WatchFinding? Watched)[] _parts;
     private readonly WatchFindings _findings;
-    private readonly Lazy<string> _hash;
+    private readonly LabCatalog _catalog;
+    private readonly Dictionary<string, string> _hashes = [];
 
     /// <summary>Reads the last grades.</summary>
     public LabStatus(LabCatalog catalog, Lab lab)
@@ -18,7 +19,7 @@ internal sealed class LabStatus
         _lab = lab;
         _findings = new WatchFindings(catalog, lab.Name);
         _parts = [.. lab.Parts.Select(part => Latest(part, new LastGrades(catalog).Find(lab.Name, part.Name), _findings.Find(part.Name)))];
-        _hash = new(() => SubmissionCheck.HashOf(new SubmissionChoice(catalog, null, []), lab));
+        _catalog = catalog;
         IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true
             || _parts.Any(part => part.Grade is not null || part.Watched is not null);
     }
@@ -38,12 +39,13 @@ internal sealed class LabStatus
     /// <summary>Returns the points of the lab, a line for each part, and the next command.</summary>
     public IEnumerable<string> Lines()
     {
-        yield return $"{Name}: {Total()}";
+        yield return $"{Name}: {Total()}{(Grades.Any(IsOld) ? ", graded before the last update" : "")}";
         int width = _parts.Select(part => part.Part.Title.Length).DefaultIfEmpty().Max();
         foreach (var (part, grade, watched) in _parts)
         {
+            string models = Describe(ModelsOf(grade, watched));
             string hidden = part.HiddenPoints > 0 ? $" ({Terminal.Quantity.Count(part.HiddenPoints, "hidden point")})" : "";
-            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}{hidden}".TrimEnd();
+            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}{models}{hidden}".TrimEnd();
         }
 
         yield return $"  next: {Next()}";
@@ -101,27 +103,68 @@ internal sealed class LabStatus
         return string.Join(", ", remarks.OfType<string>());
     }
 
+    private string Describe(IReadOnlyList<string> models)
+    {
+        if (IsAsInCourse(models)) return "";
+        return models.Count == 0 ? ", without a model" : $", on the model of {string.Join(" and ", models)}";
+    }
+
+    // An update may have removed a model.
+    private string[] ModelsOf(LabResult? grade, WatchFinding? watched) =>
+        [.. _lab.Models.Intersect(watched?.Models ?? grade?.Models ?? _lab.WithModel)];
+
+    private bool IsAsInCourse(IReadOnlyList<string> models) => models.ToHashSet().SetEquals(_lab.WithModel);
+
+    // The hash doesn't include the sources of a lab that a model replaces.
+    private string HashOn(IReadOnlyList<string> models)
+    {
+        string key = string.Join(' ', models);
+        if (!_hashes.ContainsKey(key))
+            _hashes[key] = SubmissionCheck.HashOf(new SubmissionChoice(_catalog, null, []) { WithModel = models }, _lab);
+        return _hashes[key];
+    }
+
+    private bool HasSameSources(LabResult grade) => grade.SubmissionHash == HashOn(ModelsOf(grade, null));
+
+    private LabScenario? Listed(TestResult test) => _lab.Scenarios.FirstOrDefault(one => one.Name == test.Name);
+
+    // An update can add a scenario or change one, and leave the points of all others as they are.
+    private bool IsOld(LabResult grade) => grade.Framework != Release.Current || grade.CourseRelease != CourseRelease.Of(_catalog.Root)
+        || grade.Tests.Any(test => Listed(test)?.Points != test.Points);
+
     // Says why a grade today may give other points; null if it won't.
     private string? Doubt(LabResult grade)
     {
-        if (grade.SubmissionHash != _hash.Value) return "sources changed since";
-        var listed = grade.Tests.Select(test => (Test: test, Now: _lab.Scenarios.FirstOrDefault(one => one.Name == test.Name))).ToList();
-        if (grade.Framework != Release.Current || listed.Exists(one => one.Now?.Points != one.Test.Points)) return "lab updated since";
-        return listed.Exists(one => one.Test.Score > 0 && one.Test.Trials < one.Now!.Trials) ? "with fewer trials than a grade" : null;
+        if (!HasSameSources(grade)) return "sources changed since";
+        if (IsOld(grade)) return "lab updated since";
+        return grade.Tests.Any(test => test.Score > 0 && test.Trials < Listed(test)!.Trials) ? "with fewer trials than a grade" : null;
     }
 
-    private string? Doubt(WatchFinding watched) =>
-        watched.SourceHash != _hash.Value ? "sources changed since" : watched.Release != _findings.Release ? "lab updated since" : null;
+    private string? Doubt(WatchFinding watched)
+    {
+        if (watched.SourceHash != HashOn(ModelsOf(null, watched))) return "sources changed since";
+        return watched.Release != _findings.Release ? "lab updated since" : null;
+    }
+
+    private ReplayLine CommandsOn(IReadOnlyList<string>? models)
+    {
+        var commands = new ReplayLine(Name, null, []);
+        return models is null || IsAsInCourse(models) ? commands : commands.On(_lab, models);
+    }
 
     private string Next()
     {
-        if (_parts.Any(part => part.Watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten))
-            return $"{ShellWord.Launcher} watch {Name}";
+        var failed = Array.Find(_parts, part => part.Watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten);
+        if (failed.Watched is not null) return CommandsOn(ModelsOf(null, failed.Watched)).Watch();
         var lost = Array.Find(_parts, part => part.Grade is { } grade && grade.Score < grade.MaxScore);
-        if (lost.Grade is not null && lost.Grade.SubmissionHash == _hash.Value) return $"{ShellWord.Launcher} watch {Name} --part {lost.Part.Name}";
+        if (lost.Grade is not null && HasSameSources(lost.Grade))
+            return $"{CommandsOn(ModelsOf(lost.Grade, null)).Watch()} --part {lost.Part.Name}";
         bool isDone = Score == Points && Grades.All(grade => grade.MaxScore == 0 || Doubt(grade) is null)
             && _parts.All(part => part.Watched is not { Points: > 0 } watched || Doubt(watched) is null);
-        if (!isDone) return $"{ShellWord.Launcher} grade {Name}";
+        // A student stays with a model until nothing fails on it. Then the grade that counts is next.
+        string[]? chosen = _parts.Select(part => ModelsOf(part.Grade, part.Watched)).FirstOrDefault(models => !IsAsInCourse(models));
+        if (!isDone) return CommandsOn(chosen).Grade();
+        if (chosen is not null) return CommandsOn(null).Grade();
         return _lab.Scenarios.Any(scenario => scenario.Name.StartsWith("Search_", StringComparison.Ordinal))
             ? $"{ShellWord.Launcher} search {Name}"
             : $"{ShellWord.Launcher} grade {Name} --seed random";

@@ -15,12 +15,15 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
     /// <summary>The releases of Labs and of the course, which decide the scenarios and their points.</summary>
     public string Release => field ??= $"{Testing.Release.Current} {CourseRelease.Of(catalog.Root)}".TrimEnd();
 
+    /// <summary>The lower labs that models replace in the findings to store.</summary>
+    public IReadOnlyList<string>? Models { get; init; }
+
     /// <summary>Stores a finding. One trial says nothing new about sources for which more is known.</summary>
     public void Keep(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0)
     {
         if (outcome == WatchOutcome.OneTrial && Find(part) is { } known && (known.SourceHash, known.Release) == (sourceHash, Release))
             return;
-        var finding = new WatchFinding(Schema, Release, sourceHash, outcome, scenario, points);
+        var finding = new WatchFinding(Schema, Release, sourceHash, outcome, scenario, points, Models);
         Try(() =>
         {
             OutputFile.CreateFolder(Path.GetDirectoryName(PathOf(part))!);
@@ -70,7 +73,15 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
 /// <param name="Outcome">What was found.</param>
 /// <param name="Scenario">The scenario that failed; empty if none did.</param>
 /// <param name="Points">The part's points if all trials have passed; otherwise 0.</param>
-internal sealed record WatchFinding(string Schema, string Release, string SourceHash, WatchOutcome Outcome, string Scenario, int Points);
+/// <param name="Models">The lower labs that models replaced; null for those of the course.</param>
+internal sealed record WatchFinding(
+    string Schema,
+    string Release,
+    string SourceHash,
+    WatchOutcome Outcome,
+    string Scenario,
+    int Points,
+    IReadOnlyList<string>? Models = null);
 
 /// <summary>The results that <c>watch</c> can find in a part.</summary>
 internal enum WatchOutcome

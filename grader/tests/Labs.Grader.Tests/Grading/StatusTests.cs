@@ -21,6 +21,35 @@ public sealed class StatusTests
     }
 
     [Test]
+    public void A_grade_is_old_after_an_update_of_the_course()
+    {
+        using var course = new KeeperCourse();
+        course.Grade("--trials", "1");
+
+        course.Write(CourseRelease.ManifestName, """{ "release": 2, "id": "5f0c2a9e" }""");
+
+        Assert.That(
+            course.Run("status", "keeper").Output,
+            Does.Contain("100 points, graded before the last update\n").And.Contain("100 of 100, lab updated since\n"));
+    }
+
+    [Test]
+    public void A_grade_on_a_model_is_shown_and_the_next_command_uses_the_model()
+    {
+        using var course = new KeeperCourse();
+        foreach (string file in (string[])["labs/echo/lab.json", "labs/relay/lab.json", "labs/relay/src/RelayServer.cs"])
+            course.Write(file, File.ReadAllText(Path.Combine(LabsProcess.Root, file)));
+        string[] grade = ["grade", "relay", "--with-model", "echo", "--part", "A", "--submission", course.PathOf("labs")];
+        LabsProcess.RunIn(course.Root, [.. grade, "--json", "result.json"]);
+
+        course.Write(".labs/relay/part-A.json", File.ReadAllText(course.PathOf("result.json")));
+
+        Assert.That(
+            course.Run("status", "relay").Output,
+            Does.Contain(", on the model of echo\n").And.Contain(" relay --with-model echo").And.Not.Contain("sources changed"));
+    }
+
+    [Test]
     public void The_status_follows_the_grades_and_the_sources()
     {
         using var course = new KeeperCourse();
