@@ -29,6 +29,10 @@ internal static class Screen
     /// <summary>Prints a line as it is. The console's own layout would wrap long lines.</summary>
     public static void Print(this IAnsiConsole console, string line) => console.Profile.Out.Writer.WriteLine(line);
 
+    /// <summary>Breaks a line between its words if the output is a terminal.</summary>
+    public static string Fit(this IAnsiConsole console, string line) =>
+        console.Profile.Out.IsTerminal ? WordWrap.Fit(line, console.Profile.Width) : line;
+
     /// <summary>Breaks prose at its spaces into lines for a small terminal. It must contain no path and no command.</summary>
     public static IEnumerable<string> Wrap(string text)
     {

@@ -105,7 +105,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         // A secret seed must not get into a file.
         if (request.Secret is null)
             first = first.Show(catalog, request.Submission, request.Scenarios.First(one => one.Name == first.Scenario), traced);
-        foreach (string line in overview.Lines(first)) Print(line);
+        foreach (string line in overview.Lines(first)) Print(console.Fit(line));
         Print("");
     }
 

@@ -48,14 +48,14 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public void AddMine(LoadedSubmission submission, string problem)
     {
         _mine = [$"Your own tests: {problem}; see {submission.Replay.Watch()} --mine"];
-        console.Print(_mine[0]);
+        console.Print(console.Fit(_mine[0]));
     }
 
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
     /// <param name="failure">The first failure; null if there is none.</param>
     public void AddLab(FailureReport? failure) => console.Print(failure is null
         ? "The lab's scenarios: one trial of each passes."
-        : PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}"));
+        : console.Fit(PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}")));
 
     /// <summary>Shows that the last failure is fixed.</summary>
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
@@ -103,7 +103,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         console.Print("");
         foreach (string[] block in (string[][])[[.. lines], _warnings, _mine])
         {
-            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
+            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Select(console.Fit).Append("")));
         }
 
         if (end.Length > 0) console.Print(end);
