@@ -48,7 +48,7 @@ internal sealed class SuiteSession
     /// <summary>Returns a summary with the failure to look at first; empty if there is only one failure.</summary>
     public static string Overview(Assembly assembly) =>
         Sessions.TryGetValue(assembly, out var session) && session is { IsValueCreated: true, Value._failures: { Count: > 1 } failures }
-            ? string.Join('\n', new FailureOverview(failures).Lines())
+            ? string.Join('\n', new FailureOverview(failures).ClosingLines())
             : "";
 
     /// <summary>Runs the trials of a scenario.</summary>
@@ -120,9 +120,9 @@ internal sealed class SuiteSession
     }
 
     // Editors jump to the frames of this text. Without an exception, the last line of a stall's chain is all that is known.
-    private static string StackTraceOf(FailureReport report) => CodePlace.In(report.Details) is not null
+    private static string? StackTraceOf(FailureReport report) => CodePlace.In(report.Details) is not null
         ? string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has))
-        : report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : "";
+        : report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : null;
 
     private static void LeaveOut(Scenario scenario, TestResult test) =>
         test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and not written yet.");

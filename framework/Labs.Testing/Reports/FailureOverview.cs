@@ -56,6 +56,14 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
             yield return line;
     }
 
+    /// <summary>Returns the same in the order for the end of a long output, where the last lines are seen first.</summary>
+    internal IEnumerable<string> ClosingLines()
+    {
+        var (first, others) = (First.Lines(), Others());
+        string[] before = others.Count == 0 ? [] : ["For later:", .. others, ""];
+        return [.. before, $"Start here: {first[0]}", .. first.Skip(1)];
+    }
+
     private static string[] Describe(FailureReport[] alike)
     {
         var failure = alike[0];
