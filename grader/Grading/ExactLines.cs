@@ -27,7 +27,7 @@ internal static class ExactLines
     {
         if (trials.Job.Images[0].Unoptimized is null) return;
         var listed = Enumerable.Range(0, trials.Orders.Count)
-            .Where(index => trials.Results[index] is { Verdict: not Verdict.Passed })
+            .Where(index => trials.Results[index] is { Verdict: Verdict.Failed })
             .GroupBy(index => trials.Orders[index].Scenario)
             .SelectMany(scenario => scenario.Take(TestResult.FailuresMax));
         foreach (int index in listed)
