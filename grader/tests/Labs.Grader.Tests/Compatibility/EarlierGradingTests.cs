@@ -25,6 +25,7 @@ public sealed class EarlierGradingTests
         Assert.That(outcome.Output, Does.Contain("since release 1.1.0 gave 11 of 22 points").And.EndWith(Verified));
     }
 
+    [TestCase("1.4.0/result.json", false)]
     [TestCase("1.3.0/result.json", false)]
     [TestCase("1.2.0/result.json", false)]
     [TestCase("1.2.0/secret-result.json", true)]
@@ -146,7 +147,7 @@ public sealed class EarlierGradingTests
     }
 
     [Test]
-    public void A_journal_is_kept_if_only_the_release_differs([Values("1.1.0", "1.2.0", "1.3.0")] string release)
+    public void A_journal_is_kept_if_only_the_release_differs([Values("1.1.0", "1.2.0", "1.3.0", "1.4.0")] string release)
     {
         using var folder = new ScratchFolder();
         var (path, identity) = CopyJournal(release, folder);
@@ -156,6 +157,19 @@ public sealed class EarlierGradingTests
 
         Assert.That(kept?.Run.TraceHash, Is.EqualTo(11996772324891004070));
         Assert.That(journal.Notice, Does.StartWith($"Release {release} began this journal. Its trials are the same"));
+    }
+
+    [Test]
+    public void A_trial_that_an_earlier_release_ended_early_runs_again()
+    {
+        using var folder = new ScratchFolder();
+        var (path, identity) = CopyJournal("1.4.0", folder, "early-journal.txt");
+        using var journal = new TrialJournal(path, identity, resume: true);
+
+        var kept = journal.Find(new TrialOrder("Search_in_gets_and_puts", 0, 0x66bba201af5c8be5), isAgain: false);
+
+        Assert.That(journal.Notice, Does.StartWith("Release 1.4.0 began this journal. Its trials are the same"));
+        Assert.That(kept, Is.Null);
     }
 
     [TestCase("1.0.0", "suite ")]
@@ -214,10 +228,10 @@ public sealed class EarlierGradingTests
         typeof(SourceHash).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion,
         Is.EqualTo(Release.Current));
 
-    private static (string Path, string Identity) CopyJournal(string release, ScratchFolder folder)
+    private static (string Path, string Identity) CopyJournal(string release, ScratchFolder folder, string name = "journal.txt")
     {
         string path = Path.Combine(folder.Path, "journal");
-        File.Copy(Releases.PathOf(release, "journal.txt"), path);
+        File.Copy(Releases.PathOf(release, name), path);
         return (path, File.ReadLines(path).First().Replace($" {release} ", $" {Release.Current} ", StringComparison.Ordinal));
     }
 

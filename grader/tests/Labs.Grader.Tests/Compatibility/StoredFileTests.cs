@@ -17,6 +17,11 @@ public sealed class StoredFileTests
         A_result_is_written_again_with_the_same_bytes("1.3.0", "result.json");
 
     [Test]
+    public void A_result_with_early_ends_hidden_scenarios_or_models_is_written_again_with_the_same_bytes(
+        [Values("early", "hidden", "handout", "model")] string kind) =>
+        A_result_is_written_again_with_the_same_bytes("1.4.0", $"{kind}-result.json");
+
+    [Test]
     public void A_result_is_written_again_with_the_same_bytes(
         [ValueSource(nameof(All))] string release, [Values("result.json", "secret-result.json", "share-2.json")] string name)
     {
@@ -80,6 +85,34 @@ public sealed class StoredFileTests
     [Test]
     public void A_lab_file_says_since_when_its_searches_are_the_same() =>
         Assert.That(Lab.Load(Releases.PathOf("1.3.0", "kv-server.lab.json")).SearchesSince, Is.EqualTo("1.3.0"));
+
+    [Test]
+    public void A_lab_file_has_its_hidden_scenarios_and_the_copy_for_students_has_their_points()
+    {
+        var own = Lab.Load(Releases.PathOf("1.4.0", "vault.lab.json"));
+        var handedOut = Lab.Load(Releases.PathOf("1.4.0", "handout.lab.json"));
+
+        Assert.That(own.Scenarios.Select(scenario => scenario.IsHidden), Is.EqualTo([true, false, true]));
+        Assert.That(handedOut.Parts.Single().HiddenPoints, Is.EqualTo(20));
+    }
+
+    [Test]
+    public void A_lab_file_has_its_models_and_what_its_parts_need()
+    {
+        var lab = Lab.Load(Releases.PathOf("1.4.0", "kv-raft.lab.json"));
+
+        Assert.That(lab.Models, Is.EqualTo(["raft"]));
+        Assert.That(lab.Parts[2].Needs, Is.EqualTo(["B", "raft/D"]));
+    }
+
+    [Test]
+    public void A_shown_trial_names_the_model_on_which_it_ran()
+    {
+        using var folder = new ScratchFolder();
+        ZipFile.ExtractToDirectory(Releases.PathOf("1.4.0", "student.zip"), folder.Path);
+
+        Assert.That(new ShownTrials(folder.Path).Last()?.Models, Is.EqualTo(["echo"]));
+    }
 
     [Test]
     public void Failed_seeds_are_remembered([ValueSource(nameof(All))] string release)
