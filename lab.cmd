@@ -10,7 +10,7 @@ if not defined labs_error (
   dotnet "%grader%" is-built > nul 2>&1 || (
     echo Building the grader. The first time takes a minute or two.
     pushd "%~dp0"
-    dotnet build grader -c Release -v q --nologo -clp:NoSummary || set "labs_error=the grader could not be built; the errors are above."
+    dotnet msbuild grader -restore -p:Configuration=Release -v:q -nologo || set "labs_error=the grader could not be built; the errors are above."
     dotnet --version > nul 2>&1 || set "labs_error=this machine has no SDK of .NET 10. %labs_get%"
     popd
   ) 1>&2

@@ -54,14 +54,14 @@ public sealed class LauncherTests
         var (status, output, error) = Run("list");
 
         Assert.That(status, Is.Zero);
-        Assert.That(error, Does.StartWith("Building the grader.").And.Contains("\n<build><grader><-c><Release>"));
+        Assert.That(error, Does.StartWith("Building the grader.").And.Contains("\n<msbuild><grader><-restore><-p:Configuration=Release>"));
         Assert.That(output, Is.EqualTo($"<{Root}/{Program}><list>\n"));
     }
 
     [Test]
     public void The_launcher_runs_nothing_if_the_build_fails()
     {
-        FakeDotnet("""if [ "$2" = is-built ] || [ "$1" = build ]; then exit 1; fi""");
+        FakeDotnet("""if [ "$2" = is-built ] || [ "$1" = msbuild ]; then exit 1; fi""");
 
         var (status, output, error) = Run("list");
 
