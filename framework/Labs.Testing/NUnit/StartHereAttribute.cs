@@ -24,6 +24,6 @@ public sealed class StartHereAttribute : TestActionAttribute, IApplyToTest
     public override void AfterTest(ITest test)
     {
         if (test is TestAssembly { Assembly: { } assembly } && SuiteSession.Overview(assembly) is { Length: > 0 } overview)
-            TestContext.Error.WriteLine($"\n{overview}\n");
+            RunNotes.Writer.WriteLine($"\n{overview}\n");
     }
 }

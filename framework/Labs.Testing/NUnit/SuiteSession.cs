@@ -32,13 +32,13 @@ internal sealed class SuiteSession
         _suite = tested.Load(weave: !isDebugging);
         _place = tested.Place;
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
-        TestContext.Error.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
+        RunNotes.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
-            TestContext.Error.WriteLine(notice);
+            RunNotes.Writer.WriteLine(notice);
         _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _shown = _place.Root is null ? null : new ShownTrials(_place.Root);
-        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, TestContext.Error) : null;
+        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, RunNotes.Writer) : null;
     }
 
     /// <summary>Returns the session of a suite. The first call loads the submission.</summary>
