@@ -3,6 +3,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
 permissions:
   contents: read
 jobs:
@@ -20,6 +21,8 @@ jobs:
       - run: bash .ci/run
   # Each step runs in the system's own shell, so Windows uses lab.cmd.
   laptop:
+    # A private repository pays for its minutes, and most for those of macOS. There, this job starts only by hand.
+    if: github.event_name == 'workflow_dispatch' || !github.event.repository.private
     strategy:
       fail-fast: false
       matrix:
@@ -27,7 +30,7 @@ jobs:
           - { system: windows-latest, lab: .\lab.cmd }
           - { system: macos-latest, lab: ./lab }
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 20
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -35,13 +38,14 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
+      # The two commands of the README.
+      - run: ${{ matrix.lab }} grade raft --submission solutions-private
+      - run: dotnet test
       - name: Repeat trials that were graded on Linux
         run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.2.0/result.json --submission grader/tests/releases/hasty
       - run: ${{ matrix.lab }} run kv-raft --submission solutions-private --servers 5 --duration 20s --faults "kill,pause,cut"
       - run: ${{ matrix.lab }} run map-reduce --submission solutions-private --input grader/reference
-      - run: dotnet test labs/kv-server/tests -e LABS_TRIALS=1
-      - run: dotnet test framework/tests/Labs.Runtime.Tests
-      - run: dotnet test framework/tests/Labs.Testing.Tests --filter LineEndTests
+      - run: dotnet test framework/tests/Labs.Runtime.Tests --no-build --filter TestCategory=Thorough
       - run: ${{ matrix.lab }} handout "${{ runner.temp }}/students"
       - name: Use the handout's own launcher
         run: ${{ matrix.lab }} grade kv-server --part A --trials 1 --submission "${{ github.workspace }}/solutions-private"

@@ -7,6 +7,8 @@ permissions:
   contents: read
 jobs:
   labs:
+    # A private repository pays for its minutes. There, this job starts only by hand, and so do the others, which all need it.
+    if: github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public'
     runs-on: ubuntu-latest
     timeout-minutes: 5
     outputs:
@@ -40,9 +42,14 @@ jobs:
         env:
           ONLY: ${{ matrix.only }}
           LAB: ${{ matrix.lab }}
-  wine:
+  others:
+    needs: labs
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        only: [declared, classes, wine]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -50,4 +57,6 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
-      - run: bash .ci/long --only wine
+      - run: bash .ci/long --only "$ONLY"
+        env:
+          ONLY: ${{ matrix.only }}

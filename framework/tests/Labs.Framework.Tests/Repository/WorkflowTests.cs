@@ -1,0 +1,30 @@
+using System.Text.RegularExpressions;
+
+namespace Labs.Repository.Tests;
+
+/// <summary>Checks that the project's workflows run what its scripts and its README offer.</summary>
+[TestFixture]
+internal sealed class WorkflowTests
+{
+    [Test]
+    public void Every_part_of_the_long_checks_has_a_job()
+    {
+        var parts = Find(".ci/long", @"(?<=\[--only )[^\]]+").SelectMany(list => list.Split('|')).Distinct();
+        var jobs = Find(".github/workflows/long.yml", @"(?<=only: \[)[^\]]+").SelectMany(list => list.Split(", "));
+
+        Assert.That(jobs, Is.Not.Empty.And.EquivalentTo(parts));
+    }
+
+    [Test]
+    public void The_jobs_for_Windows_and_macOS_run_both_commands_of_the_README()
+    {
+        var commands = Find("README.md", @"(?m)(?<=^    )\S.*?(?= +# about)");
+        var steps = Find(".github/workflows/ci.yml", @"(?<=run: ).*\S")
+            .Select(step => step.Replace("${{ matrix.lab }}", "./lab", StringComparison.Ordinal));
+
+        Assert.That(commands, Has.Exactly(2).Items.And.SubsetOf(steps));
+    }
+
+    private static IEnumerable<string> Find(string path, string pattern) =>
+        Regex.Matches(File.ReadAllText(WorkingTree.FullPath(path)), pattern).Select(match => match.Value);
+}
