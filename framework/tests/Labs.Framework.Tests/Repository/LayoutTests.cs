@@ -1,20 +1,22 @@
+using System.Diagnostics;
+
 namespace Labs.Repository.Tests;
 
 /// <summary>Checks the layout of the repository: what a newcomer sees first, and what the solution builds.</summary>
 [TestFixture]
 internal sealed class LayoutTests
 {
-    private static readonly string[] TopLevel =
-    [
-        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "Directory.Build.props", "Directory.Build.rsp",
-        "Directory.Packages.props", "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework",
-        "global.json", "grader", "lab", "lab.cmd", "labs", "solutions-private",
-    ];
-
     [Test]
+    [Category("Thorough")]
     public void The_top_level_has_only_known_files_and_folders()
     {
-        Assert.That(WorkingTree.Files.Select(file => file.Path.Split('/')[0]).Distinct(), Is.SubsetOf(TopLevel));
+        var start = new ProcessStartInfo("git", ["-C", WorkingTree.Root, "ls-files", "-z"]) { RedirectStandardOutput = true };
+        using var git = Process.Start(start)!;
+        string[] tracked = git.StandardOutput.ReadToEnd().Split('\0', StringSplitOptions.RemoveEmptyEntries);
+        git.WaitForExit();
+
+        Assume.That(tracked, Is.Not.Empty, "Only in a clone can Git tell the project's files from a user's.");
+        Assert.That(tracked.Select(path => path.Split('/')[0]).Distinct(), Is.EquivalentTo(WorkingTree.TopLevel));
     }
 
     [Test]

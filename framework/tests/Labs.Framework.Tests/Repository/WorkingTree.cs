@@ -1,9 +1,17 @@
 namespace Labs.Repository.Tests;
 
-/// <summary>The repository that contains this build, without the files that .gitignore excludes.</summary>
+/// <summary>The repository that contains this build, without ignored files and a user's own files in the root.</summary>
 internal static class WorkingTree
 {
     public static string Root { get; } = FindRoot(new DirectoryInfo(AppContext.BaseDirectory));
+
+    /// <summary>The project's files and folders in the root.</summary>
+    public static IReadOnlyList<string> TopLevel { get; } =
+    [
+        ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "Directory.Build.props", "Directory.Packages.props",
+        "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework", "global.json", "grader", "lab",
+        "lab.cmd", "labs", "solutions-private",
+    ];
 
     private static readonly string[] TextExtensions =
         [".cs", ".csproj", ".props", ".targets", ".json", ".md", ".yml", ".txt", ".sln", ".editorconfig", ".gitignore", ""];
@@ -36,8 +44,9 @@ internal static class WorkingTree
 
     private static IEnumerable<RepositoryFile> Read(DirectoryInfo folder)
     {
-        var own = folder.EnumerateFiles().Where(file => TextExtensions.Contains(file.Extension)).Select(file =>
+        var entries = folder.GetFileSystemInfos().Where(entry => folder.FullName != Root || TopLevel.Contains(entry.Name)).ToList();
+        var own = entries.OfType<FileInfo>().Where(file => TextExtensions.Contains(file.Extension)).Select(file =>
             new RepositoryFile(Path.GetRelativePath(Root, file.FullName).Replace('\\', '/'), File.ReadAllText(file.FullName)));
-        return own.Concat(folder.EnumerateDirectories().Where(child => !Ignored.Contains(child.Name)).SelectMany(Read));
+        return own.Concat(entries.OfType<DirectoryInfo>().Where(child => !Ignored.Contains(child.Name)).SelectMany(Read));
     }
 }

@@ -140,8 +140,13 @@ internal static class WaysOut
             Later(node, cancel.Cancel);
             await channel.Reader.ReadAsync(cancel.Token);
         }),
-        new("file read", async node => await File.ReadAllTextAsync("/proc/self/stat")),
-        new("file write", async node => await File.WriteAllTextAsync("/dev/null", "text")),
+        new("file read", async node => await File.ReadAllTextAsync(Path.ChangeExtension(typeof(WaysOut).Assembly.Location, ".deps.json"))),
+        new("file write", async node =>
+        {
+            string path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, options: FileOptions.DeleteOnClose);
+            await RandomAccess.WriteAsync(file, new byte[1], fileOffset: 0);
+        }),
     ];
 
     /// <summary>Cases in which a node's delay or call completes without the student's code on the stack.</summary>

@@ -196,6 +196,7 @@ public sealed partial class BatchTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void A_group_is_graded_once_and_loses_points_for_a_late_commit()
     {
         File.WriteAllText(_class.PathOf("roster.csv"), "login;name;group\nana;Ana;Team 7\nbo;Bo;Team 7\ncleo;Cleo;\n");

@@ -29,8 +29,8 @@ public sealed class ClassFolderTests
     {
         Directory.CreateDirectory(At(real));
         Directory.CreateDirectory(At("elsewhere"));
-        File.CreateSymbolicLink(At("link"), At("class"));
-        File.CreateSymbolicLink(At("class/link"), At("elsewhere"));
+        Links.Create(At("link"), At("class"));
+        Links.Create(At("class/link"), At("elsewhere"));
         var results = new ResultsFolder(At(path));
 
         Assert.That(Students(results).Where(name => name != "link"), Is.EqualTo(new[] { "alice" }));
@@ -56,7 +56,7 @@ public sealed class ClassFolderTests
     public void A_submission_that_contains_batch_txt_is_not_mistaken_for_results(string target)
     {
         _folder.Write("class/alice/notes.txt", "a batch of notes");
-        File.CreateSymbolicLink(At("class/alice/batch.txt"), target);
+        Links.Create(At("class/alice/batch.txt"), target);
 
         Assert.That(Students(new ResultsFolder(At("out"))), Is.EqualTo(new[] { "alice" }));
     }

@@ -7,6 +7,7 @@ namespace Labs.Grader.Tests;
 /// <summary>Tests the time at which a clone was handed in.</summary>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
+[Category("Thorough")]
 public sealed class CloneTests
 {
     private const string Commits = """

@@ -88,6 +88,7 @@ public sealed class UnresolvedTests
     [TestCase("save 01 && git checkout -qb w && commit 15 && git checkout -q main && git checkout -q w -- . && save 17", "^graded .* 2026-10-15 08:00 .02:00$")]
     [TestCase("save 01 && echo // >> labs/echo/src/EchoServer.cs", "^unresolved .*no commit with these sources")]
     [Platform(Exclude = "Win")]
+    [Category("Thorough")]
     public void The_commits_of_a_clone_are_its_attempts(string commits, string pattern)
     {
         using var echo = ClassOf(Roster);

@@ -10,7 +10,7 @@ public sealed class FoldersTests
         using var folder = new ScratchFolder();
         folder.Write("old/inner/file", "");
         folder.Write("other/file", "kept");
-        Directory.CreateSymbolicLink($"{folder.Path}/old/link", $"{folder.Path}/other");
+        Links.Create($"{folder.Path}/old/link", $"{folder.Path}/other");
         foreach (string name in (string[])["old/inner/file", "old/inner", "old", "other/file"])
             File.SetAttributes($"{folder.Path}/{name}", FileAttributes.ReadOnly);
 

@@ -29,12 +29,8 @@ public sealed partial class GradeScreenTests
     {
         using var folder = new ScratchFolder();
         string lab = Path.Combine(LabsProcess.Root, "labs", "echo");
-        Directory.CreateDirectory(Path.Combine(folder.Path, "labs", "echo", "src"));
         folder.Write("labs/echo/lab.json", File.ReadAllText(Path.Combine(lab, "lab.json")));
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(lab, "src"), "*.cs"))
-            folder.Write($"labs/echo/src/{Path.GetFileName(file)}", File.ReadAllText(file));
-        foreach (string built in (string[])["api", "tests"])
-            Directory.CreateSymbolicLink(Path.Combine(folder.Path, "labs", "echo", built), Path.Combine(lab, built));
+        FixtureLab.Copy("echo", folder.Path, "api", "src", "tests");
 
         Run("grade", "echo", "--part", "A", "--trials", "1");
 

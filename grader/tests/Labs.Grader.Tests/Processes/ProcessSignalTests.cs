@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Labs.Grader.Processes;
 
@@ -14,7 +13,7 @@ public sealed class ProcessSignalTests
     [Platform("Linux")]
     public void A_pause_leaves_no_report_on_which_the_runtime_would_loop_on_macOS()
     {
-        using var child = Process.Start("sleep", "120");
+        using var child = Unix.StartIdleProcess();
         int[] report = new int[32];
 
         ProcessSignal.Pause(child);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -59,7 +58,7 @@ public sealed class SandboxTests
         using var unix = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         unix.Bind(new UnixDomainSocketEndPoint($"{folder.Path}/socket"));
         unix.Listen();
-        using var other = Process.Start("sleep", "120");
+        using var other = Unix.StartIdleProcess();
         using var submission = EchoSubmission.Saying(
             $$"""
             throw new InvalidOperationException($"<{Everything()}|{InFinalizer(Everything)}>");
@@ -71,7 +70,7 @@ public sealed class SandboxTests
                 + Try("write", () => File.WriteAllText("{{folder.Path}}/new", "text"))
                 + Try("mode", () => File.SetUnixFileMode("{{folder.Path}}/old", UnixFileMode.UserRead))
                 + Try("time", () => File.SetLastWriteTime("{{folder.Path}}/old", DateTime.UnixEpoch))
-                + Try("program", () => System.Diagnostics.Process.Start("true"))
+                + Try("program", () => System.Diagnostics.Process.Start("/bin/sh", "-c :"))
                 + Try("tcp", () => new TcpClient().Connect(System.Net.IPAddress.Loopback, {{((IPEndPoint)tcp.LocalEndpoint).Port}}))
                 + Try("udp", () => new UdpClient().Dispose())
                 + Try("unix", () => new Socket(AddressFamily.Unix, SocketType.Stream, 0).Connect(new UnixDomainSocketEndPoint("{{folder.Path}}/socket")))
@@ -208,7 +207,7 @@ public sealed class SandboxTests
         string beside = Path.Combine(submission.Folder, "secret"), linked = Path.Combine(submission.Folder, "linked");
         File.WriteAllText(beside, "0123456789abcdef0123");
         // Any small file can be a secret.
-        File.CreateSymbolicLink(linked, Path.Combine(AppContext.BaseDirectory, "labs.runtimeconfig.json"));
+        Links.Create(linked, Path.Combine(AppContext.BaseDirectory, "labs.runtimeconfig.json"));
 
         Assert.That(submission.Grade("--seed-secret", "secret").Error, Is.Empty);
         Assert.That(

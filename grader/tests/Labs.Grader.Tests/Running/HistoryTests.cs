@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Labs.Checking;
 using Labs.Grader.Running;
@@ -335,7 +334,7 @@ public sealed class HistoryTests
     private static LabsProcess StartOnAPipe(ScratchFolder folder, out FileStream writer)
     {
         string path = Path.Combine(folder.Path, "pipe");
-        using (var make = Process.Start("mkfifo", [path])) make.WaitForExit();
+        Unix.MakePipe(path);
         var labs = LabsProcess.Start(folder.Path, "history", "pipe", "--model", "kv");
         // The pipe opens when both ends are connected.
         writer = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);

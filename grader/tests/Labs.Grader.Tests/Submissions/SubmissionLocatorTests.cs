@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
@@ -204,10 +203,10 @@ public sealed class SubmissionLocatorTests
     public void Links_are_not_followed_and_pipes_do_not_block()
     {
         Write("bob/echo/src/Theirs.cs", Source);
-        File.CreateSymbolicLink(PathOf("bob/echo/src/.#Theirs.cs"), "bob@laptop.1234");
-        File.CreateSymbolicLink(PathOf("bob/echo/src/Gone.cs"), "/nowhere");
+        Links.Create(PathOf("bob/echo/src/.#Theirs.cs"), "bob@laptop.1234");
+        Links.Create(PathOf("bob/echo/src/Gone.cs"), "/nowhere");
         Directory.CreateDirectory(PathOf("eve/echo"));
-        File.CreateSymbolicLink(PathOf("eve/echo/src"), PathOf("bob/echo/src"));
+        Links.Create(PathOf("eve/echo/src"), PathOf("bob/echo/src"));
         Directory.CreateDirectory(PathOf("mallory/echo/src"));
         MakePipe("mallory/echo/src/Pipe.cs");
         MakePipe("trent.zip");
@@ -232,11 +231,7 @@ public sealed class SubmissionLocatorTests
 
     private string PathOf(string name) => Path.GetFullPath(Path.Combine(_folder.Path, name)).TrimEnd('/');
 
-    private void MakePipe(string path)
-    {
-        using var make = Process.Start("mkfifo", [PathOf(path)]);
-        make.WaitForExit();
-    }
+    private void MakePipe(string path) => Unix.MakePipe(PathOf(path));
 
     // If the first folder's name ends with .zip, the file is put into that archive.
     private void Place(string student, string folder, string text)

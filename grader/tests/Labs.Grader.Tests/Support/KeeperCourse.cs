@@ -27,8 +27,7 @@ internal sealed class KeeperCourse : IDisposable
         Directory.Delete(Root, recursive: true);
         string lab = Path.Combine(LabsProcess.Root, "labs", "keeper");
         Write("labs/keeper/lab.json", File.ReadAllText(Path.Combine(lab, "lab.json")));
-        foreach (string built in (string[])["api", "tests"])
-            Directory.CreateSymbolicLink(PathOf($"labs/keeper/{built}"), Path.Combine(lab, built));
+        FixtureLab.Copy("keeper", Root, "api", "tests");
         foreach (string file in Directory.EnumerateFiles(Path.Combine(LabsProcess.Root, "solutions-private", "keeper", "src"), "*.cs"))
             Write($"labs/keeper/src/{Path.GetFileName(file)}", File.ReadAllText(file));
     }
@@ -57,5 +56,12 @@ internal sealed class KeeperCourse : IDisposable
     public LabsProcess.Outcome Grade(params string[] options) => Run(["grade", "keeper", "--jobs", "1", .. options]);
 
     /// <inheritdoc/>
-    public void Dispose() => Unused.Push(_folder);
+    public void Dispose()
+    {
+        // Windows can't empty a folder whose assemblies a kept worker has loaded.
+        if (OperatingSystem.IsWindows())
+            _folder.Dispose();
+        else
+            Unused.Push(_folder);
+    }
 }

@@ -69,11 +69,7 @@ internal sealed class LabsProcess : IDisposable
     }
 
     /// <summary>Sends a signal by name.</summary>
-    public void Send(string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{Id}"]);
-        kill.WaitForExit();
-    }
+    public void Send(string signal) => Unix.Send(signal, Id);
 
     /// <inheritdoc/>
     public void Dispose()

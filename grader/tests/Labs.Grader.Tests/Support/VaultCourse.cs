@@ -9,8 +9,7 @@ internal sealed class VaultCourse : IDisposable
     {
         string lab = Path.Combine(LabsProcess.Root, "labs", "vault");
         Write("labs/vault/lab.json", File.ReadAllText(Path.Combine(lab, "lab.json")));
-        foreach (string folder in (string[])["api", "src", "tests"])
-            Directory.CreateSymbolicLink(PathOf($"labs/vault/{folder}"), Path.Combine(lab, folder));
+        FixtureLab.Copy("vault", _folder.Path, "api", "src", "tests");
     }
 
     /// <summary>Texts that only the hidden scenarios, their entries in <c>lab.json</c> and their runs have.</summary>

@@ -45,6 +45,7 @@ internal sealed class UpdateSourceTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void A_Git_repository_gives_a_commit_and_a_course_can_name_it()
     {
         var expected = Snapshot(_handout);
@@ -113,7 +114,7 @@ internal sealed class UpdateSourceTests
     public void A_link_in_the_source_is_refused()
     {
         Directory.Move(Path.Combine(_handout, "labs/a/tests"), _course.At("tests"));
-        Directory.CreateSymbolicLink(Path.Combine(_handout, "labs/a/tests"), _course.At("tests"));
+        Links.Create(Path.Combine(_handout, "labs/a/tests"), _course.At("tests"));
 
         Assert.That(_course.Refuse(_handout), Does.Contain("labs/a/tests in").And.Contain("is a link"));
     }

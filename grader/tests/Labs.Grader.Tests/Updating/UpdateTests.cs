@@ -246,16 +246,16 @@ internal sealed class UpdateTests
     public void An_update_never_writes_through_a_link()
     {
         Directory.Move(_course.In("labs/a/src"), _course.At("src"));
-        Directory.CreateSymbolicLink(_course.In("labs/a/src"), _course.At("src"));
+        Links.Create(_course.In("labs/a/src"), _course.At("src"));
         File.Move(_course.In(Suite), _course.At("src/Suite.cs"));
-        File.CreateSymbolicLink(_course.In(Suite), _course.At("src/Suite.cs"));
+        Links.Create(_course.In(Suite), _course.At("src/Suite.cs"));
         var outside = Snapshot(_course.At("src"));
 
         string output = _course.Update(_course.Release(2, (Server, NewServer), (Reply, null), ("labs/a/src/New.cs", "new")));
         Assert.That(output, Does.Contain("labs/a/src is a symbolic link"));
         Assert.That(_course.Refuse(_course.Release(3, (Suite, "fixed")), "--force"), Does.Contain($"{Suite} is a symbolic link"));
         Directory.Move(_course.In(".labs"), _course.At("state"));
-        Directory.CreateSymbolicLink(_course.In(".labs"), _course.At("state"));
+        Links.Create(_course.In(".labs"), _course.At("state"));
         Assert.That(_course.Refuse(_course.Release(3)), Does.Contain(".labs is a symbolic link"));
         Assert.That(Snapshot(_course.At("src")), Is.EqualTo(outside));
     }
