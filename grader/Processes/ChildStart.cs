@@ -24,6 +24,8 @@ internal static class ChildStart
     [
         "PATH", "HOME", "TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH",
         "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "DOTNET_ROLL_FORWARD_TO_PRERELEASE",
+        // The project's own tests turn this off, because their short processes then start faster.
+        "DOTNET_EnableWriteXorExecute",
     ];
 
     private static readonly string[] SwitchedOff = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
