@@ -25,7 +25,7 @@ public sealed record RunResult(
     public IReadOnlyList<Deviation> Deviations { get; init; } = [];
 
     /// <summary>The messages that have broken a budget; <see langword="null"/> for other runs, and if no events were kept.</summary>
-    public Traffic? Traffic { get; init; }
+    public CountedTraffic? Traffic { get; init; }
 
     /// <summary>The first wrong state that a probe showed; <see langword="null"/> if there was none, or probes were not read.</summary>
     /// <remarks>If the run failed, the failure's reason begins with it. Otherwise it is advice.</remarks>

@@ -35,7 +35,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     }
 
     /// <summary>Returns the messages that explain a failure; null if it is not about messages.</summary>
-    public Traffic? Explain(Failure? failure)
+    public CountedTraffic? Explain(Failure? failure)
     {
         if (failure?.Violation.Topic is not (ViolationTopic.Calls or ViolationTopic.Bytes))
             return failure?.Kind == FailureKind.Budget && _checkedAt == kernel.Now ? Sum(_overspent) : null;
@@ -62,7 +62,7 @@ internal sealed class TrafficMeter(Kernel kernel)
         return latest;
     }
 
-    private Traffic? Sum(List<Measurement> measurements)
+    private CountedTraffic? Sum(List<Measurement> measurements)
     {
         bool isBytes = measurements.TrueForAll(one => one.Counter.IsBytes);
         var rows = _messages.Where((message, index) => measurements.Exists(one => one.Includes(message, index)))
@@ -71,10 +71,10 @@ internal sealed class TrafficMeter(Kernel kernel)
         if (rows.Count == 0)
             return null;
         var from = TimeSpan.FromTicks(measurements.Min(one => one.Begin.Time));
-        return new Traffic(from, TimeSpan.FromTicks(measurements[0].End.Time), rows);
+        return new CountedTraffic(from, TimeSpan.FromTicks(measurements[0].End.Time), rows);
     }
 
-    private static Traffic.Row RowOf(Message kind, IEnumerable<Message> alike) =>
+    private static CountedTraffic.Row RowOf(Message kind, IEnumerable<Message> alike) =>
         new(kind.Sender.Address, kind.Request.Name, kind.IsReply, kind.Origin?.Line, kind.Origin?.Caller)
         {
             Count = alike.Count(),

@@ -3,7 +3,7 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The largest senders of the messages that have broken a budget.</summary>
-internal sealed class TrafficTable(Traffic traffic, RunIndex index)
+internal sealed class TrafficTable(CountedTraffic traffic, RunIndex index)
 {
     private const int RowsMax = 4;
 
@@ -14,12 +14,12 @@ internal sealed class TrafficTable(Traffic traffic, RunIndex index)
         $"The messages that were counted, from {traffic.From.TotalSeconds:0.000} s to {traffic.To.TotalSeconds:0.000} s");
 
     /// <summary>The largest rows, and then a row without a sender that sums up the others.</summary>
-    public IEnumerable<Traffic.Row> Rows
+    public IEnumerable<CountedTraffic.Row> Rows
     {
         get
         {
             var rest = traffic.Rows.Skip(RowsMax).ToList();
-            var sum = new Traffic.Row("", "all others", IsReply: false, null, null)
+            var sum = new CountedTraffic.Row("", "all others", IsReply: false, null, null)
             {
                 Count = rest.Sum(row => row.Count),
                 Bytes = rest.Sum(row => row.Bytes),
@@ -33,11 +33,11 @@ internal sealed class TrafficTable(Traffic traffic, RunIndex index)
         run is { Failure: not null, Traffic: { } counted } ? new TrafficTable(counted, RunIndex.Of(run)) : null;
 
     /// <summary>Names the messages of a row.</summary>
-    public static string MessageOf(Traffic.Row row) => row.IsReply ? $"reply to {row.Type}" : row.Type;
+    public static string MessageOf(CountedTraffic.Row row) => row.IsReply ? $"reply to {row.Type}" : row.Type;
 
     /// <summary>Returns a message of a row; null if the trace has none.</summary>
     /// <remarks>It is the middle one of those with at least the average size, because the first ones are often needed.</remarks>
-    public TraceEvent? ExampleOf(Traffic.Row row)
+    public TraceEvent? ExampleOf(CountedTraffic.Row row)
     {
         var kind = row.IsReply ? EventKind.Reply : EventKind.Send;
         var large = index.Events.Where(sent => sent.Event == kind && sent.At >= traffic.From && sent.At <= traffic.To)
@@ -64,7 +64,7 @@ internal sealed class TrafficTable(Traffic traffic, RunIndex index)
 
     private string Name(string node) => NodeNames.In(node, _onlyGroup);
 
-    private string[] Cells(Traffic.Row row, Func<string, string> pathFor) =>
+    private string[] Cells(CountedTraffic.Row row, Func<string, string> pathFor) =>
     [
         Name(row.Sender), MessageOf(row), AmountRule.Write(row.Count), AmountRule.Write(row.Bytes),
         row.Source is { } line ? Wording.Place(line, row.Caller, pathFor) : "",

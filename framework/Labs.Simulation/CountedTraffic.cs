@@ -5,7 +5,7 @@ namespace Labs.Simulation;
 /// <param name="To">The virtual time at which it ended.</param>
 /// <param name="Rows">The messages by sender, type and line of code. Those that have used most of the budget come first.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Traffic(TimeSpan From, TimeSpan To, IReadOnlyList<Traffic.Row> Rows)
+public sealed record CountedTraffic(TimeSpan From, TimeSpan To, IReadOnlyList<CountedTraffic.Row> Rows)
 {
     /// <summary>The messages of one type that one line of a node has sent.</summary>
     /// <param name="Sender">The node's address.</param>
