@@ -45,4 +45,7 @@ public enum EventVariant
 
     /// <summary>A request or a reply arrives long after the request was sent, or after that of a later call.</summary>
     Delayed,
+
+    /// <summary>A call is a request, an upcall or a change of a view in a declared protocol. Its text begins with a verb.</summary>
+    Declared,
 }

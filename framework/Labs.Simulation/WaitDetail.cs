@@ -10,7 +10,7 @@ public sealed record WaitDetail
     /// <summary>The length of a wait that has ended; <see langword="null"/> if it still goes on.</summary>
     public TimeSpan? Lasted { get; init; }
 
-    /// <summary>The number of the event that sent the awaited request, or that took the awaited lock; otherwise 0.</summary>
+    /// <summary>The number of the event that sent the awaited request, took the awaited lock, or created a demand; otherwise 0.</summary>
     public int Event { get; init; }
 
     /// <summary>The nodes that still lack what the scenario waits for; <see langword="null"/> if the suite names none.</summary>

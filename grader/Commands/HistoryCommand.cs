@@ -37,7 +37,7 @@ internal sealed class HistoryCommand(CommandContext context)
 
     private HistoryModel Find(string name) =>
         HistoryModel.All.FirstOrDefault(model => model.Name == name)
-        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { } own
+        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { HasOperations: true } own
             ? HistoryModel.Of(own) : null)
         ?? throw new InputException($"there is no model '{name}'; {Nearest.Hint(name, HistoryModel.All.Select(model => model.Name))}");
 }

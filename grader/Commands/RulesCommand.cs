@@ -35,6 +35,7 @@ internal sealed class RulesCommand(CommandContext context)
         if (parsed.GetValue(_write)) tables.Write();
         var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
         List<string> problems = [.. tables.Problems(), .. chain.Problems(), .. LooseChecks.InHidden(built)];
+        problems.AddRange(UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel));
         foreach (string line in DroppedParts.Describe(Catalog, built.Suite)) Context.Print(line);
         problems.ForEach(Context.Print);
         int general = rules.Count(rule => rule.GeneralHints is not null);

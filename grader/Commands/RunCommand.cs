@@ -180,6 +180,7 @@ internal sealed partial class RunCommand(CommandContext context)
 
     private LoadPlan Plan(ParseResult parsed, string lab, Deployment deployment)
     {
+        if (!deployment.HasOperations) throw new InputException($"{lab} has no clients, so it has no load test; use the prompt of 'labs run {lab}'");
         var history = OutputOf(parsed, _history);
         OutputOf(parsed, _json);
         return new LoadPlan(

@@ -46,7 +46,13 @@ internal sealed class SoakCommands(CommandContext context)
                 .ToList();
             if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");
             var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
-            return Status(() => soak.Run(scenarios, Threads(parsed)));
+            return Status(() =>
+            {
+                if (!soak.Run(scenarios, Threads(parsed))) return false;
+                var unused = UnusedProperties.In(suite, () => soak.Subject, context.Cancel);
+                unused.ForEach(line => context.Print($"WARNING: {line}"));
+                return true;
+            });
         });
         return command;
     }

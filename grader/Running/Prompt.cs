@@ -25,7 +25,7 @@ internal sealed partial class Prompt : IDisposable
         (_request, _cancel) = (request, cancel);
         _line.Print($"Starting {request.Suite.Suite.Lab.Name} of {request.Submission.Name} ...");
         _service = new RunningService(request, disks, _line.Print, _line.Print, (_, _) => { }, cancel);
-        var clients = request.Deployment.Commands.Count > 0
+        var clients = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
             ? request.Deployment.Commands.Select(ForLab)
             : request.Deployment.Model.Kinds.Where(kind => kind != OperationKind.Cas).Select(ForClient);
         _commands = [.. clients, .. ForSessions(), .. ForMembers(), .. ForOperator()];
@@ -143,7 +143,7 @@ internal sealed partial class Prompt : IDisposable
     [
         new("kill N", "kills a server's process, as kill -9 does; 'kill all' kills every server", words =>
             _service.Kill(Servers(words, _service.Servers.Except(_service.Down), FaultKind.Kill))),
-        new("start N", "restarts a server with the data on its disk", words => _service.Start(Servers(words, _service.Down))),
+        new("start N", "restarts a server with the data on its disk", Start),
         new("pause N", "suspends a server's process", words =>
             _service.Pause(Servers(words, _service.Working, FaultKind.Pause))),
         new("resume N", "resumes a paused server", words => _service.Unpause(Servers(words, _service.Paused))),
@@ -156,6 +156,12 @@ internal sealed partial class Prompt : IDisposable
         new("wait S", "waits for S seconds; for scripts", Wait),
         new("help", "shows this", _ => Print(_commands.Select(command => $"{command.Usage,-17} {command.Help}"))),
     ];
+
+    private void Start(string[] words)
+    {
+        if (!_request.Deployment.CanRestart) throw new InputException("in this lab, a server that has stopped never starts again");
+        _service.Start(Servers(words, _service.Down));
+    }
 
     private void Cut(List<int> servers)
     {

@@ -56,6 +56,9 @@ internal sealed class OpenWaits(Kernel kernel)
             _lacking = (kernel.Now, new() { Nodes = [.. nodes.Select(node => node.Address)], State = state ?? Lacking?.State });
     }
 
+    /// <summary>Records which node is late at this instant, and the event that has created the demand; 0 if none is known.</summary>
+    public void NoteDemand(SimulatedNode late, int demand) => _lacking = (kernel.Now, new() { Nodes = [late.Address], Event = demand });
+
     /// <summary>Records that the scenario calls a node, and makes the call the cause of what the node does next.</summary>
     public void Call(Task returned, Incarnation node)
     {

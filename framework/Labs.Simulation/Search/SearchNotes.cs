@@ -10,6 +10,9 @@ public sealed record SearchNotes
     /// <summary>Each kind of step of the search; empty unless the run read the probes and reached the end of its plan.</summary>
     public IReadOnlyList<StepNote> Steps { get; init; } = [];
 
+    /// <summary>The ids of a declared protocol's properties that have demanded something in the run.</summary>
+    public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
+
     /// <summary>The steps by which an exhaustive search can continue the run's plan; empty unless the schedule asks for them.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 

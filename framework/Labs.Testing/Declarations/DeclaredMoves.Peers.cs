@@ -13,22 +13,28 @@ internal sealed partial class DeclaredMoves
     public void DrawStop()
     {
         int stopped = _servers.Count(server => server.HasStopped);
-        if (_dice.Chance(70))
+        if (stopped >= _faults.StopsMax)
+            return;
+        for (int left = _dice.OneOf(0, 4, 4, 4); left > 0 && !HasStruck(); left--)
         {
             AimStop();
             Work();
             _strike = default;
         }
 
-        if (_servers.Count(server => server.HasStopped) == stopped)
+        if (!HasStruck())
             _search.RandomFaults.Stop(Target());
+
+        bool HasStruck() => _servers.Count(server => server.HasStopped) > stopped;
     }
 
-    // The next server often stops while it reacts to the last messages of the first one.
+    // A server stops after an upcall, when only some of its requests have arrived, or anywhere. The next one often stops while it reacts.
     private void AimStop()
     {
-        if (_dice.Chance(40))
+        if (_dice.Chance(30))
             _strike = (1, point => point.What == SearchGate.Effects[(int)EffectKind.Callback], Stop);
+        else if (_dice.Chance(50))
+            _strike = (_dice.Between(1, _servers.Count), point => point.Message is { IsReply: false }, Stop);
         else
             _strike = (_dice.Between(1, _dice.Pick(DeclaredOdds.StrikePointsMax)), _ => true, Stop);
 

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <summary>Describes how a lab's submission runs as a real service, for <c>labs run</c>: its servers, its clients, and the faults that
 /// it survives.</summary>
 /// <remarks>A suite has one class that derives from this one, with a public constructor without parameters. A lab whose suite has none
-/// can't be run, unless it declares a <see cref="Service{TClerk, TState}"/>.</remarks>
+/// can't be run, unless it declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/>.</remarks>
 public abstract class Deployment
 {
     /// <summary>The address of a server.</summary>
@@ -19,6 +19,12 @@ public abstract class Deployment
 
     /// <summary>The legal behaviour of the service. Clients can ask for the operations that this model knows.</summary>
     public abstract ServiceModel Model { get; }
+
+    /// <summary>Whether clients can call the operations of the <see cref="Model"/>. Otherwise there is no load test.</summary>
+    public virtual bool HasOperations => true;
+
+    /// <summary>Whether a server that was killed may be started again.</summary>
+    public virtual bool CanRestart => true;
 
     /// <summary>The largest number of servers that can run.</summary>
     public virtual int ServersMax => 9;
@@ -124,8 +130,12 @@ public abstract class Deployment
     /// <summary>Finds the deployment of a suite.</summary>
     /// <param name="suite">The suite's assembly.</param>
     /// <returns>The deployment; null if the suite has none.</returns>
-    public static Deployment? Find(Assembly suite) =>
-        Find<Deployment>(suite) ?? (DeclaredSuite.ClassIn(suite) is { } declared ? new ServiceDeployment(declared) : null);
+    public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.ClassIn(suite) switch
+    {
+        null => null,
+        var type when type.IsAssignableTo(typeof(IDeclaredProtocol)) => new ProtocolDeployment(type),
+        var type => new ServiceDeployment(type),
+    };
 
     internal static T? Find<T>(Assembly suite)
         where T : class

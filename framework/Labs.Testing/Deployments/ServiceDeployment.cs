@@ -57,8 +57,7 @@ public sealed class ServiceDeployment : Deployment
 
     /// <inheritdoc/>
     public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
-        string.Join(
-            ' ', Typed(operation).Select(word => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal)).Prepend(operation.Name)),
+        string.Join(' ', Typed(operation).Select(ParameterOf).Prepend(operation.Name)),
         $"calls the clerk's operation {operation.Name}",
         EndsWithText: Typed(operation) is [.., { HasTexts: true, IsKey: false }]))];
 
@@ -139,6 +138,8 @@ public sealed class ServiceDeployment : Deployment
         var entry = declared.Begin(0, input, 0);
         return operation with { Key = entry.Key, Meaning = entry.Meaning };
     }
+
+    internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
     private static IStepWord[] Typed(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 

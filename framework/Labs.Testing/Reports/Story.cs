@@ -124,6 +124,7 @@ public static class Story
         EventKind.Start when happened.Variant == EventVariant.WithSavedState => $"{happened.Node} restarts with its saved state",
         EventKind.Start when happened.Variant == EventVariant.WithEmptyDisk => $"{happened.Node} restarts with an empty disk",
         EventKind.Crash when happened.Variant == EventVariant.InTurn => $"{happened.Node} crashes {happened.Text}",
+        EventKind.Call when happened.Variant == EventVariant.Declared => $"{happened.Node} {happened.Text}",
         EventKind.Resume => $"{happened.Node} resumes",
         EventKind.Join => $"{happened.Node} is reconnected: {happened.Text}",
         EventKind.Heal => "all connections are restored",

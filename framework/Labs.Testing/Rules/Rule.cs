@@ -40,9 +40,12 @@ public record Rule
     /// <summary>The reason why no search can check the rule; <see langword="null"/> if one does.</summary>
     public string? OnlyStaged { get; init; }
 
-    /// <summary>For a rule of a declared service, the section that <c>labs rules --write</c> adds to <see cref="HintsFile"/> if it has
+    /// <summary>For a rule of a declaration, the section that <c>labs rules --write</c> adds to <see cref="HintsFile"/> if it has
     /// none; <see langword="null"/> for a lab's own rule. The framework checks these rules, so they need no mutants.</summary>
     public string? GeneralHints { get; internal init; }
+
+    /// <summary>Whether the rule is a property of a declared protocol.</summary>
+    public bool IsProperty { get; internal init; }
 
     /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
     public string See => $"labs/{_lab}/{HintsFile}#{Hints}";

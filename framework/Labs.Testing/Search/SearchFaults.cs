@@ -17,7 +17,8 @@ public sealed class SearchFaults
     private readonly List<Ongoing> _ongoing = [];
     private readonly Dictionary<Harm, TimeSpan> _lastTimes = [];
     private readonly StepKinds _steps;
-    private Action<SimulatedNode, bool>? _stop;
+    private Action<SimulatedNode>? _stop;
+    private Action<SimulatedNode>? _stopSilently;
 
     internal SearchFaults(World world, SearchGate gate, StepKinds steps, SearchTime time)
     {
@@ -93,8 +94,9 @@ public sealed class SearchFaults
         Allowed |= harms;
         if (harms.HasFlag(Harm.Stop))
         {
-            var fate = StepWord.Choice("FATE", [false, true], isSilent => isSilent ? "are lost" : "arrive");
-            _stop ??= _steps.As(StepRole.Crash).Define("stop {} for good; its last messages {}", StepWord.OneOf(_world.Nodes), fate, DoStop);
+            var (steps, word) = (_steps.As(StepRole.Crash), StepWord.OneOf(_world.Nodes));
+            _stop ??= steps.Define("stop {} for good", word, node => DoStop(node, isSilent: false));
+            _stopSilently ??= steps.Define("stop {} for good, and lose its last messages", word, node => DoStop(node, isSilent: true));
         }
 
         foreach (var node in nodes)
@@ -114,7 +116,7 @@ public sealed class SearchFaults
     /// <summary>Stops a node for good, as a step. Not even the repair restarts it.</summary>
     /// <param name="node">The node.</param>
     /// <param name="isSilent">Whether its last messages are lost; see <see cref="SimulatedNode.Stop"/>.</param>
-    public void Stop(SimulatedNode node, bool isSilent) => _stop?.Invoke(node, isSilent);
+    public void Stop(SimulatedNode node, bool isSilent) => (isSilent ? _stopSilently : _stop)?.Invoke(node);
 
     /// <summary>Whether no fault is in force, and none was during the last time.</summary>
     /// <param name="time">The time.</param>

@@ -32,6 +32,8 @@ internal sealed partial class WaitChain
     /// <summary>Returns the links of the chain; none if it is not known what was late.</summary>
     public IEnumerable<StallClue> Follow()
     {
+        if (_run.Expected?.Wait is { Event: > 0 and int demand, Nodes: [var late] })
+            return FromDemand(_run.Events.First(happened => happened.Id == demand), late);
         if (_pending is not null && _run.End - _pending.At >= _run.Long)
             return FromCall(_pending);
         if (_run.Expected is not { } expected)

@@ -106,6 +106,8 @@ internal sealed class SourceMarkWeaver
         var type when type == typeof(INode).FullName => method.Name is nameof(INode.Log) or nameof(INode.Handle),
         var type when Acting.Contains(type) =>
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
+        // A protocol's upcall is a delegate.
+        var type when type.StartsWith("System.Action", StringComparison.Ordinal) => method.Name == nameof(Action.Invoke),
         _ => IsCallback(site, method),
     };
 

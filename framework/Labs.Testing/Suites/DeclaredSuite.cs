@@ -86,8 +86,10 @@ internal sealed record OwnScenarios(
         var missing = Scenarios
             .Where(one => lab.Parts.Any(part => part.Name == one.Attribute.Part) && !lab.Scenarios.Any(listed => listed.Name == one.Name))
             .Select(one => $"\n    {{ \"name\": \"{one.Name}\", \"points\": 5, \"trials\": {one.Attribute.Trials}, \"tolerance\": \"0/100\" }},").ToList();
+        bool hasNone = !lab.Scenarios.Any(listed => Scenarios.Any(one => one.Name == listed.Name && !Scenario.NamesSearch(one.Name)));
+        string fix = hasNone ? "put these lines in place of those of an earlier declaration" : "add these lines";
         if (missing.Count > 0)
-            throw new LabException($"{path}: 'scenarios' lacks what the declaration needs; add these lines, and set their points:{string.Concat(missing)}");
+            throw new LabException($"{path}: 'scenarios' lacks what the declaration needs; {fix}, and set their points:{string.Concat(missing)}");
     }
 }
 

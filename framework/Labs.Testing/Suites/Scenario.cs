@@ -147,6 +147,7 @@ public sealed class Scenario
     /// <summary>Creates the cluster and runs the scenario's method.</summary>
     internal Task RunAsync(Trial trial)
     {
+        trial = trial with { Part = Part };
         if (IsSearch)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);

@@ -6,4 +6,8 @@ namespace Labs.Testing;
 /// <param name="World">The world of this run.</param>
 /// <param name="Subject">The submission under test.</param>
 /// <param name="Servers">The number of servers of the scenario.</param>
-public sealed record Trial(World World, Subject Subject, int Servers);
+public sealed record Trial(World World, Subject Subject, int Servers)
+{
+    /// <summary>The part of the lab to which the scenario belongs; null outside a scenario.</summary>
+    internal string? Part { get; init; }
+}

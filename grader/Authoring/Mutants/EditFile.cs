@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A text file with edits of a solution, below a header of lines <c>key: value</c>.</summary>
-/// <remarks>LAB-AUTHORS.md describes the format.</remarks>
+/// <remarks>LAB-REFERENCE.md describes the format.</remarks>
 internal sealed class EditFile
 {
     private const int BytesMax = 1024 * 1024;

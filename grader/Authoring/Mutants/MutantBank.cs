@@ -68,7 +68,7 @@ internal sealed class MutantBank
             [.. In(folder), .. In(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true })];
         return variants.Count > 0
             ? variants
-            : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; framework/LAB-AUTHORS.md describes variants");
+            : throw new InputException($"{folder} contains no *{VariantExtension} file and no folder; framework/LAB-REFERENCE.md describes variants");
     }
 
     /// <summary>Reads the variants, if there are any, without the vacuous solutions.</summary>

@@ -23,9 +23,6 @@ internal static class Kit
     /// <summary>The readme of the packages.</summary>
     public const string Readme = "grader/Authoring/Packages/README.md";
 
-    /// <summary>The guide for lab authors, which a new course gets.</summary>
-    public const string AuthorsGuide = "framework/LAB-AUTHORS.md";
-
     /// <summary>The license.</summary>
     public const string License = "LICENSE";
 
@@ -52,8 +49,11 @@ internal static class Kit
 
     /// <summary>Reads all files.</summary>
     public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, FileTree.IsNoLitter))
-        .Concat([Files.Read(Readme), Files.Read(AuthorsGuide), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
+        .Concat([Files.Read(Readme), .. AuthorsGuides(), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
         .DistinctBy(file => file.Path);
+
+    /// <summary>Reads the pages for lab authors, which a new course gets.</summary>
+    public static SourceFile[] AuthorsGuides() => [Files.Read("framework/LAB-AUTHORS.md"), Files.Read("framework/LAB-REFERENCE.md")];
 
     /// <summary>Reads the license, and the settings for Git and editors.</summary>
     public static IEnumerable<SourceFile> RootFiles() => Settings.Select(Files.Read);

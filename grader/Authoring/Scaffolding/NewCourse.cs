@@ -22,7 +22,7 @@ internal static class NewCourse
             throw new InputException($"a course can't be created here, because it would change the build of {project}; {Fix}");
 
         SourceFile[] files =
-            [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), Kit.Files.Read(Kit.AuthorsGuide)];
+            [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), .. Kit.AuthorsGuides()];
         var present = new FileTree(folder);
         var other = files.FirstOrDefault(file => present.Has(file.Path) && !present.Read(file.Path).Content.SequenceEqual(file.Content));
         if (other is not null)

@@ -72,6 +72,7 @@ internal sealed partial class Wording
             EventKind.Answer => $"gets the reply {Content(happened)} from {NameOf(happened.Peer!)}",
             EventKind.Timeout => $"gets no reply to its {happened.Type} from {NameOf(happened.Peer!)}",
             EventKind.Save => $"saves {Content(happened)}{(happened.Variant == EventVariant.WithSnapshot ? " and a snapshot" : "")}",
+            EventKind.Call when happened.Variant == EventVariant.Declared => happened.Text,
             EventKind.Call => $"calls {Content(happened)}",
             EventKind.Read or EventKind.Write or EventKind.Rename => $"{happened.Kind}s {happened.Text}",
             EventKind.Invoke => $"is called: {happened.Text}",

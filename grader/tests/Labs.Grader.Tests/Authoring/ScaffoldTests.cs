@@ -51,11 +51,11 @@ internal sealed class ScaffoldTests
     [Test]
     public void The_guide_links_only_to_files_that_a_new_course_has()
     {
-        var guide = Kit.Files.Read(Kit.AuthorsGuide);
-        var linked = Regex.Matches(guide.Text(), @"\]\(([^)#]+)[^)]*\)")
+        string guides = string.Concat(Kit.AuthorsGuides().Select(guide => guide.Text()));
+        var linked = Regex.Matches(guides, @"\]\(([^)#]+)[^)]*\)")
             .Select(link => Path.GetRelativePath("/course", Path.Combine("/course/framework", link.Groups[1].Value)).Replace('\\', '/'));
 
-        Assert.That(linked.Distinct(), Is.Not.Empty.And.SubsetOf(Kit.Documents().Select(file => file.Path)));
+        Assert.That(linked.Distinct(), Is.Not.Empty.And.SubsetOf(Kit.Documents().Concat(Kit.AuthorsGuides()).Select(file => file.Path)));
     }
 
     [Test]

@@ -1,0 +1,19 @@
+namespace Labs.Framework;
+
+/// <summary>The reliable FIFO links from your server to all servers of its group. Only some labs give them to your constructor.</summary>
+/// <remarks>The messages from one server to another arrive exactly once, and in the order in which they were sent, whatever their types.
+/// They can take any time. If the sender stops for good, its last messages on each link may be lost.</remarks>
+public interface IFifoLinks
+{
+    /// <summary>Sends a message, and returns at once.</summary>
+    /// <param name="receiver">The number of any server, even your own.</param>
+    /// <param name="message">A record, with members as in a request. Later changes to it are not sent.</param>
+    /// <exception cref="MessageException">The message has a member that can't be serialized.</exception>
+    void Send<TMessage>(int receiver, TMessage message)
+        where TMessage : class;
+
+    /// <summary>Registers the handler for one type of message. Call it in the constructor, once for each type.</summary>
+    /// <param name="handler">Gets the sender's number and the message: <c>links.Handle((int sender, Marker m) =&gt; ...);</c>.</param>
+    void Handle<TMessage>(Action<int, TMessage> handler)
+        where TMessage : class;
+}

@@ -1,0 +1,77 @@
+using Labs.Checking;
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>The deployment of a declared protocol: the prompt gives requests to servers, and they print their upcalls and views.</summary>
+internal sealed class ProtocolDeployment(Type type) : Deployment
+{
+    private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
+        [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
+
+    private readonly ProtocolDeclaration _protocol = Declare(type, Subject.None, servers: 3);
+
+    public override ServiceModel Model { get; } = new Model<int>("no operations", 0);
+
+    public override bool HasOperations => false;
+
+    public override bool CanRestart => _protocol.Faults.HasFlag(Harm.Crash);
+
+    public override int ServersMax => _protocol.GroupSizes.Max();
+
+    public override int ServersDefault => _protocol.GroupSizes[0];
+
+    public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => RealFaults
+        .Where(one => _protocol.Faults.HasFlag(one.Harm))
+        .GroupBy(one => one.Kind, one => Ladder.NameOf(_protocol, one.Harm))
+        .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
+
+    public override string Weakness => "its handout doesn't allow this fault";
+
+    public override IReadOnlyList<ServiceCommand> Commands => _protocol.Requests.ConvertAll(request => new ServiceCommand(
+        string.Join(' ', [request.Name, "N", .. request.Words.Select(ServiceDeployment.ParameterOf)]),
+        $"gives server N the request {request.Name}",
+        EndsWithText: request.Words is [.., { HasTexts: true }]));
+
+    public override Func<ServerStatus> StartServer(Subject subject, INode node)
+    {
+        var protocol = Declare(type, subject, node.GroupSize);
+        protocol.Recorder.Print = Console.WriteLine;
+        object server = protocol.Servers.Start(node);
+        node.Handle((TypedRequest typed) => PerformAsync(protocol, server, typed));
+        return () => new ServerStatus(string.Join(", ", protocol.Recorder.ViewTexts.Select(text => text(server)).DefaultIfEmpty("is up")));
+    }
+
+    public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers) =>
+        _ => throw new NotSupportedException("a protocol has no operations of clients");
+
+    public override Func<CommandCall, Task<CommandReply>> StartCommands(
+        Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
+    {
+        var (isServer, id) = StepWord.Number(0, servers.Count - 1).Read(call.Arguments[0]);
+        if (!isServer)
+            return new CommandReply(CommandOutcome.Invalid, $"'{call.Arguments[0]}' is not a server; write 0 to {servers.Count - 1}");
+        var reply = await node.Connect(servers[id]).CallAsync(new TypedRequest(call.Name, [.. call.Arguments.Skip(1)]));
+        return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
+    };
+
+    private static ProtocolDeclaration Declare(Type type, Subject subject, int servers) =>
+        ((IDeclaredProtocol)DeclaredSuite.Create(type, subject, servers)).Declaration;
+
+    private static async Task<CommandReply> PerformAsync(ProtocolDeclaration protocol, object server, TypedRequest typed)
+    {
+        var request = protocol.Requests.First(one => one.Name == typed.Name);
+        object?[] inputs = new object?[request.Words.Length];
+        foreach (var (i, text) in typed.Inputs.Index())
+        {
+            var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? StepWord.Number(1, int.MaxValue) : request.Words[i];
+            if (!word.TryRead(text, out inputs[i]) && !word.TryRead(StepWord.Text.Write(text), out inputs[i]))
+                return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");
+        }
+
+        await request.CallAsync(server, request.Join(inputs));
+        return new CommandReply(CommandOutcome.Done, "done");
+    }
+
+    private sealed record TypedRequest(string Name, string[] Inputs) : IRequest<CommandReply>;
+}

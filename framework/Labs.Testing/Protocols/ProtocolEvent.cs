@@ -1,0 +1,30 @@
+namespace Labs.Testing;
+
+/// <summary>A request to a server, an upcall of a server, or a change of its view.</summary>
+public abstract class ProtocolEvent
+{
+    private protected ProtocolEvent()
+    {
+    }
+
+    /// <summary>The server's number.</summary>
+    public int Server { get; internal init; }
+
+    /// <summary>The number of times that the server had been started, from 1.</summary>
+    public int Incarnation { get; internal init; }
+
+    /// <summary>The virtual time since the start of the trial. Several events can have the same time.</summary>
+    public TimeSpan Time { get; internal init; }
+
+    /// <summary>The place among the events of all logs and servers: a later event has a larger number.</summary>
+    public int Order { get; internal init; }
+
+    /// <summary>The number of the event in the trace, if the run keeps one.</summary>
+    internal int Traced { get; set; }
+
+    /// <summary>What the server does, such as <c>reports deliver(7)</c>.</summary>
+    internal abstract string Text { get; }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"server {Server} {Text}";
+}

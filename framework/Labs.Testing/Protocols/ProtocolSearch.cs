@@ -1,0 +1,64 @@
+namespace Labs.Testing;
+
+/// <summary>A scenario of a declared protocol: its fault model, its steps and its end.</summary>
+/// <remarks><see cref="DeclaredMoves"/> draws the plan.</remarks>
+internal sealed class ProtocolSearch : PlanSearch
+{
+    // The check of an event often reads all earlier ones.
+    private const int RepetitionsMax = 150;
+
+    // A server that stops before anyone has heard of it, and one after whose stop nothing more is asked.
+    private const int StopAtStartPercent = 8;
+    private const int StopAtEndPercent = 50;
+
+    // A new request shows that the servers still work. But it can also repair the damage of a bug.
+    private const int LastRequestPercent = 40;
+
+    private readonly ProtocolDeclaration _protocol;
+    private readonly ProtocolSteps _requests;
+    private readonly DeclaredMoves _moves;
+    private ProtocolEnd? _end;
+
+    public ProtocolSearch(ProtocolDeclaration protocol, Rung rung)
+        : base(protocol.Cluster)
+    {
+        _protocol = protocol;
+        protocol.Prepare(Parts, rung);
+        protocol.Properties.Faults = Faults;
+        Faults.StopsMax = protocol.StopsOf(protocol.Size);
+        // Without requests, heartbeats are all the work, so faults must hit them.
+        Parts.Gate.IsEveryMessageNew = protocol.Requests.Count == 0;
+        _requests = new ProtocolSteps(Parts, Dice, protocol, IsReady, Operate);
+        _moves = new DeclaredMoves(Parts, Dice, protocol, rung, _requests, Scale);
+        DefineStart("a short run, with each kind of request", _requests.Example);
+        Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : DeclaredOdds.HealthyAgain, () => _end!.StayHealthyAsync());
+        if (!rung.IsSearch)
+            return;
+        Scale.RepetitionsMax = RepetitionsMax;
+        Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, DeclaredOdds.Large);
+    }
+
+    protected override void Draw()
+    {
+        _requests.Texts.DrawStyle(mayRepeat: true);
+        if (Dice.Chance(StopAtStartPercent))
+            RandomFaults.Stop(Dice.Pick(_protocol.Servers.Nodes));
+        _moves.Draw();
+        if (Faults.Allowed.HasFlag(Harm.Stop) && Dice.Chance(StopAtEndPercent))
+            _moves.DrawStop();
+        if (Dice.Chance(LastRequestPercent))
+            _requests.Draw(_requests.AnyReady());
+    }
+
+    protected override void DrawAt(SearchPoint point) => _moves.DrawAt(point);
+
+    protected override async Task FinishAsync()
+    {
+        Repair();
+        World.Search = (World.Search ?? new()) with { AppliedRules = _protocol.Properties.Applied };
+        _end = new ProtocolEnd(_protocol);
+        await _end.SettleAsync();
+        if (Faults.Allowed == Harm.None)
+            _end.CheckBudgetsPerRequest();
+    }
+}

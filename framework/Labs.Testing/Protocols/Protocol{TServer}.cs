@@ -1,0 +1,87 @@
+using System.Runtime.CompilerServices;
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>The declaration of a lab without clients: its servers and their faults, their events, and the properties of these.</summary>
+/// <remarks>A suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. From that class, Labs makes a
+/// ladder of scenarios, a search, the rules of the handout, and the processes of <c>labs run</c>. The class is also the cluster of a
+/// trial, so a staged scenario takes it as its parameter.</remarks>
+/// <typeparam name="TServer">The interface of the student's server.</typeparam>
+public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclaredProtocol
+    where TServer : class
+{
+    private readonly ProtocolDeclaration _declared;
+
+    /// <summary>Begins a declaration.</summary>
+    /// <param name="trial">The trial.</param>
+    /// <param name="path">The source file of the caller, which the compiler fills in.</param>
+    protected Protocol(Trial trial, [CallerFilePath] string path = "")
+        : base(trial) => _declared = new ProtocolDeclaration(this, trial, path);
+
+    /// <summary>The numbers of servers. The ladder and <c>labs run</c> use the first, and the search draws one. The default is 3.</summary>
+    protected IReadOnlyList<int> GroupSizes { get => _declared.GroupSizes; init => _declared.GroupSizes = value; }
+
+    /// <summary>Returns how many of a number of servers may suffer <see cref="Harm.Stop"/>. By default, fewer than half may.</summary>
+    protected Func<int, int>? MayStop { get => _declared.MayStop; init => _declared.MayStop = value; }
+
+    /// <summary>The time after which a usual solution gives up on another server. The search draws faults and waits below, around and
+    /// above it. The default is 500 ms.</summary>
+    protected TimeSpan Timeout { get => _declared.Timeout; init => _declared.Timeout = value; }
+
+    /// <summary>The virtual time within which the task of a request must end once the faults have ended. The default is 15 s.</summary>
+    protected TimeSpan ProgressLimit { get => _declared.ProgressLimit; init => _declared.ProgressLimit = value; }
+
+    /// <summary>The number of requests whose tasks may be under way at one server. The default is 1.</summary>
+    protected int RequestsAtOnce { get => _declared.RequestsAtOnce; init => _declared.RequestsAtOnce = value; }
+
+    /// <summary>The parts of the lab to which the scenarios of the ladder belong. The default is A, B and C.</summary>
+    protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }
+
+    ProtocolDeclaration IDeclaredProtocol.Declaration => _declared;
+
+    string IDeclaresScenarios.SourcePath => _declared.Path;
+
+    /// <summary>Runs a drawn plan with some of the declared faults. It is the whole body of a scenario whose name begins with
+    /// <c>Search_</c>.</summary>
+    public Task SearchAsync(Harm faults) => new ProtocolSearch(_declared, new Rung(faults)).RunAsync();
+
+    /// <summary>Gives a server a request in a staged scenario.</summary>
+    /// <param name="server">The server, which must be up.</param>
+    /// <param name="request">The log that <c>Request</c> has returned.</param>
+    /// <param name="value">The input, or a tuple of both inputs.</param>
+    public Task RequestAsync<T>(NodeHandle server, EventLog<T> request, T value)
+    {
+        ArgumentNullException.ThrowIfNull(server);
+        var declared = _declared.Requests.Find(one => one.Log == request)
+            ?? throw new ArgumentException("This log is of an upcall or a view; pass the log of a request.", nameof(request));
+        return _declared.BeginAsync(server, declared, value);
+    }
+
+    /// <summary>Ends a staged scenario: ends all faults except stops, and demands what must hold eventually.</summary>
+    public Task FinishAsync()
+    {
+        EndFaults();
+        return new ProtocolEnd(_declared).SettleAsync();
+    }
+
+    OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();
+
+    /// <summary>Declares the servers.</summary>
+    /// <param name="faults">The faults that a server and its calls can suffer.</param>
+    /// <param name="start">Creates the student's server on its node, at the start and after each crash.</param>
+    protected void AddServers(Harm faults, Func<INode, TServer> start) => Servers = _declared.AddServers(faults, start);
+
+    /// <summary>Declares servers that get reliable FIFO links. Over these, faults of the network only delay a message.</summary>
+    /// <param name="faults">The faults, without <see cref="Harm.Crash"/>.</param>
+    /// <param name="start">Creates the student's server on its node.</param>
+    protected void AddServers(Harm faults, Func<INode, IFifoLinks, TServer> start)
+    {
+        DeclaredSystem.Demand(!faults.HasFlag(Harm.Crash), "FIFO links don't survive a restart; allow Harm.Stop instead of Harm.Crash");
+        _declared.HasFifoLinks = true;
+        AddServers(faults, node => start(node, new FifoLinks(node, Timeout / 2)));
+    }
+
+    /// <summary>Creates the exception for a wait that took too long. It is a failure with or without a majority.</summary>
+    protected override Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
+}

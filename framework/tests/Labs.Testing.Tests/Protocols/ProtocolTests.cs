@@ -1,0 +1,129 @@
+using Labs.Simulation;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests;
+
+/// <summary>Tests the suites that Labs makes from declared protocols, and the examples in the authors' guides.</summary>
+public sealed class ProtocolTests
+{
+    private const string Works = "The_protocol_works_";
+    private const string Search = "Search_in_all_situations";
+
+    private const string Head = """
+        using System; using System.Collections.Generic; using System.Linq; using System.Threading.Tasks;
+        using Labs.Framework; using Labs.Simulation; using Labs.Testing;
+
+        """;
+
+    private static readonly string[] Faults =
+        ["lost_messages", "late_messages", "duplicated_requests", "partitions", "stopped_servers", "all_faults"];
+
+    private static readonly string[] Ladder = [Works + "without_faults", .. Faults.Select(fault => $"{Works}with_{fault}"), Search];
+    private static readonly Subject Any = Submissions.Load(Submissions.Toy());
+
+    [TestCase("", null, null)]
+    [TestCase("suspects at first", "without_faults", "accurate")]
+    [TestCase("chatty", "without_faults", "cheap")]
+    [TestCase("never forgives", "with_lost_messages", "exact")]
+    [TestCase("flaps", "with_stopped_servers", "exact")]
+    [TestCase("awaits the dead", "with_stopped_servers", "exact")]
+    public void The_guides_failure_detector_finds_each_bug_in_the_simplest_scenario(string bug, string? name, string? rule)
+    {
+        var suite = Load(Example("LAB-AUTHORS.md", "Detector"), bug, Ladder);
+
+        Assert.That(FirstFailure(suite), Is.EqualTo((name, rule)));
+    }
+
+    [TestCase("", null, null)]
+    [TestCase("saves the last", "Search_in_crashes", "kept")]
+    public void The_hand_written_suite_of_the_reference_works(string bug, string? name, string? rule)
+    {
+        var suite = Load(Example("LAB-REFERENCE.md", "Maximum"), bug, ["An_offer_survives_a_crash", "Search_in_crashes"]);
+
+        Assert.That(FirstFailure(suite), Is.EqualTo((name, rule)));
+    }
+
+    [TestCase("", null, null)]
+    [TestCase("race", "without_faults", "unique")]
+    [TestCase("hangs", "without_faults", "faults")]
+    [TestCase("costly", "without_faults", "cheap")]
+    [TestCase("trusts the dead", "with_stopped_servers", "arrives")]
+    public void Requests_and_upcalls_over_FIFO_links_are_checked(string bug, string? name, string? rule) =>
+        Assert.That(FirstFailure(Chat(bug)), Is.EqualTo((name, rule)));
+
+    [Test]
+    public void A_crashed_server_makes_no_upcall() => Assert.That(Staged("upcall after send").Verdict, Is.EqualTo(Verdict.Passed));
+
+    [Test]
+    public void A_failure_names_the_server_the_value_and_the_event_that_created_the_demand()
+    {
+        var late = Staged("mute").Run;
+
+        Assert.That(
+            Staged("twice").Run.Failure!.Violation.Text,
+            Is.EqualTo("server 1 reports deliver(7), but it has done so before (at 0.000 s, server 1 reports deliver(7))"));
+        Assert.That(
+            late.Failure!.Violation.Text,
+            Is.EqualTo("server 1 has had 5 s without new faults, but it lacks 7 (at 0.000 s, server 0 gets the request send(1, 7))"));
+        Assert.That(Stall.In(late)!.Clues[0].Event, Has.Property("Node").EqualTo("server/0").And.Property("Event").EqualTo(EventKind.Call));
+    }
+
+    [Test]
+    public void Plans_can_be_saved_and_runs_say_which_properties_have_applied()
+    {
+        var search = Chat().Find(Search)!;
+        var check = new PlanCheck(search, Any);
+
+        Assert.That(check.Run([.. Enumerable.Range(0, 10).Select(seed => (ulong)seed)]), Is.Null);
+        Assert.That(check.Checked, Is.SupersetOf(["ask NODE to send(SERVER, NUMBER)", "stop NODE for good, and lose its last messages"]));
+        Assert.That(
+            Trials(search).SelectMany(trial => trial.Run.Search!.AppliedRules).Distinct(),
+            Is.EquivalentTo(["faults", "unique", "fifo", "arrives"]));
+    }
+
+    [TestCase("MayStop = servers => servers;", "leave one server")]
+    [TestCase("""View("set", _ => new HashSet<int>());""", "'set' needs a type that a message can contain")]
+    [TestCase("""Always("fifo", "Again.", got, _ => { });""", "two rules are named 'fifo'")]
+    [TestCase("_ = Correct;", "use Correct only in Eventually")]
+    [TestCase("AddServers(Harm.All, (_, _) => null!);", "FIFO links don't survive a restart")]
+    public void A_mistake_in_the_declaration_gets_one_message(string mistake, string message) => Assert.That(
+        () => Chat(more: mistake), Throws.TypeOf<LabException>().With.Message.StartsWith("Subject.cs").And.Message.Contains(message));
+
+    private static string Read(string path) => File.ReadAllText(Path.Combine(Submissions.Root, "framework", path));
+
+    private static string Example(string page, string solution)
+    {
+        string create = $"Subject.Create<I{solution}>";
+        string code = Read(page).Split("```").Single(block => block.Contains(create, StringComparison.Ordinal))["csharp".Length..];
+        return code.Replace(create, $"new {solution}", StringComparison.Ordinal)
+            + Read("tests/Labs.Testing.Tests/Protocols/Solutions.cs.txt");
+    }
+
+    private static Suite Chat(string bug = "", string more = "") => Load(
+        Read("tests/Labs.Testing.Tests/Protocols/Chat.cs.txt").Replace("/* more */", more, StringComparison.Ordinal),
+        bug,
+        [.. Ladder, Works + "with_concurrent_requests", "A_send"]);
+
+    private static Suite Load(string source, string bug, string[] listed)
+    {
+        string inOnePart = source.Replace("AddServers(", """Parts = ("A", "A", "A"); AddServers(""", StringComparison.Ordinal);
+        return Submissions.LoadSuite($$"""{{Head}}{{inOnePart}} static class Bug { public static string Name = "{{bug}}"; }""", listed);
+    }
+
+    private static TrialResult Staged(string bug) =>
+        TrialRunner.Run(Chat(bug).Find("A_send")!, Any, seed: 1, new TrialOptions { KeepTrace = true });
+
+    private static IEnumerable<TrialResult> Trials(Scenario scenario) =>
+        Enumerable.Range(0, 20).Select(seed => TrialRunner.Run(scenario, Any, (ulong)seed));
+
+    private static (string? Scenario, string? Rule) FirstFailure(Suite suite)
+    {
+        var failures =
+            from scenario in suite.Scenarios
+            from trial in Trials(scenario)
+            where trial.Verdict != Verdict.Passed
+            let rule = trial.Run.Failure?.Rule ?? trial.Run.Failure?.Reason ?? trial.Run.Inconclusive
+            select (scenario.Name.Replace(Works, "", StringComparison.Ordinal), rule);
+        return failures.FirstOrDefault();
+    }
+}
