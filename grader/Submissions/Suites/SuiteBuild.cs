@@ -99,7 +99,9 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
             // The SDK's host and a crashed MSBuild print no error of this form.
             if (!output.Contains(": error ", StringComparison.Ordinal))
                 throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
-            string fix = withHidden ? "correct or undo the changes outside src" : $"move what other files use out of {Lab.HiddenFolder}";
+            bool isAuthor = Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab));
+            string correction = isAuthor ? "correct these errors" : "correct or undo the changes outside src";
+            string fix = withHidden ? correction : $"move what other files use out of {Lab.HiddenFolder}";
             // This is NuGet's code for a feed that can't be reached.
             throw output.Contains("error NU1301", StringComparison.Ordinal)
                 ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")
