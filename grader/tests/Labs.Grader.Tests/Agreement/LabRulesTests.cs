@@ -18,4 +18,17 @@ public sealed class LabRulesTests
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void Every_check_belongs_to_a_rule(BuiltLab lab) => Assert.That(LooseChecks.In(Catalog.Open(lab.Name)), Is.Empty);
+
+    [Test]
+    [Category("Thorough")]
+    public void A_property_that_applies_in_no_trial_is_reported()
+    {
+        var lab = BuiltLab.All.Single(one => one.Name == "broadcast");
+
+        var ofGrade = UnusedProperties.In(lab.Suite, () => lab.Subject, CancellationToken.None);
+        var ofPartA = UnusedProperties.In(lab.Suite, () => lab.Subject, CancellationToken.None, [lab.Suite.Scenarios[0]]);
+
+        Assert.That(ofGrade, Is.Empty);
+        Assert.That(ofPartA, Has.Some.Contain("causal-order never applied").And.None.Contain("validity"));
+    }
 }

@@ -9,6 +9,9 @@ public sealed class SavedPlanTests
 {
     private const int Plans = 10;
 
+    // A new lab gets its samples with its first release.
+    private static IEnumerable<BuiltLab> Released => BuiltLab.All.Where(lab => Samples(lab, "*").Any());
+
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     [Category("Thorough")]
     public void Every_step_of_every_search_can_be_written_and_read(BuiltLab lab)
@@ -27,7 +30,7 @@ public sealed class SavedPlanTests
         Assert.That(all.Except(read), Is.Empty);
     }
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(nameof(Released))]
     public void A_plan_of_an_earlier_release_gives_the_same_run(BuiltLab lab)
     {
         var samples = Samples(lab, "*" + PlanFile.Extension).ToDictionary(path => path, path => PlanFile.Read(File.ReadAllText(path)));
@@ -42,7 +45,7 @@ public sealed class SavedPlanTests
         }
     }
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(nameof(Released))]
     public void Every_step_of_an_earlier_release_is_still_defined(BuiltLab lab)
     {
         var defined = lab.Suite.Scenarios.Where(scenario => scenario.IsSearch)

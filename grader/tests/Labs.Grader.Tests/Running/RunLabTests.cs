@@ -31,6 +31,18 @@ public sealed class RunLabTests
     }
 
     [Test]
+    public void A_protocol_takes_requests_and_its_stopped_servers_stay_down()
+    {
+        var prompt = LabsProcess.RunScript(
+            Releases.Root,
+            ["broadcast", "--servers", "1", .. Reference],
+            "broadcast 0 7", "broadcast 0 x", "wait 0.5", "kill 0", "start 0");
+
+        Assert.That(prompt.Output, Does.Contain("server 0 prints: deliver(7)").And.Contain("'x' doesn't fit into broadcast"));
+        Assert.That(prompt.Output, Does.Contain("a server that has stopped never starts again"));
+    }
+
+    [Test]
     public void All_servers_can_be_replaced_and_the_next_run_has_the_new_ones()
     {
         using var folder = new ScratchFolder();

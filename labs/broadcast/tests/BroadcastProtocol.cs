@@ -1,0 +1,105 @@
+namespace Labs.BroadcastLab.Tests;
+
+/// <summary>The servers, their faults, and the rules. Labs makes most of the scenarios from this class.</summary>
+public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
+{
+    /// <summary>All faults of the lab.</summary>
+    public const Harm Faults = Harm.Messages | Harm.Pause | Harm.Cut | Harm.Stop;
+
+    // The reference needs up to 2.1 s. A solution may first wait for a call's default timeout of 10 s.
+    private static readonly TimeSpan Limit = 15.Seconds();
+
+    /// <summary>Declares the protocol.</summary>
+    public BroadcastProtocol(Trial trial)
+        : base(trial)
+    {
+        Broadcasts = Request("broadcast", NewNumber, (server, value) => server.Broadcast(value));
+        Deliveries = Upcall<int>("deliver");
+        AddServers(Faults, node => Subject.Create<IBroadcastServer>(node, Deliveries.Record));
+        GroupSizes = [3, 4, 5];
+        Timeout = 250.Milliseconds();
+        Parts = ("A", "A", "C");
+
+        FromPart("A");
+        Always("no-creation", "A server delivers only values that were broadcast.", Deliveries, delivery =>
+            Require(Broadcasts.Find(delivery.Value) is not null, "no server has broadcast this value"));
+        Always("no-duplication", "A server delivers each value at most once.", Deliveries, RequireFirst);
+        Eventually("validity", "If a correct server broadcasts a value, it delivers that value within {}.", Limit, server =>
+            RequireDelivered(server, Broadcasts.At(server)));
+        Eventually("agreement", "If a correct server delivers a value, all correct servers deliver it within {}.", Limit, server =>
+            RequireDelivered(server, Correct.SelectMany(Deliveries.At)));
+
+        // The reference needs 6 calls and 312 bytes.
+        BudgetPerRequest(
+            "few-calls",
+            "Without faults, three servers make at most {} calls for each value.",
+            30,
+            "calls",
+            () => Network.Calls);
+        BudgetPerSecond(
+            "quiet",
+            "If no server has stopped, and 15 s have passed since the last fault and broadcast, the servers make {} calls a second.",
+            0,
+            "calls",
+            () => Network.Calls);
+
+        FromPart("B");
+        Eventually(
+            "uniform-agreement",
+            "If any server delivers a value, even one that then stops, all correct servers deliver it within {}.",
+            Limit,
+            server => RequireDelivered(server, Deliveries));
+
+        FromPart("C");
+        Always(
+            "fifo-order",
+            "A server delivers a value only after all values that its sender had broadcast before it.",
+            Deliveries,
+            delivery => RequireEarlier(delivery, Broadcasts));
+        Always(
+            "causal-order",
+            "A server delivers a value only after all values that its sender had delivered when `Broadcast` was called.",
+            Deliveries,
+            delivery => RequireEarlier(delivery, Deliveries));
+        BudgetPerRequest(
+            "few-bytes",
+            "Without faults, three servers send at most {} bytes for each value. A number counts as 8 bytes.",
+            1500,
+            "bytes",
+            () => Network.Bytes);
+    }
+
+    /// <summary>The calls of <see cref="IBroadcastServer.Broadcast"/> so far.</summary>
+    public EventLog<int> Broadcasts { get; }
+
+    /// <summary>The deliveries so far.</summary>
+    public EventLog<int> Deliveries { get; }
+
+    /// <summary>Lets a server broadcast a value that is new in this trial.</summary>
+    public Task BroadcastAsync(NodeHandle server, int value) => RequestAsync(server, Broadcasts, value);
+
+    private void RequireFirst(ProtocolEvent<int> delivery)
+    {
+        var first = Deliveries.Find(delivery.Value, at: delivery.Server);
+        Require(first == delivery, "it has already delivered this value", because: first);
+    }
+
+    private void RequireDelivered(int server, IEnumerable<ProtocolEvent<int>> causes)
+    {
+        foreach (var cause in causes)
+            Require(Deliveries.Find(cause.Value, at: server) is not null, $"it has not delivered {cause.Value}", because: cause);
+    }
+
+    private void RequireEarlier(ProtocolEvent<int> delivery, EventLog<int> log)
+    {
+        // The rule no-creation has been checked first.
+        var broadcast = Broadcasts.Find(delivery.Value)!;
+        foreach (var earlier in log.Before(broadcast))
+        {
+            Require(
+                Deliveries.Find(earlier.Value, at: delivery.Server) is not null,
+                $"it has not delivered {earlier.Value}, which came before server {broadcast.Server} broadcast {delivery.Value}",
+                because: earlier);
+        }
+    }
+}
