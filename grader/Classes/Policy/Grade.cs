@@ -18,8 +18,11 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <summary>The facts behind the score.</summary>
     public IReadOnlyList<Fact> Facts { get; init; } = [];
 
-    /// <summary>The sum and the facts, in one line.</summary>
-    public string Arithmetic => $"{Sum}   {string.Join("; ", Facts.Select(fact => fact.Text))}".Trim();
+    /// <summary>The facts, in one line.</summary>
+    public string Explanation => string.Join("; ", Facts.Select(fact => fact.Text));
+
+    /// <summary>The sum and the facts, as in "24 = 30 - 6 (2 days late)".</summary>
+    public string Arithmetic => Sum.Length > 0 && Facts.Count > 0 ? $"{Sum} ({Explanation})" : Sum + Explanation;
 
     /// <summary>The main reason to check the score; null if it is simply the points of the student's own work, handed in on time.</summary>
     public string? Reason => Array.Find(Reasons.All, reason => Facts.Any(fact => fact.Reason == reason));

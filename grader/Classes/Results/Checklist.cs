@@ -22,19 +22,16 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     public IEnumerable<string> Lines() =>
     [
         "Check before you upload:",
-        .. Groups.SelectMany(same => same.Lines.Select(line => $"    {line.Names}  " + $"{line.Sum}   {line.Facts}".Trim())
-            .Prepend($"  {same.Heading}:")),
+        .. Groups.SelectMany(same => same.Lines.Select(line => $"    {line.Names}: {line.Grade.Arithmetic}").Prepend($"  {same.Heading}:")),
         .. Notes.Select(note => $"  {note}"),
     ];
 
-    private static Line LineOf(IEnumerable<Grade> grades) => new(
-        string.Join("; ", grades.Select(grade => PlainText.Line(grade.Recipient.Name))),
-        grades.First().Sum,
-        string.Join("; ", grades.First().Facts.Select(fact => fact.Text)));
+    private static Line LineOf(IEnumerable<Grade> grades) =>
+        new(string.Join("; ", grades.Select(grade => PlainText.Line(grade.Recipient.Name))), grades.First());
 
     /// <summary>The students who are listed for one reason.</summary>
     internal sealed record Group(string Heading, IReadOnlyList<Line> Lines);
 
     /// <summary>Students with their score, and the facts behind it.</summary>
-    internal sealed record Line(string Names, string Sum, string Facts);
+    internal sealed record Line(string Names, Grade Grade);
 }

@@ -158,9 +158,9 @@ public sealed partial class BatchTests
         Assert.That(first.Output, Does.Contain("The seeds are those of the lab (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
         Assert.That(second.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
-        Assert.That(second.Output, Does.Contain("\nbob handed in again, and had 5 points. Now: 0   doesn't compile, or breaks a rule.\n"));
+        Assert.That(second.Output, Does.Contain("\nbob handed in again, and had 5 points. Now: 0 (doesn't compile, or breaks a rule).\n"));
         Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
-        Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0   "));
+        Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0 ("));
         Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"5\"").And.Not.Contain("carol"));
         Assert.That((third.Status, third.Error), Is.EqualTo((0, "")), "alice has all points");
         Assert.That(third.Output, Does.StartWith("1 submission has no result yet; --resume without --only grades them.\necho: 3 submissions, 1 with "));
@@ -178,7 +178,7 @@ public sealed partial class BatchTests
         var outcome = _class.Grade("out", "--resume", "--deadline", "2026-10-15, 20% a day");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(outcome.Output, Does.Contain("\n  Time unknown (2):\n    alice; carol  5   the time is unknown, so it counts as on time\n"));
+        Assert.That(outcome.Output, Does.Contain("\n  Time unknown (2):\n    alice; carol: 5 (the time is unknown, so it counts as on time)\n"));
         Assert.That(_class.Read("out/index.html"), Does.Contain("<li>2 submissions: alice · carol"), "identical files");
     }
 
@@ -207,8 +207,8 @@ public sealed partial class BatchTests
 
         var outcome = _class.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 23:59 Z, 20% a day");
 
-        const string Line = @"3 = 5 - 2   2 days late: the sources are of 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
-        Assert.That(outcome.Output, Does.Match($"\n    Cleo  no submission\n.*\n    Ana; Bo  {Line}the points of team-7"), outcome.Error);
+        const string Line = @"3 = 5 - 2 \(2 days late: the sources are of 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
+        Assert.That(outcome.Output, Does.Match($"\n    Cleo: no submission\n.*\n    Ana; Bo: {Line}the points of team-7"), outcome.Error);
         Assert.That(_class.Read("out/team-7/report.txt"), Does.Match($"^echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nAna; Bo: {Line}"));
         string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");
         Assert.That(SampleGradebook.Column(_class.Read("out/gradebook.csv"), "login"), Is.EqualTo(new[] { "ana", "bo", "cleo" }));

@@ -10,7 +10,7 @@ public sealed class ClassChangesTests
     [TestCase("s,,a,3,3", "s,,a,3,3", "")]
     [TestCase("s,,a,2,2", "s,,b,3,3", "s handed in again, and had 2 points. Now: 3.")]
     [TestCase("s,,a,1,1", "s,,b,1,1", "s handed in again, and had 1 point. Now: 1.")]
-    [TestCase("s,ana,a,3,3", "s,ana,a,2,2 = 3 - 1   1 day late", "ana had 3 points. Now: 2 = 3 - 1   1 day late.")]
+    [TestCase("s,ana,a,3,3", "s,ana,a,2,2 = 3 - 1 (1 day late)", "ana had 3 points. Now: 2 = 3 - 1 (1 day late).")]
     [TestCase("s,,a,,\n,ana,,,unresolved", "s,ana,a,3,3", "ana had no final score. Now: 3.")]
     [TestCase("s,ana,,,grader failed", "s,ana,,,grader failed", "")]
     [TestCase("s,,a,3,3", "t,,a,3,3", "t is new. Now: 3.|s had 3 points, and is no longer in the gradebook.")]

@@ -60,11 +60,11 @@ public sealed class CourseRulesTests
         Assert.That(Page(sample).Contains("<h3>Unresolved: 1</h3>", StringComparison.Ordinal), Is.EqualTo(score.Length == 0));
     }
 
-    [TestCase("ana,3,,Found a bug.", "27", $"ANA: 27 = 30 - 6 + 3   {Late}; 3 points added: Found a bug (adjustments.csv, line 2).")]
-    [TestCase("ANA@example.edu,\"-1,5\",,No README.", "22.5", $"ANA: 22.5 = 30 - 6 - 1.5   {Late}; 1.5 points taken off: No README (adjustments.csv, line 2).")]
-    [TestCase("ana,,30,Was ill.", "30", "ANA: 30   set to 30 points: Was ill (adjustments.csv, line 2).")]
-    [TestCase("ana,1,,Bonus.\nana,,30,Ill.", "31", "ANA: 31 = 30 + 1   set to 30 points: Ill (adjustments.csv, line 3); 1 point added: Bonus (adjustments.csv, line 2).")]
-    [TestCase("ana,-100,,Copied.", "0", $"ANA: 0 = 30 - 6 - 100, but at least 0   {Late}; 100 points taken off: Copied (adjustments.csv, line 2).")]
+    [TestCase("ana,3,,Found a bug.", "27", $"ANA: 27 = 30 - 6 + 3 ({Late}; 3 points added: Found a bug (adjustments.csv, line 2)).")]
+    [TestCase("ANA@example.edu,\"-1,5\",,No README.", "22.5", $"ANA: 22.5 = 30 - 6 - 1.5 ({Late}; 1.5 points taken off: No README (adjustments.csv, line 2)).")]
+    [TestCase("ana,,30,Was ill.", "30", "ANA: 30 (set to 30 points: Was ill (adjustments.csv, line 2)).")]
+    [TestCase("ana,1,,Bonus.\nana,,30,Ill.", "31", "ANA: 31 = 30 + 1 (set to 30 points: Ill (adjustments.csv, line 3); 1 point added: Bonus (adjustments.csv, line 2)).")]
+    [TestCase("ana,-100,,Copied.", "0", $"ANA: 0 = 30 - 6 - 100, but at least 0 ({Late}; 100 points taken off: Copied (adjustments.csv, line 2)).")]
     [TestCase(",,0,It had a bug.,former b", "16", "The scenario 'b' does not count: It had a bug.")]
     public void An_adjustment_changes_the_final_score_and_the_report_gives_its_reason(string adjustments, string score, string sentence)
     {
@@ -84,7 +84,7 @@ public sealed class CourseRulesTests
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { "28", "20", "12", "" }));
         Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points for ANA; 20 of 30 points for BEN"));
-        Assert.That(sample.Report(0), Has.One.StartsWith("BEN: 20 = 30 - 2 - 8   the points of reds (team: Reds); 2 points taken off: Both ("));
+        Assert.That(sample.Report(0), Has.One.StartsWith("BEN: 20 = 30 - 2 - 8 (the points of reds (team: Reds); 2 points taken off: Both ("));
     }
 
     [TestCase("anna,3,,Why.", "line 2: 'anna' is not exactly one student, group or submission; did you mean 'ana'?")]
@@ -142,17 +142,17 @@ public sealed class CourseRulesTests
         Assert.That(string.Join('\n', new Checklist(sample.Rows, sample.Rules.Others()).Lines()), Is.EqualTo($"""
             Check before you upload:
               Excused (1):
-                IDA  excused (roster.csv)
+                IDA: excused (roster.csv)
               No points (2):
-                DI; EVE  no submission
+                DI; EVE: no submission
               Late, with a penalty (1):
-                ANA  24 = 30 - 6   {Late}
+                ANA: 24 = 30 - 6 ({Late})
               After the deadline, without a penalty (1):
-                FLO  30   on time: the sources are of 16 Oct 10:00 (roster.csv); due 15 Oct 23:59; an extension of 1 day (roster.csv)
+                FLO: 30 (on time: the sources are of 16 Oct 10:00 (roster.csv); due 15 Oct 23:59; an extension of 1 day (roster.csv))
               One of several versions, or a draft (1):
-                HAL  30   it is only a draft in Moodle (roster.csv); {OnTime}
+                HAL: 30 (it is only a draft in Moodle (roster.csv); {OnTime})
               A team's points (1):
-                CY  30   the points of ben (team: Reds); {OnTime}
+                CY: 30 (the points of ben (team: Reds); {OnTime})
             """));
     }
 
