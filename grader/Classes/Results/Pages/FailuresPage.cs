@@ -26,7 +26,7 @@ internal static class FailuresPage
             Scenarios = result.Tests.Index().Where(test => test.Item.Failures.Count > 0).Select(test => new
             {
                 Anchor = Anchor(test.Index),
-                Title = test.Item.Name.Replace('_', ' '),
+                Title = ScenarioColumn.TitleOf(test.Item.Name, [result]),
                 Test = test.Item,
                 Picture = Path.GetFileName(pictures.GetValueOrDefault(test.Item.Name, "")),
                 Failures = test.Item.Failures.DistinctBy(failure => failure.Kind).Select(failure => new

@@ -105,7 +105,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             same.Key.Kind,
             students[0].Reason,
             students.Count,
-            Scenario = students[0].Name.Replace('_', ' '),
+            Scenario = ScenarioColumn.TitleOf(students[0].Name, _run),
             OtherScenarios = scenarios - 1,
             Students = students.Take(NamesMax)
                 .Select(one => new { Name = _names[one.Submission], Link = FailuresPage.Link(one.Submission, one.Index) }),

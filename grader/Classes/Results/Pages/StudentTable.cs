@@ -93,8 +93,8 @@ internal sealed class StudentTable(
 /// <param name="Failed">The number of submissions that fail it.</param>
 internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
 {
-    /// <summary>The name as a sentence.</summary>
-    public string Title => Test.Name.Replace('_', ' ');
+    /// <summary>The name as a sentence; see <see cref="TitleOf"/>.</summary>
+    public required string Title { get; init; }
 
     /// <summary>The share of the submissions that fail it.</summary>
     public int Percent => Failed * 100 / Math.Max(1, Run);
@@ -105,11 +105,25 @@ internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
     /// <summary>Lists the scenarios of a class by part. Results of different releases may have different ones.</summary>
     public static IReadOnlyList<ScenarioColumn> Of(IEnumerable<LabResult> results) =>
     [
-        .. results.SelectMany(result => result.Tests, (result, test) => (IsRun: result.Refusal is null, Test: test))
+        .. results.SelectMany(result => result.Tests, (result, test) => (IsRun: result.Refusal is null, Test: test, Result: result))
             .GroupBy(one => one.Test.Name)
             .Select(same => new ScenarioColumn(
-                same.First().Test, same.Count(one => one.IsRun), same.Count(one => one.IsRun && one.Test.IsOpen)))
+                same.First().Test, same.Count(one => one.IsRun), same.Count(one => one.IsRun && one.Test.IsOpen))
+            {
+                Title = TitleOf(same.Key, same.Select(one => one.Result)),
+            })
             .GroupBy(column => column.Test.Part)
             .SelectMany((part, earlier) => part.Select((column, i) => column with { BeginsPart = earlier > 0 && i == 0 })),
     ];
+
+    /// <summary>Returns a scenario's name as a sentence. A hidden scenario also gets its number in the reports of these results.</summary>
+    public static string TitleOf(string name, IEnumerable<LabResult> results)
+    {
+        string title = name.Replace('_', ' ');
+        int[] numbers = [.. results.Select(NumberIn).Where(number => number > 0).Distinct().Order()];
+        return numbers.Length == 0 ? title : $"{title} (Hidden scenario {string.Join(" or ", numbers)})";
+
+        int NumberIn(LabResult result) =>
+            result.Shown.Tests.Where(test => test.IsHidden).Select(test => test.Name).ToList().IndexOf(name) + 1;
+    }
 }

@@ -52,7 +52,8 @@ public sealed class HiddenScenarioTests
         Assert.That(
             Directory.GetFiles(_course.PathOf("feedback/bob"), "picture-*").Select(Path.GetFileName), Is.EqualTo(["picture-2.html"]));
         Assert.That(SecretsIn(Feedback().Append(_course.Read("out/ada/report.txt"))), Is.Empty);
-        Assert.That(_course.Read("out/ada/failures.html"), Does.Contain("was asked for 13"));
+        Assert.That(_course.Read("out/ada/failures.html"), Does.Contain("was asked for 13").And.Contain("too (Hidden scenario 1)"));
+        Assert.That(_course.Read("out/index.html"), Does.Contain("seventy-seven (Hidden scenario 2)").And.Not.Contain("numbers (Hidden"));
 
         string result = _course.Read("out/ada/result.json");
         _course.Change(Title, $"{Title} \"releaseHidden\": \"reports\",");
