@@ -50,7 +50,7 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
         if (others.Length == 0) return null;
         string found = $"{results.Folder} has {Count(others.Length, "result")} of {string.Join(" and ", others.Select(GraderOf).Distinct())}";
         return request.Regrade
-            ? $"{found}. Release {Release.Current} grades these submissions again."
+            ? $"{found}. Release {Release.Current} grades these submissions again, and keeps each old result as NAME/result-RELEASE.json."
             : $"{found}. Release {Release.Current} keeps existing results, and grades only new and changed submissions.";
     }
 

@@ -44,7 +44,6 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             var grade = one.Request ?? (result.Refusal is null ? Load(submission, counted, cancel) : null);
             folder.WritePictures(
                 grade is null || !_kept.IsCurrent(result) ? new Dictionary<string, byte[]>() : FailurePictures.Make(grade, result, cancel));
-            if (known is not null && known.Framework != result.Framework) folder.KeepCopy(known);
             folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
         }
     }

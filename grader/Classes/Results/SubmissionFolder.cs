@@ -38,13 +38,6 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     /// <summary>Writes the student's report.</summary>
     public void Write(StudentReport report) => results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
 
-    /// <summary>Keeps a copy of the result, which another release is about to replace.</summary>
-    public void KeepCopy(LabResult result)
-    {
-        if (Release.IsVersion(result.Framework))
-            Write($"result-{result.Framework}.json", File.ReadAllBytes(Path.Combine(Folder, ResultsLayout.ResultName)));
-    }
-
     /// <summary>Replaces the pictures of the failures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
     {
@@ -59,8 +52,23 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private static string NameOf(Candidate candidate) => $"candidate-{candidate.Hash[..16]}.json";
 
-    private void Write(string file, LabResult result) =>
+    private void Write(string file, LabResult result)
+    {
+        KeepCopy(file);
         results.Write(Path.Combine(name, file), stream => ResultFile.Write(stream, result));
+    }
+
+    // The copies of result.json are result-1.5.0.json, result-1.5.0-2.json and so on, after the release that graded them.
+    private void KeepCopy(string file)
+    {
+        // Each run tries again to open a submission that can't be opened. Such a result has no verdicts to lose.
+        if (Read(file) is not { } old || (old.SubmissionHash.Length == 0 && old.Framework == Release.Current)) return;
+        string release = Release.IsVersion(old.Framework) ? old.Framework : "unknown";
+        string stem = $"{Path.GetFileNameWithoutExtension(file)}-{release}";
+        string copy = $"{stem}.json";
+        for (int number = 2; File.Exists(Folder.Combine(copy)); number++) copy = $"{stem}-{number}.json";
+        Write(copy, File.ReadAllBytes(Folder.Combine(file)));
+    }
 
     private void Write(string file, byte[] content) => results.Write(Path.Combine(name, file), content);
 
