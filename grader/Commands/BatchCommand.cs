@@ -62,6 +62,8 @@ internal sealed partial class BatchCommand(CommandContext context)
         if (folder is null && !parsed.GetValue(_dryRun)) throw new InputException("--out is missing; add --out DIR, the folder for the results");
         var results = new ResultsFolder(folder ?? (UserPath)Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
         var (import, request) = Read(parsed, results);
+        var kept = new KeptResults(request, results);
+        kept.ProtectComplete();
         var plan = Plan(request.Shard is null || parsed.GetValue(_dryRun) ? request.Submissions : request.Share, request, results);
         var matching = new ImportReport(import, request.Rules, plan);
         var report = new BatchReport(Screen.Open(Context), request, results.Folder.Shown, parsed.GetValue(_quiet));
@@ -70,10 +72,10 @@ internal sealed partial class BatchCommand(CommandContext context)
         {
             if (folder is not null) matching.Write(results);
             report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
+            foreach (string line in files.Incomplete(plan)) report.Write(line);
             return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
-        var kept = new KeptResults(request, results);
         kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
         results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
         foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
@@ -98,6 +100,7 @@ internal sealed partial class BatchCommand(CommandContext context)
     {
         if (OperatingSystem.IsLinux() && !ProcessSandbox.Probe().HasFlag(SandboxFeatures.Reads))
             report.Print("This system lacks the part 'reads' of the sandbox, so only the rules for code keep submissions from reading your files.");
+        foreach (string line in files.Incomplete([])) report.Write(line);
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)
@@ -111,9 +114,7 @@ internal sealed partial class BatchCommand(CommandContext context)
             ask(rows);
         }
 
-        foreach (string line in new KeptResults(request, results).Describe(rows)) report.Write(line);
-        if (request.Suite.Suite.HiddenPointsBeside(request.Scenarios) is > 0 and var hidden)
-            report.Write($"These grades are incomplete: a handout lacks the hidden scenarios, with {hidden} of the points. Grade in your own course.");
+        foreach (string line in new KeptResults(request, results).Describe(rows).Concat(files.Incomplete(rows))) report.Write(line);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;
         var share = request.Share.Select(submission => submission.Name).ToHashSet();

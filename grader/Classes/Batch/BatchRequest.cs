@@ -39,6 +39,9 @@ internal sealed record BatchRequest : GradeSettings
     /// <summary>Whether students can run the same seeds at home, because the default seeds are used.</summary>
     public bool HasOpenSeeds => Secret is null && BaseSeed == Seeds.OfLab(Suite.Suite.Lab.Name);
 
+    /// <summary>The points of the course's hidden scenarios that this suite lacks.</summary>
+    public int MissingPoints => Suite.Suite.HiddenPointsBeside(Scenarios);
+
     /// <summary>Returns the settings that the results are stored with.</summary>
     public BatchSettings Settings()
     {

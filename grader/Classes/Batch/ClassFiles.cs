@@ -21,6 +21,15 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
     public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
 
+    /// <summary>Says which grades are incomplete, or will be, in one message; there is none if all are complete.</summary>
+    public IEnumerable<string> Incomplete(IReadOnlyList<GradedSubmission> rows)
+    {
+        string effect = $"Neither a platform's grade file nor a course's total gets these scores. {IncompleteGrade.Fix}";
+        if (request.MissingPoints > 0) return [$"These grades are {IncompleteGrade.Describe(request.MissingPoints)}. {effect}"];
+        var names = rows.Where(row => row.IsIncomplete).Select(row => row.Submission.Name);
+        return NameList.Note("These grades are incomplete, because they lack the hidden scenarios", names).Select(note => $"{note} {effect}");
+    }
+
     /// <summary>Writes the preliminary page of a class after a few trials.</summary>
     public void WritePreview(int trials, IReadOnlyList<GradedSubmission> rows)
     {
@@ -41,7 +50,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         var others = Others(rows);
         var filled = GradeFile?.Fill(
         [
-            .. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)
+            .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : others)
+                .Where(grade => grade.Score is not null)
                 .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
         ]);
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
@@ -78,7 +88,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
         {
-            Notices = [.. notices, .. _kept.Describe(rows)],
+            Notices = [.. notices, .. Incomplete(rows), .. _kept.Describe(rows)],
             Checks = Checks(filled),
             Problems = filled?.Problems ?? [],
         }.Write();

@@ -26,6 +26,23 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
         results.Add(_now);
     }
 
+    /// <summary>Refuses to continue complete results with a suite that lacks the hidden scenarios.</summary>
+    /// <exception cref="InputException">The folder has such results.</exception>
+    public void ProtectComplete()
+    {
+        var suite = request.Suite.Suite;
+        // A handout from before the hidden scenarios were written doesn't know that it lacks them.
+        bool mayLackHidden = !request.Course.Catalog.IsInstructors && !suite.Scenarios.Any(scenario => scenario.IsHidden);
+        if (request.MissingPoints == 0 && !mayLackHidden) return;
+        var complete = results.Graded().Select(name => new SubmissionFolder(results, name).Find()).OfType<LabResult>()
+            .Where(result => result.Lab == _now.Lab && result.HiddenPoints == 0);
+        if (!complete.Any(result => request.MissingPoints > 0 || result.Tests.Any(test => test.IsHidden && suite.Find(test.Name) is null)))
+            return;
+        throw new InputException(
+            $"{results.Folder} has complete results, but this copy of {_now.Lab} lacks the hidden scenarios, so its grades would be "
+            + "incomplete; run the command in your own course, not in a handout, or name another folder");
+    }
+
     /// <summary>Whether a version of a submission needs no new trials, because a stored result is for it.</summary>
     /// <remarks>This release tries again to read a submission that it couldn't read.</remarks>
     public bool Keeps(LabResult result, Candidate candidate) =>
@@ -90,14 +107,20 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     private void CheckOtherGrader()
     {
         if (!request.Regrade && results.Batches.Any(batch => batch.Release == Release.Current))
-            throw new InputException($"the suite of {_now.Lab} has changed since {results.Folder} was graded; add --regrade to grade all submissions again");
+        {
+            string cause = request.MissingPoints == 0 && Stored().Any(result => result.HiddenPoints > 0)
+                ? $"{results.Folder} was graded without the hidden scenarios"
+                : $"the suite of {_now.Lab} has changed since {results.Folder} was graded";
+            throw new InputException($"{cause}; add --regrade to grade all submissions again");
+        }
+
         if (Stored().FirstOrDefault() is not { } stored) return;
         // Parts that only one of the two has don't show what the instructor chose.
         var then = stored.Tests.Select(test => test.Part)
             .Intersect(request.Suite.Suite.Scenarios.Select(scenario => scenario.Part)).ToHashSet();
         bool isSame = then.SetEquals(request.Scenarios.Select(scenario => scenario.Part))
             || (then.IsSubsetOf(request.Scenarios.Select(scenario => scenario.Part))
-                && stored.MaxScore == request.Scenarios.Sum(scenario => scenario.Points));
+                && stored.MaxScore + stored.HiddenPoints == request.MissingPoints + request.Scenarios.Sum(scenario => scenario.Points));
         if (!isSame) throw AnotherBatch($"other scenarios (--part {string.Join(',', then.Order(StringComparer.Ordinal))})", "");
     }
 

@@ -69,9 +69,11 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         if (BatchInputs.ChangeIn(results.Folder) is { } change)
             throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
-        LabScore[] scores = [.. rows[true].Select(row => LabScore.Read(path.Shown, results.Batches[0].Lab, columns, row))];
+        LabScore[] scores = [.. rows[true].Select(row => ScoreIn(results, path, columns, row))];
         string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""]).Order()];
         List<string> notes = [];
+        if (scores.Any(score => score.Note == IncompleteGrade.Mark))
+            notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and count for no total. {IncompleteGrade.Fix}");
         if (releases.Length > 1) notes.Add($"The results of {name} are mixed from the releases {string.Join(" and ", releases)}.");
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
             notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
@@ -80,5 +82,15 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             Unresolved = [.. rows[false].Select(row => PlainText.Line(columns.Cell(row, "student")))],
             Notes = notes,
         };
+    }
+
+    private static LabScore ScoreIn(ResultsFolder results, UserPath gradebook, NamedColumns columns, TableRow row)
+    {
+        var score = LabScore.Read(gradebook.Shown, results.Batches[0].Lab, columns, row);
+        // Before release 1.5.0, only the result said that it lacks the hidden scenarios.
+        decimal? missing = columns.IndexOf("missing_points") is null
+            ? new SubmissionFolder(results, columns.Text(row, "student")).Find()?.HiddenPoints
+            : PointsText.Read(columns.Cell(row, "missing_points"));
+        return missing > 0 && !score.IsExcused ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
     }
 }

@@ -139,6 +139,7 @@ internal sealed class CourseRules
         var facts = row.Facts.ToList();
         if (row is { Result.Score: 0 } or { Result: null, Counted.IsUnchanged: true })
             facts.Insert(0, new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints));
+        if (row.IsIncomplete) facts.Insert(0, new(IncompleteGrade.Describe(row.Result!.HiddenPoints)));
         if (recipient.Member is not { } member) return facts;
         var kind = Authorship.ClaimsOf(row.Submission).First(claim => claim.Member.Login == member.Login).Kind;
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))

@@ -28,6 +28,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>Why the points don't count yet; null if they do.</summary>
     public OpenQuestion? Hold { get; init; }
 
+    /// <summary>Whether the result lacks the course's hidden scenarios.</summary>
+    public bool IsIncomplete => Result?.HiddenPoints > 0;
+
     /// <summary>The final score, or the highest if the authors have different ones; null if there is none.</summary>
     public decimal? FinalScore => Grades.Max(grade => grade.Score);
 

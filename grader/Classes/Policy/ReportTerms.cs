@@ -28,5 +28,9 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
             yield return $"This was graded with release {result.Framework} of Labs. Other releases may have other scenarios, points and trials.";
     }
 
-    private string Points(decimal? score) => score is { } known ? $"{PointsText.Write(known)} of {result.MaxScore} points" : "no final score yet";
+    private string Points(decimal? score)
+    {
+        if (score is not { } known) return "no final score yet";
+        return $"{PointsText.Write(known)} of {result.MaxScore} points{(graded.IsIncomplete ? " without the hidden scenarios" : "")}";
+    }
 }

@@ -16,7 +16,8 @@ internal static class Standing
     public static string Of(GradedSubmission graded, string state, IEnumerable<string> facts)
     {
         string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
-        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", state, notes, .. facts];
+        string mark = graded.IsIncomplete ? IncompleteGrade.Mark : "";
+        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", mark, state, notes, .. facts];
         return string.Join("; ", texts.Where(text => text.Length > 0));
     }
 

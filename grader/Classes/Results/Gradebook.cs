@@ -41,6 +41,7 @@ internal static class Gradebook
             ("course_release", line => line.Result?.CourseRelease),
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
             ("arithmetic", line => line.Grade?.Arithmetic),
+            ("missing_points", line => line.Result?.HiddenPoints),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));

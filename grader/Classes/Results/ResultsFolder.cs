@@ -44,6 +44,11 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Returns the folder of a submission.</summary>
     public SubmissionFolder Of(ClassSubmission submission) => new(this, submission.Name);
 
+    /// <summary>Lists the names of all submissions that have a result, including those that are no longer in the class.</summary>
+    public IEnumerable<string> Graded() => HasBatch
+        ? new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name).Where(Layout.HasResult).Order(StringComparer.Ordinal)
+        : [];
+
     /// <summary>Writes a file atomically. The next run overwrites the incomplete file of a grader that was killed.</summary>
     public void Write(string name, Action<Stream> write) => Write(path.Combine(name), write, OutputFile.PartEnding);
 
