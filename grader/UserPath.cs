@@ -20,6 +20,16 @@ internal sealed record UserPath(string Shown, string Full)
     /// <summary>Returns the folder that contains this file.</summary>
     public UserPath Folder() => Change(path => Path.GetDirectoryName(path) ?? "");
 
+    /// <summary>Returns the way from a folder to this path, in a form that can be stored and is the same on all systems.</summary>
+    public string RelativeTo(UserPath folder) => Path.GetRelativePath(folder.Full, Full).Replace('\\', '/').TrimEnd('/');
+
+    /// <summary>Follows a result of <see cref="RelativeTo"/> from this folder. The path is shown without detours.</summary>
+    public UserPath Resolve(string relative)
+    {
+        // Making a path relative to the current folder only removes the steps that cancel out.
+        return Combine(relative).Change(path => Path.IsPathRooted(path) ? Path.GetFullPath(path) : Path.GetRelativePath(".", path));
+    }
+
     /// <summary>Makes the same change to both forms, such as adding an extension.</summary>
     public UserPath Change(Func<string, string> change) => new(change(Shown), change(Full));
 

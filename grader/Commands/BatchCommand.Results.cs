@@ -74,7 +74,8 @@ internal sealed partial class BatchCommand
     // Reports problems with the grade file now, not after hours of grading.
     private ClassFiles FilesOf(ParseResult parsed, BatchRequest request, ResultsFolder results)
     {
-        var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline) }.OfType<UserPath>();
+        UserPath labFile = Path.Combine(Catalog.LabsFolder, request.Suite.Suite.Lab.Name, Lab.FileName);
+        var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline), labFile }.OfType<UserPath>();
         var path = PathOf(parsed, _gradeFile);
         var grades = GradeFile.Read(path, LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn));
         return new ClassFiles(request, results)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
@@ -48,10 +49,21 @@ internal sealed class CourseCommand(CommandContext context)
         var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(lab => lab.WithExcused(export, names))], lateDays);
         var filled = gradeFile?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);
-        Write(TotalsName, Encoding.UTF8.GetBytes(gradebook.Write()));
+        var totals = folder.Combine(TotalsName);
+        string? before = File.Exists(totals) ? InputFile.ReadText(totals) : null;
+        string table = gradebook.Write();
+        Write(TotalsName, Encoding.UTF8.GetBytes(table));
         if (filled is not null) Write(filled.Name, filled.Content);
         foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
-        Context.Print($"{folder.Combine(TotalsName)} has the totals.");
+        foreach (string change in ClassChanges.Between(before, table, scores: "total")) Context.Print(change);
+        foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);
+        foreach (var results in labs.Select(lab => lab.Results).OfType<ResultsFolder>())
+        {
+            WarnOfChangedSuite(results);
+            Record(results, totals);
+        }
+
+        Context.Print($"{totals} has the totals.");
         return ExitStatus.Passed;
 
         void Write(string name, byte[] content)
@@ -60,6 +72,29 @@ internal sealed class CourseCommand(CommandContext context)
             if (new[] { course, export }.OfType<UserPath>().Any(input => Path.GetFullPath(input) == Path.GetFullPath(path)))
                 throw new InputException($"{path} would be overwritten; choose another folder with --out");
             OutputFile.Write(path, content);
+        }
+    }
+
+    // This is no error, because a suite also changes with a comment, or with a new release after the lab's deadline.
+    private void WarnOfChangedSuite(ResultsFolder results)
+    {
+        string lab = results.Batches[0].Lab;
+        string folder = Path.Combine(Catalog.LabsFolder, lab);
+        if (!Directory.Exists(Path.Combine(folder, "tests"))) return;
+        string hash = SourceHash.Of(BuiltSuite.ReadSources(folder));
+        if (!results.Batches.Any(batch => batch.Suite == hash))
+            Context.Print($"The suite or lab.json of {lab} has changed since {results.Folder} was graded. If the change should count, run its 'labs batch' with --regrade.");
+    }
+
+    private void Record(ResultsFolder results, UserPath totals)
+    {
+        try
+        {
+            new BatchOutputs(results).AddTotals(totals);
+        }
+        catch (GraderException)
+        {
+            Context.Print($"{results.Folder} can't be written, so its next batch won't say if these totals become out of date.");
         }
     }
 }

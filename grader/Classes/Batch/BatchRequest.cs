@@ -46,7 +46,8 @@ internal sealed record BatchRequest : GradeSettings
     public BatchSettings Settings()
     {
         var lab = Suite.Suite.Lab;
-        var rules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}").Concat(lab.BuildsOn);
+        var rules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}")
+            .Concat(lab.BuildsOn).Concat(lab.Demands);
         return new BatchSettings(
             lab.Name,
             Suite.SourceHash,

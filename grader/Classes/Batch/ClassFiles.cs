@@ -57,17 +57,30 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
         string gradebook = Gradebook.Write(rows, others);
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook));
-        results.Write(ResultsLayout.PageName, Overview(rows, others, notices: [], filled));
         var reports = rows.Where(row => row.Result is not null).Select(row => (row.Submission, Report: request.Report(row))).ToList();
         foreach (var (submission, report) in reports) Write(submission, report, results.Of(submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);
-        notes.AddRange(GradeSheet.FileNames.Where(name => name != filled?.Name && File.Exists(Path.Combine(results.Folder, name)))
-            .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points."));
         if (Feedback is not null) notes.Add(new FeedbackFolder(Feedback, results).Write(reports));
+        string[] outdated = Outdated([.. reports.Select(one => one.Submission.Name)], gradebook, filled);
+        notes.AddRange(outdated);
+        results.Write(ResultsLayout.PageName, Overview(rows, others, outdated, filled));
         // The gradebook is written last. If this is interrupted, the next run can still find all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return notes;
+    }
+
+    // Names all that earlier runs made from the grades, and that this run hasn't written again.
+    private string[] Outdated(string[] reported, string gradebook, FilledGradeFile? filled)
+    {
+        var handedBack = Feedback is null ? [] : new FeedbackFolder(Feedback, results).Reported();
+        return
+        [
+            .. results.OutdatedGradeFiles(filled),
+            .. new BatchOutputs(results).Outdated(gradebook, Feedback),
+            .. NameList.Note($"These folders in {results.Folder} have old results, which no longer count", results.Graded().Except(reported)),
+            .. NameList.Note($"These folders in {Feedback} have old reports, so delete them before you hand back", handedBack.Except(reported)),
+        ];
     }
 
     private string[] Checks(FilledGradeFile? filled) =>

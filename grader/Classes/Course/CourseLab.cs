@@ -12,6 +12,9 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The most labs of a course.</summary>
     public const int CountMax = 100;
 
+    /// <summary>The folder that the scores are from; null if they were not read from one.</summary>
+    public ResultsFolder? Results { get; init; }
+
     /// <summary>The submissions whose authors are not settled.</summary>
     public IReadOnlyList<string> Unresolved { get; init; } = [];
 
@@ -75,12 +78,17 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
             notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and count for no total. {IncompleteGrade.Fix}");
         if (releases.Length > 1) notes.Add($"The results of {name} are mixed from the releases {string.Join(" and ", releases)}.");
+        var suites = columns.Rows.Select(row => columns.Cell(row, "suite_hash")).ToHashSet();
+        var batches = results.Batches.Where(batch => releases.Contains(batch.Release) && suites.Contains(batch.Suite)).ToList();
+        if (releases.Length == 1 && !batches.All(batch => batch.HasSameGrader(batches[0])))
+            notes.Add($"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades all alike.");
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
             notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
         return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)
         {
             Unresolved = [.. rows[false].Select(row => PlainText.Line(columns.Cell(row, "student")))],
             Notes = notes,
+            Results = results,
         };
     }
 

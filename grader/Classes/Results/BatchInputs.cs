@@ -1,6 +1,7 @@
 using System.Text;
 using Labs.Grader.Files;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -20,7 +21,7 @@ internal static class BatchInputs
             let column = name == grades ? gradeFile!.Value.Column : ""
             select (string[])[CsvFile.Plain(name), HashOf(folder, name, column) ?? "", CsvFile.Plain(column)]);
 
-        string NameOf(UserPath file) => Path.GetRelativePath(folder, file).Replace('\\', '/');
+        string NameOf(UserPath file) => file.RelativeTo(folder);
     }
 
     /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
@@ -45,12 +46,16 @@ internal static class BatchInputs
             Decisions.FileName => Bytes(Decisions.Read(folder).All.Select(one => $"{one.Submission}|{one.Students}|{one.At}")),
             ResultsLayout.Adjustments => Bytes(AdjustmentFile.In(folder).Rows.Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when new FileInfo(file) is not { Exists: true, Length: > 0 } => null,
+            _ when Path.GetFileName(name) == Lab.FileName => Bytes(PointsIn(Lab.Load(file))),
             _ => gradeColumn.Length > 0 ? Bytes(GrantsIn(GradeSheet.Of(Table.Read(file)), gradeColumn)) : File.ReadAllBytes(file),
         };
         return content is null ? null : SourceHash.Of([new SourceFile("", content)]);
 
         static byte[] Bytes(IEnumerable<string> rows) => Encoding.UTF8.GetBytes(string.Join('\n', rows));
     }
+
+    private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
+        .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
     // A grade file is exported again before each upload, so only its extensions count, and who is excused in the lab's column.
     private static IEnumerable<string> GrantsIn(GradeSheet? sheet, string gradeColumn) =>

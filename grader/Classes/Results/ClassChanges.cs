@@ -4,21 +4,24 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Lists the students whose sources or final scores differ between two gradebooks.</summary>
+/// <summary>Lists the students whose sources or final scores differ between two gradebooks, or two tables of totals.</summary>
 internal static class ClassChanges
 {
+    private static readonly string[] NameColumns = ["login", "student", "email", "id"];
+
     /// <summary>Describes the changes, one sentence for each student. Before the first gradebook, there are none.</summary>
-    public static IEnumerable<string> Between(string? before, string now)
+    public static IEnumerable<string> Between(string? before, string now, string scores = "final_score")
     {
         if (before is null) yield break;
-        var old = Read(before).DistinctBy(line => line.Name).ToDictionary(line => line.Name);
-        foreach (var line in Read(now).DistinctBy(line => line.Name))
+        var old = Read(before, scores).DistinctBy(line => line.Name).ToDictionary(line => line.Name);
+        foreach (var line in Read(now, scores).DistinctBy(line => line.Name))
         {
             string? change = !old.Remove(line.Name, out var last) ? "is new"
                 : last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0 ? $"handed in again, and had {last.Points}"
                 : last.Points != line.Points ? $"had {last.Points}"
                 : null;
-            if (change is not null) yield return $"{line.Name} {change}. Now: {line.Arithmetic}.";
+            string current = line.Arithmetic.Length > 0 ? line.Arithmetic : line.Points;
+            if (change is not null) yield return $"{line.Name} {change}. Now: {current}.";
         }
 
         foreach (var gone in old.Values.Where(line => line.Score.Length > 0))
@@ -26,13 +29,12 @@ internal static class ClassChanges
     }
 
     // A submission whose author is unknown has a line, too, but no student.
-    private static IEnumerable<Line> Read(string gradebook)
+    private static IEnumerable<Line> Read(string gradebook, string scores)
     {
         NamedColumns? columns = null;
         try
         {
-            columns = NamedColumns.Find(
-                Table.Parse("", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf("final_score") is not null);
+            columns = NamedColumns.Find(Table.Parse("", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf(scores) is not null);
         }
         catch (InputException)
         {
@@ -40,11 +42,11 @@ internal static class ClassChanges
         }
 
         if (columns is null) yield break;
-        foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, "final_score").Length > 0))
+        foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, scores).Length > 0))
         {
-            string name = columns.Text(row, columns.Cell(row, "login").Length > 0 ? "login" : "student");
+            string name = NameColumns.Select(column => columns.Text(row, column)).FirstOrDefault(text => text.Length > 0, "");
             yield return new(
-                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, "final_score"), columns.Text(row, "arithmetic"));
+                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, scores), columns.Text(row, "arithmetic"));
         }
     }
 

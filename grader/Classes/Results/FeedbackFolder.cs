@@ -30,9 +30,15 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             }
 
             if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CommentsName), Zip(comments));
+            else File.Delete(folder.Combine(CommentsName));
+            new BatchOutputs(results).AddFeedback(folder);
             string canvas = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
             return $"Reports to hand back in {folder}: {reports.Count}.{canvas}";
         });
+
+    /// <summary>Lists the names of the submissions that have a report in the folder, from this run or an earlier one.</summary>
+    public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(own => own.Name)
+        .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
 
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {

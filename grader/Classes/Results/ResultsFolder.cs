@@ -69,6 +69,11 @@ internal sealed class ResultsFolder(UserPath path)
     public string? LastGradebook() =>
         Path.Combine(path, ResultsLayout.GradebookName) is var file && File.Exists(file) ? File.ReadAllText(file) : null;
 
+    /// <summary>Names the platforms' grade files in the folder that this run doesn't write, one sentence each.</summary>
+    public IEnumerable<string> OutdatedGradeFiles(FilledGradeFile? filled) => GradeSheet.FileNames
+        .Where(name => name != filled?.Name && File.Exists(path.Combine(name)))
+        .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points.");
+
     /// <summary>Deletes incomplete files of a grader that was killed.</summary>
     public void Tidy()
     {

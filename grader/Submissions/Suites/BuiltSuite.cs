@@ -60,7 +60,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         }
     }
 
-    private static SourceFile[] ReadSources(string lab)
+    /// <summary>Reads the sources of the suite in a lab's folder, without building it.</summary>
+    public static SourceFile[] ReadSources(string lab)
     {
         string hidden = Path.Combine(lab, Lab.HiddenFolder);
         var sources = SourceFolders

@@ -23,6 +23,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file that says what the gradebook was computed from.</summary>
     public const string Inputs = "inputs.csv";
 
+    /// <summary>The name of the file that says what was made from the results, outside their folder.</summary>
+    public const string Outputs = "outputs.csv";
+
     /// <summary>The name of the class's page.</summary>
     public const string PageName = "index.html";
 
@@ -34,7 +37,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved =
-        [SettingsFile, Inputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
+        [SettingsFile, Inputs, Outputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];
 
     /// <summary>The folder for copies of submissions that have no separate folder.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
