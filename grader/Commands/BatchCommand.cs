@@ -19,7 +19,8 @@ internal sealed partial class BatchCommand(CommandContext context)
 
     private readonly Argument<string> _class = new("DIR")
     {
-        Description = "The download from Canvas, Moodle, Gradescope, Blackboard or Brightspace, or a folder with a clone, a folder or an archive for each student",
+        Arity = ArgumentArity.ZeroOrOne,
+        Description = "The download from Canvas, Moodle, Gradescope, Blackboard or Brightspace, or a folder with a clone, a folder or an archive for each student. To resume, give only the results folder, in place of LAB and DIR",
     };
 
     private readonly Option<string?> _out = Inputs.Value(
@@ -29,7 +30,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         "--dry-run", "Run no trials: show how the download and the roster are read, and which submission counts for whom");
 
     private readonly Option<bool> _resume = Inputs.Flag(
-        "--resume", "Continue a batch: grade new and changed submissions, and keep all other results");
+        "--resume", "Continue a batch: grade new and changed submissions, and keep all other results and the options of the last run");
     private readonly Option<string[]> _only = Inputs.Values(
         "--only", "STUDENT", "Grade only this student again, and keep all other results; can be repeated");
 
@@ -42,7 +43,7 @@ internal sealed partial class BatchCommand(CommandContext context)
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; it is the same for all students");
     private readonly Option<string?> _seedSecret = Inputs.SeedSecret();
     private readonly Option<bool> _showSeeds = Inputs.Flag(
-        "--show-seeds", "Show seeds in students' reports although they come from a secret; with --resume, also in existing reports");
+        "--show-seeds", "Show seeds in students' reports although they come from a secret; the next run hides them again, unless you repeat this option");
 
     private readonly Option<int?> _jobs = Inputs.Jobs("students to grade");
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
@@ -52,12 +53,13 @@ internal sealed partial class BatchCommand(CommandContext context)
 
     protected override Symbol[] Symbols =>
     [
-        LabArgument, _class, _out, _dryRun, _resume, _only, .. _classOptions.All, .. ResultOptions, _preview, _part, _trials, _seed,
-        _seedSecret, _showSeeds, _jobs, _timeLimit, _shard, ReferenceOption, ModelOption, _requireIsolation, _quiet,
+        LabArgument, _class, _out, _dryRun, _resume, _forget, _only, .. _classOptions.All, .. ResultOptions, _preview, _part, _trials,
+        _seed, _seedSecret, _showSeeds, _jobs, _timeLimit, _shard, ReferenceOption, ModelOption, _requireIsolation, _quiet,
     ];
 
     protected override int Run(ParseResult parsed)
     {
+        parsed = Complete(parsed);
         var folder = PathOf(parsed, _out);
         if (folder is null && !parsed.GetValue(_dryRun)) throw new InputException("--out is missing; add --out DIR, the folder for the results");
         var results = new ResultsFolder(folder ?? (UserPath)Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
@@ -71,12 +73,15 @@ internal sealed partial class BatchCommand(CommandContext context)
         if (parsed.GetValue(_dryRun))
         {
             if (folder is not null) matching.Write(results);
+            if (results.HasBatch) report.Print($"{folder} already has results, so it won't remember the options of this dry run.");
+            else if (folder is not null) OptionsOf(folder).Save(parsed);
             report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
             foreach (string line in files.Incomplete(plan)) report.Write(line);
             return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
         kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
+        OptionsOf(results.Folder).Save(parsed);
         results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
         foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
         if (kept.Plan() is { } note) report.Print(note);
@@ -101,6 +106,8 @@ internal sealed partial class BatchCommand(CommandContext context)
         if (OperatingSystem.IsLinux() && !ProcessSandbox.Probe().HasFlag(SandboxFeatures.Reads))
             report.Print("This system lacks the part 'reads' of the sandbox, so only the rules for code keep submissions from reading your files.");
         foreach (string line in files.Incomplete([])) report.Write(line);
+        if (File.Exists(results.Folder.Combine(ResultsLayout.GradebookName)))
+            report.Print("The gradebook, the pages and the reports are those of the last run until the whole batch has finished.");
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)

@@ -40,6 +40,9 @@ internal sealed class ClassOptions
     /// <summary>The options, to add to a command.</summary>
     public IEnumerable<Option> All => [_roster, _columns, _sheet, _platform, _encoding, _teams];
 
+    /// <summary>The option for the roster's file.</summary>
+    public Option RosterOption => _roster;
+
     /// <summary>Returns the roster's file; null if there is none.</summary>
     public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
 

@@ -33,14 +33,18 @@ internal sealed class CourseCommand(CommandContext context)
     private readonly Option<string?> _gradeColumn = Inputs.Value(
         "--grade-column", "NAME", "The name or number of the assignment in the grade file (default: the one named Labs)");
 
-    protected override Symbol[] Symbols => [_course, _out, _lateDays, _gradeFile, _gradeColumn];
+    private readonly Option<string[]> _forget = KeptOptions.Forget();
+
+    protected override Symbol[] Symbols => [_course, _out, _lateDays, _gradeFile, _gradeColumn, _forget];
 
     protected override int Run(ParseResult parsed)
     {
         var (course, folder) = (Context.PathOf(parsed.GetRequiredValue(_course)), Context.PathOf(parsed.GetRequiredValue(_out)));
+        if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
+        var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn], paths: [_gradeFile]);
+        parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? [], Context.Output);
         var (lateDays, export) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
-        if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
         var labs = CourseLab.ReadAll(course);
         string[] names = export is null ? [] : [.. labs.Select(lab => lab.Name).Union(Catalog.Labs())];
         // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
@@ -54,6 +58,7 @@ internal sealed class CourseCommand(CommandContext context)
         string table = gradebook.Write();
         Write(TotalsName, Encoding.UTF8.GetBytes(table));
         if (filled is not null) Write(filled.Name, filled.Content);
+        options.Save(parsed);
         foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
         foreach (string change in ClassChanges.Between(before, table, scores: "total")) Context.Print(change);
         foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);

@@ -48,6 +48,7 @@ internal sealed record BatchRequest : GradeSettings
         var lab = Suite.Suite.Lab;
         var rules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}")
             .Concat(lab.BuildsOn).Concat(lab.Demands);
+        if (MissingPoints > 0) rules = rules.Append($"without {MissingPoints} hidden points");
         return new BatchSettings(
             lab.Name,
             Suite.SourceHash,

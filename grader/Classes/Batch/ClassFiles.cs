@@ -27,7 +27,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         string effect = $"Neither a platform's grade file nor a course's total gets these scores. {IncompleteGrade.Fix}";
         if (request.MissingPoints > 0) return [$"These grades are {IncompleteGrade.Describe(request.MissingPoints)}. {effect}"];
         var names = rows.Where(row => row.IsIncomplete).Select(row => row.Submission.Name);
-        return NameList.Note("These grades are incomplete, because they lack the hidden scenarios", names).Select(note => $"{note} {effect}");
+        return NameList.Note("These grades are incomplete, because they lack the hidden scenarios", names)
+            .Select(note => $"{note} {effect}");
     }
 
     /// <summary>Writes the preliminary page of a class after a few trials.</summary>
@@ -73,27 +74,42 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     // Names all that earlier runs made from the grades, and that this run hasn't written again.
     private string[] Outdated(string[] reported, string gradebook, FilledGradeFile? filled)
     {
-        var handedBack = Feedback is null ? [] : new FeedbackFolder(Feedback, results).Reported();
+        var oldResults = results.Graded().Except(reported);
+        var oldReports = Feedback is null ? [] : new FeedbackFolder(Feedback, results).Reported().Except(reported);
         return
         [
             .. results.OutdatedGradeFiles(filled),
             .. new BatchOutputs(results).Outdated(gradebook, Feedback),
-            .. NameList.Note($"These folders in {results.Folder} have old results, which no longer count", results.Graded().Except(reported)),
-            .. NameList.Note($"These folders in {Feedback} have old reports, so delete them before you hand back", handedBack.Except(reported)),
+            .. NameList.Note($"These folders in {results.Folder} have old results, which no longer count", oldResults),
+            .. NameList.Note($"These folders in {Feedback} have old reports, so delete them before you hand back", oldReports),
         ];
     }
 
     private string[] Checks(FilledGradeFile? filled) =>
     [
         .. request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials)
-            ? (string[])[$"--trials {trials} is fewer than a grade has, so rare bugs cost no points. Leave it out for the final scores."]
+            ? (string[])[$"--trials {trials} is fewer than a grade has, so rare bugs cost no points. For the final scores, grade into a new folder without it."]
             : [],
+        .. Disclosures(),
         .. filled?.Notes ?? [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."],
         request.Rules.Deadline is null
             ? "There is no --deadline, so late work loses no points."
             : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
                 + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.",
     ];
+
+    private IEnumerable<string> Disclosures()
+    {
+        if (request.Secret is not null)
+        {
+            yield return request.ShowsSeeds
+                ? "Students' reports show the secret seeds, because of --show-seeds."
+                : "Students' reports show no seeds, pictures or replay commands. To show them, add --show-seeds to each run.";
+        }
+
+        if (request.Suite.Suite.Lab.ReportsHidden && request.Scenarios.Any(scenario => scenario.IsHidden))
+            yield return "Students' reports show the names and failures of the hidden scenarios, because of \"releaseHidden\" in lab.json.";
+    }
 
     private IReadOnlyList<Grade> Others(IReadOnlyList<GradedSubmission> rows) =>
         request.Rules.Others(rows.Max(row => row.Result?.MaxScore));

@@ -106,8 +106,9 @@ internal sealed class CourseGradebook
         var member = found.OfType<LabScore>().Select(score => score.Member).Reverse().MaxBy(one => one.Person.Ids.Count)!;
         // A student who is missing in a lab's gradebook may be the author of an unresolved submission.
         LabScore[] labs = [.. found.Zip(_labs, (own, lab) => own ?? new(member, lab.Unresolved.Count > 0 ? [] : [0], 0, LabScore.Absent))];
-        IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, (own, lab) =>
-            own is { MaxScore: > 0, Scores: not [] } ? [.. own.Scores.Select(points => points * lab.Weight / own.MaxScore)] : new decimal[1])];
+        IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, (own, lab) => own is { MaxScore: > 0, Scores: not [] }
+            ? [.. own.Scores.Select(points => points * lab.Weight / own.MaxScore)]
+            : new decimal[1])];
         var days = LateDays.Spend(values, _lateDays);
         decimal max = _labs.Where((_, i) => !labs[i].IsExcused).Sum(lab => lab.Weight);
         bool isSettled = max > 0 && labs.All(lab => lab.IsExcused || lab.Scores.Count > 0);

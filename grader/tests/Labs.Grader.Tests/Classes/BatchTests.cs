@@ -237,7 +237,7 @@ public sealed partial class BatchTests
             Times without a zone are in Europe/Berlin, from the deadline.
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
-        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv" }));
+        Assert.That(written, Is.EqualTo(new[] { "adjustments.csv", "decisions.csv", "matching.csv", "options.csv" }));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
         Assert.That(_class.Read("out/matching.csv"), Does.Contain("\"echo-ana\",\"replaced\","));
@@ -272,13 +272,14 @@ public sealed partial class BatchTests
 
         _class.Grade("out", "--seed-secret", "secret", "--feedback", "back");
         string closed = _class.Read("out/alice/report.txt");
+        var feedback = _class.Files("back");
         var other = _class.Grade("out", "--seed-secret", "other", "--resume");
         _class.Grade("out", "--seed-secret", "secret", "--resume", "--show-seeds");
         string open = _class.Read("out/alice/report.txt");
 
         Assert.That(closed, Does.Contain("  trial 0\n").And.Not.Contain("--seed"));
-        Assert.That(_class.Files("back").Keys, Is.EqualTo(new[] { "alice/report.html", "alice/report.md" }));
-        Assert.That(_class.Files("back").Values, Has.None.Contains("--seed"));
+        Assert.That(feedback.Keys, Is.EqualTo(new[] { "alice/report.html", "alice/report.md" }));
+        Assert.That(feedback.Values, Has.None.Contains("--seed"));
         Assert.That(other.Error, Does.StartWith("labs: out contains the results of another batch, "));
         Assert.That(open, Does.Contain("  trial 0, seed 0x").And.Contain("--seed 0x"));
     }

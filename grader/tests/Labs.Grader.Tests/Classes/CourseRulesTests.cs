@@ -84,7 +84,8 @@ public sealed class CourseRulesTests
 
         Assert.That(sample.Column("final_score"), Is.EqualTo(new[] { "28", "20", "12", "" }));
         Assert.That(sample.Report(0)[0], Is.EqualTo("28 of 30 points for ANA; 20 of 30 points for BEN"));
-        Assert.That(sample.Report(0), Has.One.StartsWith("BEN: 20 = 30 - 2 - 8 (the points of reds (team: Reds); 2 points taken off: Both ("));
+        Assert.That(sample.Report(0),
+            Has.One.StartsWith("BEN: 20 = 30 - 2 - 8 (the points of reds (team: Reds); 2 points taken off: Both ("));
     }
 
     [TestCase("anna,3,,Why.", "line 2: 'anna' is not exactly one student, group or submission; did you mean 'ana'?")]

@@ -30,6 +30,7 @@ public sealed class KeptResultsTests
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((1, "")));
         Assert.That(Results("finished"), Is.EqualTo(before));
+        Assert.That(outcome.Output, Does.StartWith("finished can't remember its options, "));
         string notice = $"All results are from release {release}, and this is release {Release.Current}; --regrade grades them again.";
         Assert.That(outcome.Output, Does.Contain(notice).And.Not.Contain("handed in again:"));
         Assert.That(_class.Read("finished/index.html"), Does.Contain(notice));

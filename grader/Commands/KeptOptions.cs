@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Labs.Grader.Classes;
+using Labs.Grader.Terminal;
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Commands;
+
+/// <summary>Completes a command line with the options that its output folder remembers.</summary>
+/// <param name="context">The command's context.</param>
+/// <param name="folder">The output folder.</param>
+/// <param name="symbols">The arguments and options that the folder remembers.</param>
+/// <param name="paths">Those of them that always name a file or folder.</param>
+internal sealed class KeptOptions(CommandContext context, UserPath folder, IReadOnlyList<Symbol> symbols, IReadOnlyList<Symbol> paths)
+{
+    // An option is forgotten together with the one that it needs.
+    private static readonly Dictionary<string, string> Needs = new()
+    {
+        ["roster-column"] = "roster",
+        ["roster-sheet"] = "roster",
+        ["grade-column"] = "grade-file",
+    };
+
+    private readonly StoredOption[] _stored = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
+
+    /// <summary>The option whose value is a path only if such a file exists; null for none.</summary>
+    public Option? TextOrFile { get; init; }
+
+    /// <summary>The option whose path needn't exist, because the command creates it; null for none.</summary>
+    public Option? Output { get; init; }
+
+    /// <summary>Creates the option that switches off a remembered one.</summary>
+    public static Option<string[]> Forget() => Inputs.Values(
+        "--forget", "OPTION", "Switch off an option that the folder remembers, as in --forget grade-file; can be repeated");
+
+    /// <summary>Returns the remembered value of an argument; null if there is none.</summary>
+    public string? ValueOf(Argument argument) => _stored.FirstOrDefault(option => option.Name == argument.Name)?.Value;
+
+    /// <summary>Adds the remembered options that are neither given nor switched off, and says which they are.</summary>
+    /// <param name="parsed">The command line as the user typed it.</param>
+    /// <param name="arguments">The words that replace its arguments.</param>
+    /// <param name="forget">The names of the options to switch off.</param>
+    /// <param name="output">The writer for the lines about the options.</param>
+    /// <exception cref="InputException">A name or a remembered value is wrong.</exception>
+    public ParseResult Complete(ParseResult parsed, IEnumerable<string> arguments, IEnumerable<string> forget, TextWriter output)
+    {
+        string[] names = [.. symbols.OfType<Option>().Select(NameOf)];
+        string[] forgotten = [.. forget.Select(name => name.TrimStart('-'))];
+        if (forgotten.Except(names).FirstOrDefault() is { } unknown)
+            throw new InputException($"--forget {unknown}: a folder remembers no such option; {Nearest.Hint(unknown, names)}");
+        StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
+        StoredOption[] stored = [.. _stored.Where(option => names.Contains(option.Name))];
+        StoredOption[] kept = [.. stored.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
+        StoredOption[] dropped =
+            [.. stored.Except(kept).Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))))];
+        if (kept.FirstOrDefault(IsMissing) is { } missing)
+            throw new InputException($"{folder} remembers {Show([missing])}, but that file is gone; name it with --{missing.Name} FILE, or add --forget {missing.Name}");
+        var options = given.Concat(kept).Select(option => $"--{option.Name}={option.Value}");
+        var completed = parsed.RootCommandResult.Command
+            .Parse([parsed.CommandResult.Command.Name, .. arguments, .. options], parsed.Configuration);
+        if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
+        if (kept.Length > 0) output.WriteLine($"Kept from the last run: {Show(kept)} (--forget OPTION switches one off).");
+        if (dropped.Length > 0) output.WriteLine($"Changed or switched off since the last run, which had: {Show(dropped)}.");
+        return completed;
+
+        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(Needs.GetValueOrDefault(name));
+    }
+
+    /// <summary>Stores the options of a completed command line in the folder.</summary>
+    public void Save(ParseResult completed) => StoredOption.WriteAll(folder, ValuesIn(completed, symbols));
+
+    private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
+
+    private static string Show(IEnumerable<StoredOption> options) =>
+        string.Join(' ', options.Select(option => $"--{option.Name} {ShellWord.Quote(PlainText.Line(option.Value))}"));
+
+    private bool IsMissing(StoredOption option) => option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);
+
+    private IEnumerable<StoredOption> ValuesIn(ParseResult parsed, IEnumerable<Symbol> wanted) =>
+        from symbol in wanted
+        let result = parsed.GetResult(symbol)
+        where result is ArgumentResult or OptionResult { Implicit: false }
+        from value in result.Tokens.Select(token => token.Value).DefaultIfEmpty("true")
+        let path = context.PathOf(value)
+        let isPath = paths.Contains(symbol) || (symbol == TextOrFile && File.Exists(path))
+        select new StoredOption(NameOf(symbol), value, isPath ? path : null);
+}
