@@ -73,6 +73,9 @@ internal static class TextTable
     {
         string start = text[..Math.Min(text.Length, SampleCharsMax)];
         string[] lines = [.. start.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(SampleLinesMax)];
+        // A header such as "a","b" leaves no doubt, even if a later cell has several lines with other separators.
+        if (lines is [['"', .., '"'] head, ..] && head.Contains("\",\"", StringComparison.Ordinal) && !head.AsSpan().ContainsAny("\t;|"))
+            return ',';
         var (best, fit) = Separators.Keys.Select(separator => (separator, Fit: Fit(lines, separator))).MaxBy(guess => guess.Fit);
         // A character that splits only a few lines is part of their text, in a table with one column.
         return fit >= Math.Max(lines.Length, 1) ? best : ',';
