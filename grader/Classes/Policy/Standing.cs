@@ -17,9 +17,13 @@ internal static class Standing
     {
         string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
         string mark = graded.IsIncomplete ? IncompleteGrade.Mark : "";
-        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", mark, state, notes, .. facts];
+        string notChecked = graded.Result is { NotChecked: > 0 } result ? NotChecked(result.NotChecked) : "";
+        string[] texts = [graded.Hold is null ? "" : $"unresolved: {graded.Hold.Problem}", mark, state, notChecked, notes, .. facts];
         return string.Join("; ", texts.Where(text => text.Length > 0));
     }
+
+    /// <summary>Says how many trials were not checked, as a clause.</summary>
+    public static string NotChecked(int trials) => trials == 1 ? "1 trial was not checked" : $"{trials:N0} trials were not checked";
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
     public static string Of(Grade grade) => grade is { State: GradeState.Unresolved, Recipient.Case: { } open } ? $"unresolved: {open.Problem}"

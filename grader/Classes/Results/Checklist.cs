@@ -8,6 +8,9 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     /// <summary>Sentences that say where the scores go, and what the grader can't see.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The message about trials that were not checked; there is none if all were.</summary>
+    public IReadOnlyList<string> NotChecked { get; } = [.. DescribeNotChecked([.. rows.Where(row => row.Result?.NotChecked > 0)])];
+
     /// <summary>The students by reason. Those with the same arithmetic share a line.</summary>
     public IReadOnlyList<Group> Groups { get; } =
     [
@@ -23,8 +26,15 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     [
         "Check before you upload:",
         .. Groups.SelectMany(same => same.Lines.Select(line => $"    {line.Names}: {line.Grade.Arithmetic}").Prepend($"  {same.Heading}:")),
-        .. Notes.Select(note => $"  {note}"),
+        .. NotChecked.Concat(Notes).Select(note => $"  {note}"),
     ];
+
+    private static IEnumerable<string> DescribeNotChecked(GradedSubmission[] affected)
+    {
+        var names = affected.OrderByDescending(row => row.Result!.NotChecked).Select(row => $"{row.Names} ({row.Result!.NotChecked:N0})");
+        return NameList.Note(Standing.NotChecked(affected.Sum(row => row.Result!.NotChecked)), names)
+            .Select(note => $"{note} Such a trial has neither passed nor failed. If it makes a scenario inconclusive, that scenario gives no points.");
+    }
 
     private static Line LineOf(IEnumerable<Grade> grades) =>
         new(string.Join("; ", grades.Select(grade => PlainText.Line(grade.Recipient.Name))), grades.First());

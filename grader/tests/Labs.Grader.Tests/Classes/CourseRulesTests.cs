@@ -158,6 +158,21 @@ public sealed class CourseRulesTests
     }
 
     [Test]
+    public void Trials_that_were_not_checked_are_counted_before_the_upload_and_beside_the_student()
+    {
+        var sample = new SampleGradebook([Member("ana"), Member("ben")], [Ana, Work("ben")]);
+        var result = sample.Rows[0].Result!;
+        result = result with { Tests = [.. result.Tests.Select(test => test with { Inconclusive = 1 })] };
+        GradedSubmission[] rows = [sample.Rules.Apply(Ana, result), sample.Rows[1]];
+
+        string page = new OverviewPage(AnyLab, rows, [], sample.Rules).Write();
+
+        Assert.That(new Checklist(rows, []).Lines(), Has.One.StartsWith("  3 trials were not checked: ANA (3). "));
+        Assert.That(page, Does.Contain("<p>3 trials were not checked: ANA (3). ").And.Contain("\"note\">3 trials were not checked"));
+        Assert.That(new Checklist(sample.Rows, []).Lines(), Has.None.Contains("not checked"));
+    }
+
+    [Test]
     public void A_student_with_two_submissions_is_unresolved_in_the_gradebook_and_at_the_top_of_the_page()
     {
         var sample = new SampleGradebook([Member("ana")], [Ana, Ana with { Name = "any-ana" }]);
