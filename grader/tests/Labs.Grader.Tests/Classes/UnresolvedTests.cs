@@ -38,7 +38,7 @@ public sealed class UnresolvedTests
     [TestCase("login,submitted,extension,unit\nana,2026-10-17 08:00,12,hours\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_unit_of_an_extension_may_have_its_own_column")]
     [TestCase("login,submitted (CST)\nana,2026-10-15 08:00\n", "ana.zip", 2, "'CST' stands for several time zones", TestName = "A_zone_in_a_heading_is_not_dropped")]
     [TestCase("login,submitted,relay submitted,echo submitted\nana,2026-10-01,2026-10-02,2026-10-16\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_lab_s_own_column_comes_first")]
-    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ana Rivera; Ben Okafor  the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
+    [TestCase(Roster, "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ana Rivera; Ben Okafor: the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
     [TestCase("login,submitted\nana,2026-10-16 08:00\n", OnTime, 4, "has two times: 2026-10-16 08:00 .*line 2. and 2026-10-15 21:10",
         TestName = "Times_with_different_penalties_are_a_question")]
     [TestCase("login,submitted\nana,2026-10-15 22:00\n", OnTime, 0, "^graded ", TestName = "Times_with_the_same_penalty_are_no_question")]
@@ -112,8 +112,8 @@ public sealed class UnresolvedTests
         Assert.That(outcome.Output, Does.Contain("ana has only a date (roster.csv, line 2), but the penalty depends on the time of day."));
     }
 
-    [TestCase("yes", "Ben Okafor  the time is unknown, so it counts as on time; the points of ana (team: Lab group 3)")]
-    [TestCase("no", "Ben Okafor  no submission")]
+    [TestCase("yes", "Ben Okafor: the time is unknown, so it counts as on time; the points of ana (team: Lab group 3)")]
+    [TestCase("no", "Ben Okafor: no submission")]
     public void One_option_says_whether_the_groups_are_teams(string teams, string line)
     {
         using var echo = ClassOf(Tutorial.Replace("Tuesday lab", "Lab group 3", StringComparison.Ordinal), "ana.zip");
@@ -147,7 +147,7 @@ public sealed class UnresolvedTests
         using var echo = ClassOf("login,team,submitted\nana,Red,2026-10-15 08:00\nben,Red,2026-10-15 08:00\n", "red.zip");
         Add(echo, "ana.zip", "class Draft;");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("\n    ana  ana counts, and red doesn't; on time"));
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("\n    ana: ana counts, and red doesn't; on time"));
     }
 
     [TestCase("15", "graded +1-55")]
