@@ -44,8 +44,10 @@ public interface INode
     Task Delay(TimeSpan time, CancellationToken cancel = default);
 
     /// <summary>Starts an activity that runs beside the current code, such as a loop that sends heartbeats.</summary>
-    /// <remarks>The activity begins when the current code reaches an <c>await</c> or its end, never inside this call. If the activity
-    /// throws, the trial fails with your stack trace. An exception in a task that is never awaited would be lost.</remarks>
+    /// <remarks>The activity begins after the current code has reached an <c>await</c> or its end, never inside this call. Other code of
+    /// this node can run first: the handler of a request, a call of one of your public methods, or an activity that was started later. This
+    /// also holds for an activity that a constructor starts. If the activity throws, the trial fails with your stack trace. An exception in
+    /// a task that is never awaited would be lost.</remarks>
     /// <param name="activity">The activity to run.</param>
     void Start(Func<Task> activity);
 
