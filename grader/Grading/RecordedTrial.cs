@@ -24,7 +24,8 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
         var retired = scenario.RetiredNames
             .FirstOrDefault(old => string.Equals(old.Name, name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase));
         if ((_named ?? retired?.Release) is not { } recorded) return null;
-        bool isDrawnAnew = !IsPlan && schedule is null && Release.IsBefore(recorded, scenario.DrawnSince);
+        bool hasOwnSteps = IsPlan || (scenario.IsSearch && schedule is not null);
+        bool isDrawnAnew = !hasOwnSteps && Release.IsBefore(recorded, scenario.DrawnSince);
         if (Release.HasSameTrials(recorded) && !isDrawnAnew) return null;
         string evidence = _named is null
             ? $"Only release {recorded} called this scenario {retired!.Name}"
@@ -32,6 +33,8 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
         string cause = Release.IsLater(recorded)
             ? $"This is the older release {Release.Current}, in which the same seed may give another run."
             : $"This is release {Release.Current}, in which the same seed gives another run.";
+        if (Release.HasSameTrials(recorded) && !scenario.IsSearch)
+            cause = $"The scenario has changed in release {scenario.DrawnSince}, so the same seed may give another run.";
         return $"{evidence}. {cause}\nTo see the recorded run, use release {recorded}, without --release. "
             + $"To look for the bug with this release, grade the scenario {scenario.Name} again.";
     }

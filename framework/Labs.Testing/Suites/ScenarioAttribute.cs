@@ -44,6 +44,10 @@ public sealed partial class ScenarioAttribute : NUnitAttribute
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; init; } = TimeLimits.ScenarioSeconds;
 
+    /// <summary>The release of Labs, such as <c>1.5.0</c>, with which you last changed what this scenario does.</summary>
+    /// <remarks>For a result of an earlier release, <c>--verify</c> compares only the verdict, and a replay line gets a warning.</remarks>
+    public string? ChangedIn { get; init; }
+
     /// <summary>Runs a trial of a scenario that a declared service brings, which has no method.</summary>
     internal Func<Trial, Task>? Declared { get; init; }
 }

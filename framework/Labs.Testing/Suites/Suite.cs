@@ -70,7 +70,12 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         string[] advice = suite.AdviceRules(path);
         string? drawnSince = Release.IsBefore(Release.SamePlansSince, lab.SearchesSince) ? lab.SearchesSince : Release.SamePlansSince;
         foreach (var scenario in suite.Scenarios)
-            (scenario.AdviceRules, scenario.DrawnSince) = (advice, scenario.IsSearch ? drawnSince : null);
+        {
+            scenario.AdviceRules = advice;
+            if (scenario.IsSearch && !Release.IsBefore(drawnSince!, scenario.DrawnSince))
+                scenario.DrawnSince = drawnSince;
+        }
+
         return suite;
     }
 
@@ -140,6 +145,9 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         }
 
         var scenario = Scenario.From(found.Method, found.Attribute, listed);
+        scenario.DrawnSince = found.Attribute.ChangedIn;
+        if (scenario.DrawnSince is { } release && !Release.IsVersion(release))
+            throw new LabException($"{listed.Name}: ChangedIn is \"{release}\"; write a release of Labs, such as {Release.Current}.");
         if (listed.IsHidden && scenario.IsDeclared)
             throw new LabException($"{path}: {listed.Name} can't be hidden, because it is part of Labs; remove \"hidden\", and put one of its plans into {hidden} instead.");
         // The folder decides, so a forgotten "hidden" gives nothing away.
