@@ -30,4 +30,7 @@ public enum StateRole
 
     /// <summary>State that the node's own code shows, as text.</summary>
     Own,
+
+    /// <summary>An optional probe that the student has not written. The state's name is that of the interface.</summary>
+    MissingProbe,
 }

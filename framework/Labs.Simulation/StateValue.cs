@@ -4,4 +4,9 @@ namespace Labs.Simulation;
 /// <param name="Name">The name, such as <c>term</c>.</param>
 /// <param name="Text">The value; empty if there is none.</param>
 /// <param name="Role">The meaning for a picture of the run.</param>
-public sealed record StateValue(string Name, string Text, StateRole Role = StateRole.Plain);
+public sealed record StateValue(string Name, string Text, StateRole Role = StateRole.Plain)
+{
+    /// <summary>Creates the state of a node that lacks an optional probe. A failure's report then suggests writing it.</summary>
+    /// <param name="name">The name of the probe's interface.</param>
+    public static StateValue MissingProbe(string name) => new(name, "not written", StateRole.MissingProbe);
+}
