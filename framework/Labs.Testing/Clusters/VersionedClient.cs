@@ -68,11 +68,13 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginGet(this, key);
+        var calls = ClerkRules.CallsOf(Node);
         var pending = Node.InvokeAsync(get);
         await EndAsync(operation, pending);
         var reply = await pending;
         var (isFound, value, version) = answers.OfGet(reply);
         history.EndGet(operation, isFound, value, version, $"{reply}");
+        history.Clerks?.Check(Node, calls, operation, OperationResult.Ok);
         return reply;
     }
 
@@ -85,12 +87,14 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginPut(this, key, value, version);
+        var calls = ClerkRules.CallsOf(Node);
         var pending = Node.InvokeAsync(put);
         await EndAsync(operation, pending);
         var result = await pending;
         var outcome = answers.OfPut(result);
         bool isSure = IsMismatchSure && !history.WasDuplicatedDuring(operation);
         history.EndPut(operation, outcome == OperationResult.Version && !isSure ? OperationResult.Maybe : outcome, $"{result}");
+        history.Clerks?.Check(Node, calls, operation, outcome);
         return result;
     }
 

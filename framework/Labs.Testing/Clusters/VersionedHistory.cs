@@ -34,6 +34,12 @@ public sealed class VersionedHistory : ClientHistory
     /// <summary>Whether the network has not lost or delayed any message so far, so that no client needs to repeat a put.</summary>
     public bool IsCalm { get; set; }
 
+    /// <summary>Whether each result is compared with the client's messages in staged scenarios, too, as it is in a search: an answer needs
+    /// a reply, and Maybe needs a resend. Set it only if the history has all writes.</summary>
+    public bool ChecksClerks { get => Clerks is not null; init => Clerks = value ? new ClerkRules(this) : null; }
+
+    internal ClerkRules? Clerks { get; private init; }
+
     /// <summary>All keys whose value a client knows, in the order in which they became known.</summary>
     public IReadOnlyList<string> KnownKeys => _knownKeys;
 

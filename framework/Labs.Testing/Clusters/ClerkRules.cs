@@ -19,12 +19,20 @@ internal sealed class ClerkRules(VersionedHistory history)
     /// <param name="run">Begins the operation at once, and returns what the clerk has said about a put.</param>
     public async Task WatchAsync(NodeHandle client, Func<Task<OperationResult>> run)
     {
-        var node = client.Node;
-        var (sent, delivered, answered) = (node.CallsSent, node.CallsDelivered, node.CallsAnswered);
+        var before = CallsOf(client.Node);
         var pending = run();
         var operation = history.Operations[^1];
-        var result = await pending;
+        Check(client.Node, before, operation, await pending);
+    }
 
+    /// <summary>Counts a client's calls so far.</summary>
+    public static (long Sent, long Delivered, long Answered) CallsOf(SimulatedNode node) =>
+        (node.CallsSent, node.CallsDelivered, node.CallsAnswered);
+
+    /// <summary>Checks an operation that has just returned, given the client's calls before it began.</summary>
+    public void Check(SimulatedNode node, (long, long, long) before, ClientOperation operation, OperationResult result)
+    {
+        var (sent, delivered, answered) = before;
         // A clerk may remember that a version is outdated.
         if (node.CallsAnswered == answered && !(result == OperationResult.Version && operation.Version < operation.Floor))
             throw Unsafe(operation, "but no reply has reached the client since the call", "answer-from-nowhere");
