@@ -18,8 +18,8 @@ public sealed class Raft : IRaft, IRaftProbe
         // TODO(A): load what this server saved before a crash (node.Persister.Load), or begin with term 0 and no vote.
         // TODO(A): register a handler for each request: node.Handle((RequestVote request) => OnRequestVote(request)); and so on.
         // TODO(A): start an activity (node.Start) that begins an election if the server hasn't heard from a leader for a while.
-        // TODO(D): if there is a snapshot (node.Persister.Snapshot), give it to the service before any command. Do it in an activity:
-        // during the constructor, the service isn't ready.
+        // TODO(D): the service needs the saved snapshot (node.Persister.Snapshot) before any command, but isn't ready in the constructor.
+        // A request can be handled before any activity begins, so pass the snapshot on in the method that applies commands.
     }
 
     // ---- Calls of the service ------------------------------------------------------------------------------------------------
@@ -34,7 +34,8 @@ public sealed class Raft : IRaft, IRaftProbe
         throw new NotImplementedException("Raft.Propose: part B is not written yet");
 
     /// <inheritdoc/>
-    // TODO(D): remove the log up to the index, and save the snapshot together with the state, in one Save.
+    // TODO(D): remove the log up to the index, and save the snapshot together with the state, in one Save. Ignore the call if your
+    // snapshot already covers the index.
     public void Snapshot(int index, ReadOnlyMemory<byte> snapshot) =>
         throw new NotImplementedException("Raft.Snapshot: part D is not written yet");
 
@@ -75,7 +76,8 @@ public sealed class Raft : IRaft, IRaftProbe
     // heard meanwhile. Heartbeats come about ten times a second, and README.md says how long an election may take.
 
     // TODO(A): write the election: enter a new term, vote for yourself, and send a RequestVote to all of _node.Others at once. Count the
-    // votes as they arrive. After each await, check that you are still a candidate in the same term.
+    // votes as they arrive. After each await, check that you are still a candidate in the same term. In a group of one server,
+    // your own vote is the majority, and no reply ever arrives.
 
     private RequestVoteReply OnRequestVote(RequestVote request)
     {
@@ -87,12 +89,15 @@ public sealed class Raft : IRaft, IRaftProbe
 
     // TODO(A): while you lead, send an AppendEntries without entries to all of _node.Others at once, about ten times a second.
 
-    // TODO(B): include the entries that the follower lacks, and send immediately after a proposal. After the await, check that you still
-    // lead in that term, and that the reply isn't older than what you know. Then update the follower's next and match index.
+    // TODO(B): include the entries that the follower lacks, and send immediately after a proposal. Commands that arrive together share a
+    // request. After the await, check that you still lead in that term, and that the reply isn't older than what you know. Then update the
+    // follower's next and match index.
 
-    // TODO(B): decide which entries are committed (the last rule for leaders in figure 2; 5.4.2).
+    // TODO(B): decide which entries are committed (the last rule for leaders in figure 2; 5.4.2). A single server gets no replies, so
+    // also do this in an activity that Propose starts.
 
     // TODO(B): pass committed entries to _host.Apply, in order, each one once.
+    // TODO(D): if the last applied index is below the last one that the snapshot covers, first call _host.ApplySnapshot.
 
     private AppendEntriesReply OnAppendEntries(AppendEntries request)
     {
@@ -108,7 +113,8 @@ public sealed class Raft : IRaft, IRaftProbe
 
     private InstallSnapshotReply OnInstallSnapshot(InstallSnapshot request)
     {
-        // TODO(D): follow figure 13, 'receiver implementation', and call _host.ApplySnapshot. Never undo a committed command.
+        // TODO(D): follow figure 13, 'receiver implementation'. Treat the term and the election timer as in OnAppendEntries. Save the
+        // snapshot, and pass it to the service. Never undo a committed command.
         throw new NotImplementedException("Raft.OnInstallSnapshot: part D is not written yet");
     }
 }

@@ -8,15 +8,14 @@ public sealed class AgreementScenarios
     // With this many entries, stepping back by one per heartbeat takes longer than the limit for agreement.
     private const int Many = 120;
 
-    /// <summary>All servers apply each command promptly, at the indexes 1, 2, 3 and so on, whatever bytes it contains (5.3).</summary>
+    /// <summary>All servers apply each command promptly, at the indexes 1, 2, 3 and so on (5.3).</summary>
     /// <remarks>6.5840: TestBasicAgree3B. Usual bugs: Raft adds its own entries to the log; indexes begin at 0; a command waits for several
-    /// heartbeats; followers learn that a command is committed only with the next command; a leader limits the size of its messages, and
-    /// never sends a longer command.</remarks>
-    [Scenario(Part = "B")]
+    /// heartbeats; followers learn that a command is committed only with the next command.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task All_servers_apply_commands_in_the_order_of_their_indexes(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        string[] commands = ["x", "", "\0\u0001\u00FF", .. Enumerable.Range(0, 17).Select(_ => cluster.NextCommand())];
+        string[] commands = [.. Enumerable.Range(0, 20).Select(_ => cluster.NextCommand())];
         for (var index = 1; index <= commands.Length; index++)
         {
             var proposal = await leader.ProposeAsync(commands[index - 1]);
@@ -25,8 +24,6 @@ public sealed class AgreementScenarios
                 $"Propose returned {proposal?.ToString() ?? "null"} for command number {index} of a group without faults");
             await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
-
-        await ProposeLargeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
     }
 
     /// <summary>The leader sends a command to each follower only once (5.3).</summary>
@@ -161,9 +158,9 @@ public sealed class AgreementScenarios
     /// <summary>Commands that are proposed at the same time are all committed, each at a different index, even if two are equal
     /// (5.3).</summary>
     /// <remarks>6.5840: TestConcurrentStarts3B. Usual bugs: while several requests to a follower are under way, an older reply sets its
-    /// matchIndex back; a leader takes a command that equals the previous one for a copy; a server enumerates its log while it applies
-    /// entries, and the service proposes another command from inside Apply; nothing is applied as long as new commands arrive.</remarks>
-    [Scenario(Part = "B")]
+    /// matchIndex back; a leader takes a command that equals the previous one for a copy; nothing is applied as long as new commands
+    /// arrive.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Concurrent_commands_are_all_committed(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -178,11 +175,31 @@ public sealed class AgreementScenarios
                 Rules.Proposals.Check(proposal is not null, $"{leader} was the leader, but its Propose returned null");
                 await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
             }
-
-            await cluster.ProposeInsideApplyAsync(leader);
         }
 
         await ProposeSteadilyAsync(cluster);
+    }
+
+    /// <summary>All servers apply a command, whatever bytes it contains.</summary>
+    /// <remarks>Usual bugs: an empty command counts as none; a leader limits the size of its messages, and never sends a longer
+    /// command.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_command_can_be_empty_or_binary_or_long(RaftCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        foreach (var command in new[] { "x", "", "\0\u0001\u00FF" })
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, command), Rules.Commit, cluster.Servers);
+        await ProposeLargeAsync(cluster, cluster.Servers, commands: 3, size: 100_000);
+    }
+
+    /// <summary>A service can propose another command while it executes one.</summary>
+    /// <remarks>Usual bug: a server enumerates its log while it applies entries.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_service_can_propose_from_inside_Apply(RaftCluster cluster)
+    {
+        await cluster.AgreeAsync();
+        for (var round = 0; round < 5; round++)
+            await cluster.ProposeInsideApplyAsync(await cluster.LeaderAsync(Rules.Election));
     }
 
     /// <summary>When a leader returns with entries that no other server has, the entries of the new leader replace them, even if
@@ -220,7 +237,7 @@ public sealed class AgreementScenarios
     /// can be optimized').</summary>
     /// <remarks>6.5840: TestBackup3B. Usual bugs: the leader goes back one entry per heartbeat; it sends nothing before the next
     /// command.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.5.0")]
     public async Task Logs_that_differ_widely_soon_agree(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -284,7 +301,7 @@ public sealed class AgreementScenarios
     /// <summary>A new leader sends a follower only the few commands that it lacks, and not the whole log (5.3).</summary>
     /// <remarks>The leader may go back one entry at a time, which sends the missing entries a few times. Usual bug: nextIndex goes back to
     /// the beginning of the log.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
     {
         const int size = 300, before = 60, lacking = 3;
@@ -314,7 +331,7 @@ public sealed class AgreementScenarios
         Proposal? last = null;
         for (var i = 0; i < commands; i++)
             last = await leader.ProposeAsync(cluster.NextCommand(size));
-        await cluster.CommittedAsync(last!, Rules.Commit, among, $"commands of {size} bytes on all servers");
+        await cluster.CommittedAsync(last!, Rules.CatchUp, among, $"commands of {size} bytes on all servers");
     }
 
     // A follower misses a command, and others follow. Although the leader still waits for a reply, the follower must soon hear from it.
@@ -363,6 +380,6 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync(majority);
         var leader = await cluster.LeaderAsync(Rules.Election, majority);
         var last = await cluster.ProposeAsync(leader, Many);
-        await cluster.CommittedAsync(last, Rules.Commit, majority);
+        await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"{Many} commands on all servers");
     }
 }

@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The entries that a server has applied since its last start. Their indexes must rise one by one, and each entry must be the one
 /// that the other servers applied at that index.</summary>
-internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog) : IRaftHost
+internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog, SnapshotPlan plan) : IRaftHost
 {
     /// <summary>The last index that was applied since the server's last start; 0 before the first one.</summary>
     public int Last { get; private set; }
@@ -28,7 +28,8 @@ internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog) :
 
     public void ApplySnapshot(SnapshotMessage message)
     {
-        CheckReady();
+        if (plan.DemandsRestore)
+            CheckReady();
         Rules.Snapshots.Check(
             message.LastIncludedIndex >= Last,
             $"{server} applied a snapshot up to index {message.LastIncludedIndex} after index {Last}, which goes backwards");

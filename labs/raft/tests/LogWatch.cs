@@ -8,6 +8,7 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
 {
     private static readonly Rule CommitIndex = Rules.Majority.WithHints("commit-index");
     private static readonly Rule OldTerms = Rules.Majority.WithHints("old-terms");
+    private static readonly Rule NewerTerms = Rules.Terms.WithHints("newer-terms");
     private static readonly Rule LogMatching = Rules.SameCommands.WithHints("log-matching");
 
     private readonly View?[] _views = new View?[servers.Count];
@@ -27,6 +28,7 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
 
         _views[server.Id] = now;
         CheckBounds(server, before, now);
+        CheckTermAdopted(server, before, now);
         if (before?.End != now.End)
             ReadLog(server, before, now);
         if (now.Role == RaftRole.Leader && !now.LedBefore(before))
@@ -54,6 +56,25 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
             $"the snapshot of {server} went back from index {before?.LastIncluded} to {now.LastIncluded}");
     }
 
+    // This comes before the checks of log and commit index, which would blame other rules for what a newer leader has sent.
+    private void CheckTermAdopted(RaftServer server, View? before, View now)
+    {
+        NewerTerms.Check(
+            now.LastTerm <= now.Term,
+            $"the last entry of {server} has term {now.LastTerm}, but the server is only in term {now.Term}");
+        if (now.LastIncluded < 1 || now.LastIncluded > committedLog.Count)
+            return;
+
+        var term = committedLog[now.LastIncluded].Term;
+        NewerTerms.Check(
+            term <= now.Term,
+            $"the snapshot of {server} ends with an entry of term {term}, but the server is only in term {now.Term}; a server adopts and saves the newer term of any message");
+        var isInstalled = now.LastIncluded > before?.LastIndex && term != now.Term;
+        NewerTerms.Check(
+            !isInstalled || now.Role != RaftRole.Leader || !now.LedBefore(before),
+            $"{server} has installed another leader's snapshot up to index {now.LastIncluded}, but still leads in term {now.Term}");
+    }
+
     // ---- Entries come and go -------------------------------------------------------------------------------------------------
 
     private void ReadLog(RaftServer server, View? before, View now)
@@ -77,9 +98,6 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
 
         for (var index = kept + 1; index <= log.Last; index++)
             CheckEntry(server, log, index);
-        LogMatching.Check(
-            now.LastTerm <= now.Term,
-            $"the last entry of {server} has term {now.LastTerm}, but the server is only in term {now.Term}");
     }
 
     private void CheckEntry(RaftServer server, Log log, int index)

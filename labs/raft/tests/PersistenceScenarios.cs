@@ -7,8 +7,8 @@ public sealed class PersistenceScenarios
 {
     /// <summary>The log continues after restarts of all servers, of the leader, and of a follower (figure 2).</summary>
     /// <remarks>6.5840: TestPersist13C. Usual bugs: a server doesn't save its log, or doesn't load it; it expects the commit index to be
-    /// saved; a leader sends followers what they lack only when it gets another command, or the whole log after a restart.</remarks>
-    [Scenario(Part = "C")]
+    /// saved; a leader sends followers what they lack only when it gets another command.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Logs_survive_restarts(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -41,7 +41,28 @@ public sealed class PersistenceScenarios
         }
 
         await RefuseHeartbeatsAsync(cluster);
-        await CatchUpAfterRestartsAsync(cluster);
+    }
+
+    /// <summary>All servers restart, so none of them knows what is committed. One lacks a command, but must not get the whole
+    /// log.</summary>
+    /// <remarks>Usual bug: after a mismatch, the leader goes back to a commit index.</remarks>
+    [Scenario(Part = "C")]
+    public async Task After_restarts_a_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
+    {
+        const int size = 3000;
+        await cluster.AgreeAsync();
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        for (var i = 0; i < 6; i++)
+            await cluster.ProposeAsync(leader, cluster.NextCommand(size));
+        await cluster.AgreeAsync();
+        var late = cluster.Except(leader)[0];
+        late.Crash();
+        await cluster.AgreeAsync(cluster.Except(late));
+        cluster.CrashAll();
+        cluster.RestartAll();
+        var before = cluster.Network.Bytes;
+        await cluster.AgreeAsync();
+        Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command after restarts");
     }
 
     /// <summary>A group of one server elects itself, commits commands, and still has them all after a restart (5.2, 5.3, figure
@@ -225,24 +246,6 @@ public sealed class PersistenceScenarios
         await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(late));
         cluster.EndFaults();
         await cluster.AgreeAsync();
-    }
-
-    // All servers restart, so none of them knows what is committed. One lacks a command, but must not get the whole log.
-    private static async Task CatchUpAfterRestartsAsync(RaftCluster cluster)
-    {
-        const int size = 3000;
-        var leader = await cluster.LeaderAsync(Rules.Election);
-        for (var i = 0; i < 6; i++)
-            await cluster.ProposeAsync(leader, cluster.NextCommand(size));
-        await cluster.AgreeAsync();
-        var late = cluster.Except(leader)[0];
-        late.Crash();
-        await cluster.AgreeAsync(cluster.Except(late));
-        cluster.CrashAll();
-        cluster.RestartAll();
-        var before = cluster.Network.Bytes;
-        await cluster.AgreeAsync();
-        Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to catch up with one command after restarts");
     }
 
     // Only a server that has applied the last command can be the next leader. So it knows that the command is committed.

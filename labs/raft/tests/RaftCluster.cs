@@ -13,8 +13,8 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         : base(trial, NetworkProfile.Labrpc.WithLongDelays(), NetworkProfile.LabrpcUnreliable.WithLongDelays())
     {
         Servers = [.. World.AddGroup("raft", trial.Servers, Boot).Select(node => new RaftServer(node, _committedLog))];
-        World.ShowState(node => node.Inspect<IRaft, List<StateValue>>(
-            raft => [.. ShownState.Of(raft, command => Commands.Text(command).TrimEnd('.')), .. ShownMembers(raft)]));
+        var shown = new GroupState(_committedLog);
+        World.ShowState(node => node.Inspect<IRaft, List<StateValue>>(raft => [.. shown.Of(node, raft), .. ShownMembers(raft)]));
         _elections = new Watch(World, Servers, _committedLog).Elections;
     }
 
@@ -25,9 +25,9 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     private IRaft Boot(INode node, SimulatedNode handle)
     {
         var server = Servers[handle.Id];
-        var applied = new AppliedLog(server, _committedLog);
+        var applied = new AppliedLog(server, _committedLog, _snapshots);
         server.Applied = applied;
-        var service = new Service(node, World.AsEffects<IRaftHost>(handle, applied), _snapshots, server);
+        var service = new Service(node, World.AsEffects<IRaftHost>(handle, applied), _snapshots, server, _committedLog);
         var raft = Subject.Create<IRaft>(node, service);
         service.Raft = raft;
         Configure(raft);

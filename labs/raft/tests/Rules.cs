@@ -6,7 +6,7 @@ internal static class Rules
     // ---- Part A --------------------------------------------------------------------------------------------------------------
 
     public static readonly Rule OneLeader = Rule.Safety(
-        "one-leader", "A", "A term has at most one leader. So a server has only one vote in a term, even if it restarts.", "two-leaders");
+        "one-leader", "A", "A term has at most one leader. This also holds if servers restart.", "two-leaders");
 
     public static readonly Rule Elected = Rule.Safety(
         "elected", "A", "A server leads only if a majority has voted for it in its term.", "not-elected");
@@ -36,8 +36,7 @@ internal static class Rules
     public static readonly Rule KeepsTerm = Rule.Progress(
         "keeps-term",
         "A",
-        "A leader keeps its term as long as it can reach a majority and nothing else is wrong. So an old leader that steps down must "
-        + "restart its election timer.",
+        "A leader keeps its term as long as it can reach a majority and nothing else is wrong.",
         "needless-election");
 
     public static readonly AmountRule ShortCuts = Rule.AtLeast(
@@ -86,7 +85,12 @@ internal static class Rules
 
     // (0.10 s; 0.15 s with a slow minority)
     public static readonly TimeRule Commit = Rule.Within(
-        "commit", "B", "While nothing is wrong, all servers apply a command within {}.", 1.Seconds(), "no-agreement");
+        "commit",
+        "B",
+        "While nothing is wrong, all servers apply a command within {}, even if up to 25 commands arrive together. For more commands, "
+        + "the limit is that of `catch-up`.",
+        1.Seconds(),
+        "no-agreement");
 
     // 6.5840 allows the same. (4.15 s)
     public static readonly TimeRule Agreement = Rule.Within(
@@ -107,7 +111,7 @@ internal static class Rules
     public static readonly AmountRule CommandBytes = Rule.AtMost(
         "command-bytes",
         "B",
-        "Three servers send at most {} bytes for ten commands of 5,000 bytes. So send each command to each follower only once.",
+        "Three servers send at most {} bytes for ten commands of 5,000 bytes. One copy for each follower takes half of that.",
         200_000,
         "budget");
 
@@ -203,7 +207,7 @@ internal static class Rules
         "budget");
 
     public static readonly AmountRule ReadSaves = Rule.AtMost(
-        "read-saves", "E", "A hundred reads cause {} saves on all servers. So a heartbeat must not cause one either.", 0, "budget");
+        "read-saves", "E", "A hundred reads cause {} saves on all servers. The heartbeats in that time count, too.", 0, "budget");
 
     // (0)
     public static readonly AmountRule LeaseReads = Rule.AtMost(

@@ -39,6 +39,10 @@ internal static class ServiceState
         return snapshot;
     }
 
+    /// <summary>Returns the index in a snapshot, or 0 if the snapshot is too short.</summary>
+    public static int IndexOf(ReadOnlyMemory<byte> snapshot) =>
+        snapshot.Length < BytesMin ? 0 : BinaryPrimitives.ReadInt32LittleEndian(snapshot.Span);
+
     /// <summary>Returns the state in a snapshot, or 0 if the snapshot is too short.</summary>
     public static ulong Restore(ReadOnlyMemory<byte> snapshot) =>
         snapshot.Length < BytesMin ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(snapshot.Span[sizeof(int)..]);

@@ -7,9 +7,16 @@ internal static class ShownState
     private const int EntriesMax = 24;
 
     /// <summary>Reads a server's state, for <see cref="SimulatedNode.Inspect"/>.</summary>
+    public static List<StateValue> Of(IRaft raft) =>
+        OfProbe(raft) ?? Of(raft.Status.IsLeader ? RaftRole.Leader : RaftRole.Follower, raft.Status.Term);
+
+    /// <summary>Returns the state of a server of which only role and term are known.</summary>
+    public static List<StateValue> Of(RaftRole role, int term) => [Role(role), Term(term)];
+
+    /// <summary>Reads all values of a server's probe; returns <see langword="null"/> if one of them is not written.</summary>
     /// <param name="raft">The server.</param>
     /// <param name="textOf">Formats a command; by default, the log shows indexes.</param>
-    public static List<StateValue> Of(IRaft raft, Func<ReadOnlyMemory<byte>, string>? textOf = null)
+    public static List<StateValue>? OfProbe(IRaft raft, Func<ReadOnlyMemory<byte>, string>? textOf = null)
     {
         try
         {
@@ -21,8 +28,7 @@ internal static class ShownState
             // The student has not written the probe yet.
         }
 
-        var (term, leads) = raft.Status;
-        return [Role(leads ? RaftRole.Leader : RaftRole.Follower), Term(term)];
+        return null;
     }
 
     private static List<StateValue> Look(IRaftProbe probe, Func<ReadOnlyMemory<byte>, string>? textOf)

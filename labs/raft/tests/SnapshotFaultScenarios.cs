@@ -12,7 +12,7 @@ public sealed class SnapshotFaultScenarios
     /// <remarks>In the last rounds, the server has voted for the leader, and is asked for another vote after the crash. Usual bugs: a
     /// server saves state and snapshot one after the other; it passes the snapshot to the service but doesn't save it; it replies before it
     /// saves; it saves the snapshot without its vote.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task A_server_that_crashes_while_it_installs_a_snapshot_has_all_of_it_or_nothing(RaftCluster cluster)
     {
         cluster.SnapshotEvery(5);
@@ -52,7 +52,7 @@ public sealed class SnapshotFaultScenarios
     /// <remarks>In the last rounds, the server votes before it saves the snapshot, and is asked for another vote after the crash. Usual
     /// bugs: a server removes entries and saves its log before it saves the snapshot; after a restart, the service gets commands from index
     /// 1, or none before the next election; a server saves its snapshot without its vote.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task A_server_that_crashes_around_a_snapshot_has_no_gap_in_its_log(RaftCluster cluster)
     {
         cluster.SnapshotEvery(3);
@@ -89,6 +89,7 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D")]
     public async Task Entries_after_a_snapshot_are_kept(RaftCluster cluster)
     {
+        cluster.HandOverOldSnapshots();
         cluster.SnapshotEvery(4);
         await cluster.AgreeAsync();
         for (var round = 0; round < 7; round++)
@@ -114,7 +115,7 @@ public sealed class SnapshotFaultScenarios
     /// <remarks>Usual bugs: an older snapshot replaces a newer one, especially after a restart, when the server doesn't know what is
     /// committed; a server refuses an old AppendEntries that begins before its snapshot forever, or writes its entries to wrong indexes; a
     /// leader follows the sender of any snapshot, even one of an old term.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task Duplicated_and_late_snapshots_undo_nothing(RaftCluster cluster)
     {
         cluster.SnapshotEvery(4);
@@ -151,7 +152,7 @@ public sealed class SnapshotFaultScenarios
     /// <summary>The leader sends a large snapshot only to a server that needs it, and only once (7).</summary>
     /// <remarks>Usual bugs: the leader sends its snapshot with each heartbeat, even to a follower that already has it; it sends a snapshot
     /// although its log has the missing entries; a refusal that arrives late sets nextIndex back.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task A_snapshot_is_sent_only_once_and_only_if_needed(RaftCluster cluster)
     {
         const int size = 20_000;
@@ -186,7 +187,7 @@ public sealed class SnapshotFaultScenarios
     /// 7).</summary>
     /// <remarks>Usual bugs: a leader never sends a snapshot to a follower with a long log, and the follower refuses all entries forever; a
     /// follower keeps the entries after the snapshot's index without comparing terms.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task A_snapshot_replaces_a_long_uncommitted_tail(RaftCluster cluster)
     {
         cluster.SnapshotEvery(5);
@@ -220,7 +221,7 @@ public sealed class SnapshotFaultScenarios
     /// log (5.4, 7).</summary>
     /// <remarks>Usual bugs: those of the same scenario in parts B and C; index arithmetic that expects the log to begin at 1; a leader that
     /// sends a server no snapshot as long as another one, which is down, needs one, too.</remarks>
-    [Scenario(Part = "D", Servers = 5)]
+    [Scenario(Part = "D", Servers = 5, ChangedIn = "1.5.0")]
     public async Task Alternating_majorities_agree_through_snapshots(RaftCluster cluster)
     {
         cluster.SnapshotEvery(5);
@@ -234,7 +235,7 @@ public sealed class SnapshotFaultScenarios
 
     /// <summary>All servers agree within seconds after a random mix of all faults, while services create snapshots (5.3 to 5.6,
     /// 7).</summary>
-    [Scenario(Part = "D", Servers = 5)]
+    [Scenario(Part = "D", Servers = 5, ChangedIn = "1.5.0")]
     public async Task Snapshots_survive_a_storm(RaftCluster cluster)
     {
         cluster.SnapshotEvery(5);

@@ -13,6 +13,13 @@ internal sealed class SnapshotPlan
     /// in turn.</summary>
     public TimeSpan? Time { get; set; }
 
+    /// <summary>Whether a service also hands over a snapshot that a newer one has overtaken. Otherwise it drops it.</summary>
+    public bool HandsOverOld { get; set; }
+
+    /// <summary>Whether a restarted service must get the saved snapshot from its server, after the constructor. Otherwise it accepts the
+    /// snapshot earlier, too, and reads it from the disk if it gets none.</summary>
+    public bool DemandsRestore { get; set; }
+
     /// <summary>Returns the time that the snapshot at an index takes.</summary>
     public TimeSpan TimeAt(int index) => Time ?? (index / Every % 2 == 1 ? TimeSpan.Zero : 20.Milliseconds());
 }

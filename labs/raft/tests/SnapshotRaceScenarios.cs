@@ -8,7 +8,7 @@ public sealed class SnapshotRaceScenarios
     /// <remarks>In other rounds, the server gets a snapshot twice, with new commands in between. Usual bugs: a loop applies committed
     /// entries one by one, with awaits in between, and ignores a newer snapshot; a server compares a snapshot with lastApplied, waits for
     /// its disk, and then installs the snapshot; a leader takes a reply to an older snapshot for a reply to its newest one.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task A_snapshot_between_commands_undoes_nothing(RaftCluster cluster)
     {
         cluster.SnapshotWithin(TimeSpan.Zero);
@@ -48,7 +48,7 @@ public sealed class SnapshotRaceScenarios
     /// restarts.</summary>
     /// <remarks>Usual bugs: a new leader first sends its snapshot to every follower, or does so if its log is empty; a late or lost reply
     /// sets nextIndex back.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.5.0")]
     public async Task Servers_that_are_up_to_date_get_no_snapshot(RaftCluster cluster)
     {
         const int size = 20_000;

@@ -11,6 +11,8 @@ internal static class Storm
     public static async Task RunAsync(RaftCluster cluster, Action<RaftServer, Random> use)
     {
         cluster.SnapshotEvery(7);
+        cluster.HandOverOldSnapshots();
+        cluster.DemandRestore();
         await cluster.PassUntilAsync(Rules.Election.Limit, () => cluster.LastLedTerm > 0);
         var faults = cluster.Faults();
         for (var round = 1; round <= Faults; round++)

@@ -14,6 +14,8 @@ internal sealed class RaftSteps
     {
         (_cluster, _messages, _time) = (cluster, messages, time);
         (HasCommands, HasCrashes, HasSnapshots) = (part != 'A', part != 'B', part >= 'D');
+        cluster.HandOverOldSnapshots();
+        cluster.DemandRestore();
         var (server, size) = (StepWord.OneOf(cluster.Servers), StepWord.Number(0, 100_000));
         Group = StepWord.ListOf(server, "no other server");
         Elect = steps.Define("{} runs for election, and reaches {}", server, Group, DoElect);
