@@ -31,6 +31,8 @@ public sealed class Worker : IWorker
     private Task MapAsync(Assignment task)
     {
         // TODO(A): read the input file, call the application, and write the pairs into one file for each reduce (Job.PartitionOf).
+        // A reduce may get no pairs from this map.
+        // TODO(C): a late worker may write these files again while a reduce reads them.
         throw new NotImplementedException("Worker.MapAsync: part A is not written yet");
     }
 

@@ -7,10 +7,10 @@ public sealed class CrashScenarios
     /// <summary>Another worker does the tasks of crashed ones, both maps and reduces.</summary>
     /// <remarks>Usual bugs: the coordinator never gives a task to a second worker; the timeout of one task delays the others; a worker that
     /// restarts gets its old task, although another one has done it.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_task_of_a_crashed_worker_is_done_by_another(JobCluster cluster)
     {
-        var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 6, reduces: 4);
+        var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4);
         cluster.Start(plan with { MapTime = _ => 1.Seconds(), KeyTime = _ => 200.Milliseconds() });
         await cluster.WhenAsync("maps on two workers", () => cluster.Workers.Count(worker => worker.IsMapping) >= 2);
         var crashed = cluster.Workers.Where(worker => worker.IsMapping).Take(2).ToList();
@@ -30,12 +30,12 @@ public sealed class CrashScenarios
     /// <summary>A worker that needs nine seconds for a map, or eight for a reduce, keeps its task.</summary>
     /// <remarks>Usual bugs: the ten seconds of a task begin with the job, or with the first reduce; a busy worker counts as crashed; the
     /// coordinator measures by the time of day.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_slow_worker_keeps_its_task(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
         // The last reduce begins when another one is done, and the other workers are idle before it ends.
-        var plan = JobPlan.Draw(random, Functions.WordCount, files: 9, reduces: 4);
+        var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 9, reduces: 4);
         string[] slow = [.. plan.Job.Inputs.Where(_ => random.Next(2) == 0)];
         cluster.Start(plan with
         {
@@ -52,11 +52,11 @@ public sealed class CrashScenarios
 
     /// <summary>A worker keeps a map that takes almost ten seconds, whenever it gets that map.</summary>
     /// <remarks>Usual bug: the coordinator counts whole seconds, so a task can be late after little more than nine.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_worker_has_its_full_ten_seconds(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
-        cluster.Start(JobPlan.Draw(random, Functions.WordCount, files: 1, reduces: 1) with { MapTime = _ => 9600.Milliseconds() });
+        cluster.Start(JobPlan.DrawFull(random, Functions.WordCount, files: 1, reduces: 1) with { MapTime = _ => 9600.Milliseconds() });
         // The workers begin at any moment within a second of the coordinator's clock.
         foreach (var worker in cluster.Workers)
             worker.Crash();
@@ -73,11 +73,11 @@ public sealed class CrashScenarios
     /// <remarks>Usual bug: a report counts only if it comes from the worker that got the task last. But each time, another worker has got
     /// the task before the report arrives, so no report ever counts. Or the first worker gets its task a second time, and this starts a
     /// second timer, which frees the task while another worker has it.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_task_can_need_longer_than_its_timeout(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
-        var plan = JobPlan.Draw(random, Functions.WordCount, files: 4, reduces: 3);
+        var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 4, reduces: 3);
         string slow = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
         // Mostly, the first worker restarts after some seconds, and may begin the map again. This gives the task no more time.
         bool isRestarted = random.Next(4) > 0;
@@ -108,10 +108,10 @@ public sealed class CrashScenarios
     /// <summary>The output is right although workers crash just before or after they write, rename or send something, and restart with an
     /// empty memory.</summary>
     /// <remarks>Usual bug: a worker gives an output file its final name before the file is complete.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_worker_can_crash_at_any_step(JobCluster cluster)
     {
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 5, reduces: 3));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 5, reduces: 3));
         for (int round = 1; cluster.Watch.Missing.Count > 0 && round <= 20; round++)
         {
             var random = cluster.RandomFor(round);
@@ -131,10 +131,10 @@ public sealed class CrashScenarios
     /// end.</summary>
     /// <remarks>Usual bugs: the coordinator depends on a worker that it knows; it never gives a worker the same task again; it ignores the
     /// report of a late task that no other worker has got.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_job_continues_after_a_crash_of_all_workers(JobCluster cluster)
     {
-        var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 6, reduces: 4);
+        var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4);
         // A reduce with ten keys takes longer than ten seconds. The last worker does it alone, so no other one asks for it.
         cluster.Start(plan with { KeyTime = _ => 1200.Milliseconds() });
         for (int round = 1; round <= 3; round++)
@@ -154,10 +154,10 @@ public sealed class CrashScenarios
     /// <summary>Seven workers finish a job of 200 small tasks although one of them crashes every second.</summary>
     /// <remarks>Usual bugs: the timeout of one task delays the others; after a crash, the maps that the worker had finished are done
     /// again.</remarks>
-    [Scenario(Part = "B", Servers = 7)]
+    [Scenario(Part = "B", Servers = 7, ChangedIn = "1.5.0")]
     public async Task A_large_job_survives_a_crash_every_second(JobCluster cluster)
     {
-        var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 180, reduces: 20, words: 5);
+        var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 180, reduces: 20, words: 5);
         cluster.Start(plan with { MapTime = _ => 300.Milliseconds(), KeyTime = _ => 100.Milliseconds() });
         int crashes = 0;
         for (int round = 1; cluster.Watch.Missing.Count > 0 && round <= 30; round++)

@@ -6,8 +6,11 @@ internal abstract class Functions
     /// <summary>Counts how often each word occurs.</summary>
     public static Functions WordCount { get; } = new Counts();
 
-    /// <summary>Lists, for each word, the files that contain it, with their lengths.</summary>
+    /// <summary>Lists, for each word, the files that contain it, with their lengths. Its texts have punctuation and spaces.</summary>
     public static Functions Index { get; } = new Files();
+
+    /// <summary>Lists, for each word, the files that contain it. Its keys and values have only letters and digits.</summary>
+    public static Functions PlainIndex { get; } = new PlainFiles();
 
     /// <summary>Lists the values of each key. Each line of a file is a key, a space and a value. An empty file has a pair,
     /// too.</summary>
@@ -47,6 +50,18 @@ internal abstract class Functions
             : [.. text.Split('\n')[..^1].Select(line => line.Split(' ', 2)).Select(parts => new Pair(parts[0], parts[1]))];
 
         public override string Reduce(string key, IReadOnlyList<string> values) => string.Join(' ', values.Order(StringComparer.Ordinal));
+    }
+
+    private sealed class PlainFiles : Functions
+    {
+        public override IReadOnlyList<Pair> Map(string file, string text)
+        {
+            string name = string.Concat(file.Split('.')[0].Where(char.IsLetterOrDigit));
+            return [.. Words(text).Distinct().Select(word => new Pair(word, name))];
+        }
+
+        public override string Reduce(string key, IReadOnlyList<string> values) =>
+            $"{values.Count} {string.Join(',', values.Order(StringComparer.Ordinal))}";
     }
 
     private sealed class Files : Functions

@@ -7,6 +7,7 @@ namespace Labs.MapReduceLab.Tests;
 public sealed class JobCluster : Cluster
 {
     private TimeSpan? _pollInterval;
+    private bool _wasDone;
 
     /// <summary>Creates a cluster without a job.</summary>
     public JobCluster(Trial trial)
@@ -28,6 +29,9 @@ public sealed class JobCluster : Cluster
 
     /// <summary>The number of workers, which is known before they start.</summary>
     internal int Size { get; }
+
+    /// <summary>Whether all workers must end, and only once IsDone is true. In no trial may one end before the output is whole.</summary>
+    internal bool DemandsEndOfWorkers { get; set; }
 
     internal JobWatch Watch { get; private set; } = null!;
 
@@ -59,6 +63,7 @@ public sealed class JobCluster : Cluster
             return worker;
         });
         World.AddInvariant(CheckEnd);
+        World.AddInvariant(CheckDone);
         Workers = [.. nodes.Select(node => new JobWorker(node, this))];
     }
 
@@ -141,11 +146,14 @@ public sealed class JobCluster : Cluster
     {
         await UntilAsync(rule, "the end of the job", "IsDone", () => IsDone);
         Watch.CheckDone();
-        await UntilAsync(
-            Rules.WorkersEnd.Plus(forFiles),
-            "the end of all workers",
-            "after the end of the job",
-            () => AllHave(Workers, worker => worker.HasEnded || !worker.IsUp));
+        if (DemandsEndOfWorkers)
+            await UntilAsync(Rules.WorkersEnd.Plus(forFiles), "the end of all workers", "after the end of the job", HaveEnded);
+        // Workers that are still busy can damage the output, so the trial waits for them in any case.
+        var end = World.Now + Rules.WorkersEnd.Limit;
+        while (!HaveEnded() && World.Now < end)
+            await PassAsync(PollInterval);
+
+        bool HaveEnded() => AllHave(Workers, worker => worker.HasEnded || !worker.IsUp);
     }
 
     /// <summary>Checks that only one worker did each task.</summary>
@@ -184,9 +192,22 @@ public sealed class JobCluster : Cluster
 
     private static TimeRule JobWithin(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
 
+    // A student writes IsDone after the maps, so it is not read here before the first map.
+    private void CheckDone(SimulatedNode node)
+    {
+        if (node != Coordinator || Watch.Maps.Count == 0)
+            return;
+        bool isDone = IsDone;
+        if (_wasDone && !isDone)
+            throw Rules.DoneWhenWritten.Fail(World, "the coordinator said that the job is done, but now IsDone is false again");
+        if (isDone && !_wasDone)
+            Watch.CheckDone();
+        _wasDone = isDone;
+    }
+
     private void CheckEnd(SimulatedNode node)
     {
-        if (Watch.HasEnded(node) && !IsDone)
+        if (DemandsEndOfWorkers && Watch.HasEnded(node) && !IsDone)
             throw Rules.EndAfterJob.Fail(World, $"worker {node.Id} has ended, but the coordinator's IsDone is still false");
     }
 }

@@ -48,6 +48,23 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
         return new JobPlan(functions, inputs, reduces) { MapTime = file => times[file], KeyTime = _ => 50.Milliseconds() };
     }
 
+    /// <summary>Draws a random job, and adds words until each file has one for each reduce. So no partition is empty.</summary>
+    public static JobPlan DrawFull(Random random, Functions functions, int files, int reduces, int words = 30)
+    {
+        var plan = Draw(random, functions, files, reduces, words);
+        var candidates = Vocabulary.Concat(Vocabulary.SelectMany(_ => Vocabulary, (first, second) => first + second));
+        string[] fillers = [.. candidates.DistinctBy(PartitionOf).Take(reduces)];
+        return plan with { Inputs = plan.Inputs.ToDictionary(input => input.Key, input => Fill(input.Value)) };
+
+        int PartitionOf(string word) => Job.PartitionOf(word, reduces);
+
+        string Fill(string text)
+        {
+            var used = Functions.WordCount.Map("", text).Select(pair => PartitionOf(pair.Key));
+            return text + string.Concat(fillers.ExceptBy(used, PartitionOf).Select(word => $"{word}.\n"));
+        }
+    }
+
     private static string Write(Random random, int words)
     {
         var lines = Enumerable.Range(0, words).Select(_ => Vocabulary[random.Next(Vocabulary.Length)]).Chunk(8);

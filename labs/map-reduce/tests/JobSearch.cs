@@ -19,12 +19,12 @@ internal sealed class JobSearch : PlanSearch
     private int _failuresLeft;
     private Action? _chooseInput;
     private bool _isBusy;
-    private bool _wasDone;
 
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
     {
         _cluster = cluster;
+        cluster.DemandsEndOfWorkers = true;
         // Only the input can be long in this lab, so this dimension stands for all large inputs.
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
@@ -32,7 +32,6 @@ internal sealed class JobSearch : PlanSearch
         var plan = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
         World.Tell($"the job has {plan.Inputs.Count} input files and {plan.Reduces} reduces");
         cluster.Start(plan, pollInterval: 500.Milliseconds());
-        World.AddInvariant(CheckDone);
         _attempts = new AttemptWatch(cluster, plan);
         cluster.Watch.Ending = _attempts.CheckEnd;
         cluster.Watch.Begun = task =>
@@ -164,18 +163,6 @@ internal sealed class JobSearch : PlanSearch
         // Whole timeouts keep the margins that a soak prints few.
         long timeouts = (2 * _job.SequentialTime.Ticks / Pace.TaskTimeout.Ticks) + 1;
         return _cluster.UntilAsync(rule.Plus(timeouts * Pace.TaskTimeout), what, "IsDone", () => _cluster.IsDone);
-    }
-
-    private void CheckDone(SimulatedNode node)
-    {
-        if (node != _cluster.Coordinator)
-            return;
-        bool isDone = _cluster.IsDone;
-        if (_wasDone && !isDone)
-            throw Rules.DoneWhenWritten.Fail(World, "the coordinator said that the job is done, but now IsDone is false again");
-        if (isDone && !_wasDone)
-            _cluster.Watch.CheckDone();
-        _wasDone = isDone;
     }
 
     private void DrawFailingAttempts()

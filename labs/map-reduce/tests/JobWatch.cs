@@ -7,6 +7,7 @@ internal sealed class JobWatch
     private readonly SharedFolder _files;
     private readonly JobPlan _plan;
     private readonly SequentialRun _right;
+    private readonly DoneTaskWatch _done;
     private readonly List<RunningTask> _running = [];
     private readonly Dictionary<string, int> _maps = [];
     private readonly Dictionary<string, int> _reduces = [];
@@ -24,6 +25,8 @@ internal sealed class JobWatch
     {
         (_world, _files, _plan, _right) = (world, files, plan, new SequentialRun(plan.Functions, plan.Inputs, plan.Reduces));
         files.Changed = CheckOutput;
+        _done = new DoneTaskWatch(world, files);
+        world.AddInvariant(_done.CountCalls);
     }
 
     /// <summary>The calls of the application that are under way on running workers.</summary>
@@ -88,6 +91,7 @@ internal sealed class JobWatch
             MapsAtOnce = Math.Max(MapsAtOnce, workers);
         else
             (HasReduced, ReducesAtOnce) = (true, Math.Max(ReducesAtOnce, workers));
+        _done.Begin(task);
         Begun?.Invoke(task);
     }
 
@@ -95,6 +99,7 @@ internal sealed class JobWatch
     {
         Ending?.Invoke(task);
         _running.Remove(task);
+        _done.End(task);
         LastWork = _lastEnd[task.Worker] = _world.Now;
     }
 
@@ -183,6 +188,7 @@ internal sealed class JobWatch
         // A rename first removes the old name. A file that is written in place may simply not be finished.
         bool isRenamed = _hasRemoved;
         _hasRemoved = _files.Read(name) is null;
+        _done.Changed(worker, isRenamed, isOutput: _right.Outputs.ContainsKey(name));
         if (!_right.Outputs.TryGetValue(name, out string? right))
             return;
         var keys = right.Split('\n')[..^1].Select(line => (worker, worker.Incarnation, Key: line.Split(' ')[0]));

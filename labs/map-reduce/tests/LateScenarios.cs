@@ -8,10 +8,10 @@ public sealed class LateScenarios
     /// the middle of one, and reports an old task.</summary>
     /// <remarks>Usual bugs: a map writes its files under their final names, so reduces read half of one; the coordinator counts reports
     /// instead of tasks.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task A_worker_that_resumes_late_does_no_harm(JobCluster cluster)
     {
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 4, reduces: 8));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 4, reduces: 8));
         var late = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         late.PauseOrResume();
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
@@ -28,11 +28,11 @@ public sealed class LateScenarios
     /// <summary>Two workers that do the same map or the same reduce at the same time don't damage each other's files.</summary>
     /// <remarks>Usual bug: both workers write a temporary file with the same name, and one renames it while the other is still
     /// writing.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Two_workers_can_do_the_same_task_at_the_same_time(JobCluster cluster)
     {
         // The other two workers have one map each, and are idle when the first map is late.
-        var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 3, reduces: 5);
+        var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 3, reduces: 5);
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
         var slow = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         string map = cluster.Watch.Running.First(task => task.Worker == slow.Node).Name;
@@ -60,30 +60,30 @@ public sealed class LateScenarios
 
     /// <summary>A report that arrives twice, or seconds later in the next phase, counts only once.</summary>
     /// <remarks>Usual bug: a late report of a map ends the reduce with the same number.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task A_duplicated_or_late_report_counts_once(JobCluster cluster)
     {
         cluster.Profile = Networks.TwiceAndLate;
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 6, reduces: 6));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 6, reduces: 6));
         await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>The output is right although one message in ten is lost in each direction.</summary>
     /// <remarks>Usual bug: a worker takes a missing reply for the end of the job.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task The_index_is_right_on_an_unreliable_network(JobCluster cluster)
     {
         cluster.Profile = cluster.Unreliable;
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 8, reduces: 5));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 8, reduces: 5));
         await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
     /// <summary>The job ends although the coordinator also gives tasks to a worker that gets no replies.</summary>
     /// <remarks>Usual bug: each time this worker asks again, it keeps its task for another ten seconds.</remarks>
-    [Scenario(Part = "C", Servers = 4)]
+    [Scenario(Part = "C", Servers = 4, ChangedIn = "1.5.0")]
     public async Task A_worker_that_gets_no_replies_does_not_delay_the_job(JobCluster cluster)
     {
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 5));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 5));
         cluster.Draw(cluster.RandomFor(1)).CutAnswers();
         await cluster.WhenAsync(Rules.JobWithFaults, "the whole output", () => cluster.Watch.Missing.Count == 0);
         cluster.EndFaults();
@@ -93,10 +93,10 @@ public sealed class LateScenarios
     /// <summary>A worker that can't reach the coordinator for some seconds or minutes doesn't end, and works again later.</summary>
     /// <remarks>Usual bugs: a worker takes a missing reply for the end of the job; it ends after some time without a reply, or pauses
     /// longer and longer.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task A_worker_that_is_cut_off_comes_back(JobCluster cluster)
     {
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 6, reduces: 4));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4));
         // For two minutes, no worker can reach the coordinator.
         await cluster.PassAsync(500.Milliseconds());
         foreach (var worker in cluster.Workers)
@@ -122,10 +122,10 @@ public sealed class LateScenarios
     }
 
     /// <summary>The job ends with the right output after a random mix of all faults.</summary>
-    [Scenario(Part = "C", Servers = 5)]
+    [Scenario(Part = "C", Servers = 5, ChangedIn = "1.5.0")]
     public async Task The_job_survives_a_storm(JobCluster cluster)
     {
-        cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 20, reduces: 8));
+        cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 20, reduces: 8));
         var faults = cluster.Faults();
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
