@@ -18,14 +18,14 @@ public sealed class MergeScenarios
 
     /// <summary>A server that can reach no other still answers from its own changes, and shares them when it is connected again.</summary>
     /// <remarks>Usual bugs: a server waits for the others before it answers; it forgets changes that it could not send.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.5.0")]
     public async Task An_isolated_server_answers_from_its_own_data(EventualCluster cluster)
     {
         cluster.ConnectOnly();
         var random = cluster.RandomFor(0);
         foreach (var server in cluster.Servers)
         {
-            string[] elements = [$"{server.Id} a", $"{server.Id} b", "common", "Common", ""];
+            string[] elements = [$"{server.Id} a", $"{server.Id} b", "common"];
             foreach (var element in elements)
                 await cluster.AddAsync(server, element, isNeeded: true);
             await cluster.AddAsync(server, "common", isNeeded: true);
@@ -40,6 +40,17 @@ public sealed class MergeScenarios
         cluster.EndFaults();
         await cluster.AgreeOnSetAsync();
         await cluster.AgreeOnTotalAsync();
+    }
+
+    /// <summary>An element can be empty, or contain any characters. Elements that differ only in case are different.</summary>
+    /// <remarks>Usual bug: an empty element counts as none.</remarks>
+    [Scenario(Part = "A")]
+    public async Task Elements_can_be_any_strings(EventualCluster cluster)
+    {
+        var random = cluster.RandomFor(0);
+        foreach (var element in new[] { "", "common", "Common", "Capital", " a|b,c:d\n" })
+            await cluster.AddAsync(cluster.Draw(random, 1)[0], element);
+        await cluster.AgreeOnSetAsync();
     }
 
     /// <summary>All servers end with exactly the confirmed elements although one message in five is lost, and others are late or

@@ -8,6 +8,10 @@ public sealed class SessionClient : NodeHandle
 
     private readonly EventualCluster _cluster;
 
+    // The server that has all that this session has seen; null if that is unknown.
+    private Server? _home;
+    private bool _isNew = true;
+
     internal SessionClient(SimulatedNode node, EventualCluster cluster)
         : base(node, $"client {node.Id}") => _cluster = cluster;
 
@@ -21,6 +25,7 @@ public sealed class SessionClient : NodeHandle
         var answer = await AskAsync(what, session => session.GetAsync(server.Node.Address, key));
         if (answer.Status == AnswerStatus.Ok)
             _cluster.History.AddGet(call, answer.Value, answer.Stamp);
+        CheckBehind(server, answer.Status);
         return answer;
     }
 
@@ -34,6 +39,7 @@ public sealed class SessionClient : NodeHandle
             _cluster.History.Refuse(call);
         else
             _cluster.History.AddPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
+        CheckBehind(server, answer.Status);
         return answer;
     }
 
@@ -62,6 +68,18 @@ public sealed class SessionClient : NodeHandle
             lost += status == AnswerStatus.NoAnswer ? 1 : 0;
             return status == AnswerStatus.Ok;
         }
+    }
+
+    private void CheckBehind(Server server, AnswerStatus status)
+    {
+        if (status == AnswerStatus.Behind)
+        {
+            Rules.Behind.Check(!_isNew && _home != server, $"{server} has all that {this} has seen, but told it Behind");
+            return;
+        }
+
+        _isNew = false;
+        _home = status == AnswerStatus.Ok ? server : null;
     }
 
     private async Task<Answer> AskAsync(string what, Func<ISession, Task<Answer>> ask)

@@ -6,16 +6,27 @@ public sealed class StoreScenarios
 {
     /// <summary>A later put replaces an earlier one on all servers, whichever server gets it.</summary>
     /// <remarks>Usual bug: a merge keeps the server's own value, or takes the one that arrived last.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_later_put_replaces_an_earlier_one_everywhere(EventualCluster cluster)
     {
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
             // A put of the same value is also a new put.
-            await cluster.PutAsync(cluster.Draw(random, 1)[0], random.Next(2) == 0 ? "" : "key", $"value {random.Next(2)}");
+            await cluster.PutAsync(cluster.Draw(random, 1)[0], random.Next(2) == 0 ? "other key" : "key", $"value {random.Next(2)}");
             await cluster.AgreeOnKeysAsync();
         }
+    }
+
+    /// <summary>Keys and values can be empty, or contain any characters.</summary>
+    /// <remarks>Usual bug: an empty value counts as a deletion.</remarks>
+    [Scenario(Part = "B")]
+    public async Task Keys_and_values_can_be_any_strings(EventualCluster cluster)
+    {
+        var random = cluster.RandomFor(0);
+        foreach (var (key, value) in new[] { ("", "value"), ("key", ""), ("Key", " a|b,c:d\n") })
+            await cluster.PutAsync(cluster.Draw(random, 1)[0], key, value);
+        await cluster.AgreeOnKeysAsync();
     }
 
     /// <summary>If servers that can't reach each other put the same key, one value wins on all of them when they are connected.</summary>
@@ -66,11 +77,11 @@ public sealed class StoreScenarios
 
     /// <summary>A deleted key stays deleted when a server that still has it returns after two minutes.</summary>
     /// <remarks>Usual bugs: a deletion only removes the key, so the next merge brings it back; a server forgets a deletion before all
-    /// others know of it; it takes an empty text for a deletion.</remarks>
-    [Scenario(Part = "B")]
+    /// others know of it.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_deleted_key_stays_deleted(EventualCluster cluster)
     {
-        string[] keys = ["deleted", "deleted and put again", "emptied", "untouched"];
+        string[] keys = ["deleted", "deleted and put again", "replaced", "untouched"];
         foreach (var key in keys)
             await cluster.PutAsync(cluster.Servers[0], key, "old");
         await cluster.AgreeOnKeysAsync();
@@ -81,7 +92,7 @@ public sealed class StoreScenarios
         await cluster.PutAsync(others[0], keys[0], null);
         await cluster.PutAsync(others[1], keys[1], null);
         await cluster.PutAsync(others[1], keys[1], "new");
-        await cluster.PutAsync(others[1], keys[2], "");
+        await cluster.PutAsync(others[1], keys[2], "again");
         await cluster.PassAsync(120.Seconds());
 
         // For servers that look at the time of day, a year passes.

@@ -20,9 +20,6 @@ internal sealed class StoreSearch : ReplicaSearch
     private readonly Action<SessionClient, string, Server> _sessionGets;
     private readonly Action<SessionClient, string, string, Server> _sessionPuts;
     private readonly Action<SessionClient, string, Server> _sessionDeletes;
-
-    // The server that certainly has all that a session has seen.
-    private readonly Dictionary<SessionClient, Server?> _homes = [];
     private bool _wasBehind;
 
     public StoreSearch(EventualCluster cluster, int clients)
@@ -37,11 +34,11 @@ internal sealed class StoreSearch : ReplicaSearch
         _delete = Steps.Define("{} deletes {}", servers, text, (server, key) => Operate(server, () => cluster.PutAsync(server, key, null)));
         _add = Steps.Define("{} adds {}", servers, text, (server, element) => Operate(server, () => cluster.AddAsync(server, element)));
         _sessionGets = Steps.Define("{} gets {} from {}", sessions, text, servers, (client, key, server) =>
-            Ask(client, server, () => client.GetAsync(server, key)));
+            Ask(client, () => client.GetAsync(server, key)));
         _sessionPuts = Steps.Define("{} puts {} in {} on {}", sessions, text, text, servers, (client, value, key, server) =>
-            Ask(client, server, () => client.PutAsync(server, key, value)));
+            Ask(client, () => client.PutAsync(server, key, value)));
         _sessionDeletes = Steps.Define("{} deletes {} on {}", sessions, text, servers, (client, key, server) =>
-            Ask(client, server, () => client.PutAsync(server, key, null)));
+            Ask(client, () => client.PutAsync(server, key, null)));
         Sometimes("two servers show different puts of a key", _ => cluster.History.Keys.Any(key =>
             cluster.Servers.Select(server => server.Find(key)?.Stamp).Where(stamp => stamp > 0).Distinct().Count() > 1));
         if (clients > 0)
@@ -96,14 +93,9 @@ internal sealed class StoreSearch : ReplicaSearch
             _cluster.History.Check(least: 0);
     }
 
-    private void Ask(SessionClient client, Server server, Func<Task<Answer>> ask) => Operate(client, async () =>
+    private void Ask(SessionClient client, Func<Task<Answer>> ask) => Operate(client, async () =>
     {
         var status = (await ask()).Status;
         _wasBehind |= status == AnswerStatus.Behind;
-        Rules.Behind.Check(
-            status != AnswerStatus.Behind || (_homes.TryGetValue(client, out var home) && home != server),
-            $"{server} has all that {client} has seen, but told it Behind");
-        if (status != AnswerStatus.Behind)
-            _homes[client] = status == AnswerStatus.Ok ? server : null;
     });
 }

@@ -14,7 +14,7 @@ public sealed class KvCluster : ServiceCluster
         : base(trial)
     {
         PatienceRule = Rules.AfterFaults;
-        History = new VersionedHistory(World, Rules.OfHistory);
+        History = new VersionedHistory(World, Rules.OfHistory) { ChecksClerks = !IsReal };
     }
 
     /// <summary>All clients, ordered by number.</summary>

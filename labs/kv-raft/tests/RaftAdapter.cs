@@ -4,11 +4,14 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The connection between a service and its Raft until the server crashes. Each calls the other through this object.</summary>
 /// <remarks>Calls from Raft are checked first, so that a failure names the part with the bug.</remarks>
+/// <param name="node">The server's node.</param>
 /// <param name="server">The server.</param>
 /// <param name="watch">The tester's observer, which checks everything that Raft applies.</param>
-internal class RaftAdapter(Server server, IRaftHost watch) : IRaft, IRaftHost
+internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, IRaftHost
 {
     private readonly int _life = server.Node.Incarnation;
+    private readonly Queue<Action> _held = new();
+    private bool _isProposing;
     private IRaft? _raft;
     private IRaftHost? _service;
 
@@ -33,7 +36,13 @@ internal class RaftAdapter(Server server, IRaftHost watch) : IRaft, IRaftHost
         return this;
     }
 
-    Proposal? IRaft.Propose(ReadOnlyMemory<byte> command) => Raft.Propose(command);
+    Proposal? IRaft.Propose(ReadOnlyMemory<byte> command)
+    {
+        _isProposing = true;
+        var place = Raft.Propose(command);
+        _isProposing = false;
+        return place;
+    }
 
     void IRaft.Snapshot(int index, ReadOnlyMemory<byte> snapshot)
     {
@@ -47,16 +56,33 @@ internal class RaftAdapter(Server server, IRaftHost watch) : IRaft, IRaftHost
     {
         watch.Apply(message);
         LastApplied = message.Index;
-        Pass(() => _service!.Apply(message));
+        PassAfterPropose(() => _service!.Apply(message));
     }
 
     void IRaftHost.ApplySnapshot(SnapshotMessage message)
     {
         watch.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
-        Pass(() => _service!.ApplySnapshot(message));
+        PassAfterPropose(() => _service!.ApplySnapshot(message));
     }
 
     /// <summary>Passes a call of Raft on to the service.</summary>
     protected virtual void Pass(Action call) => call();
+
+    // A single server's Raft may apply a command inside Propose, but the service needs the command's index first.
+    private void PassAfterPropose(Action call)
+    {
+        if (!_isProposing && _held.Count == 0)
+        {
+            Pass(call);
+            return;
+        }
+
+        _held.Enqueue(call);
+        node.Start(() =>
+        {
+            Pass(_held.Dequeue());
+            return Task.CompletedTask;
+        });
+    }
 }

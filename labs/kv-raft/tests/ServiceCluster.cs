@@ -44,7 +44,7 @@ public abstract class ServiceCluster : Cluster<Server>
     {
         var server = Servers[handle.Id];
         var watch = World.AsEffects(handle, _committedLog.Watch(server));
-        var adapter = OffersReads ? new ReadingAdapter(node, server, watch, UsesLeases) : new RaftAdapter(server, watch);
+        var adapter = OffersReads ? new ReadingAdapter(node, server, watch, UsesLeases) : new RaftAdapter(node, server, watch);
         server.RaftAdapter = adapter;
         return Create(node, server, service => adapter.Start(service, StartRaft));
 

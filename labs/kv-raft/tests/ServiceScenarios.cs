@@ -18,9 +18,8 @@ public sealed class ServiceScenarios
     /// <summary>The service executes a put only if its version equals the key's. Version 0 creates the key, and each executed put adds
     /// 1.</summary>
     /// <remarks>6.5840: TestBasic4B. Usual bugs: the service doesn't compare versions; a refused put still changes something; any version
-    /// creates a missing key; a version is cut to 32 bits; a value that contains a separator breaks the format of a command; the service
-    /// takes a put for an equal one of another client.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    /// creates a missing key; a version is cut to 32 bits; the service takes a put for an equal one of another client.</remarks>
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.5.0")]
     public async Task A_put_needs_the_right_version(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
@@ -28,8 +27,7 @@ public sealed class ServiceScenarios
         {
             var random = cluster.RandomFor(round);
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
-            var key = round switch { 0 => "", 1 => "Schlüssel \u00e9\n", 2 => new string('k', 300), _ => $"key {random.Next()}" };
-            var odd = OddValues[round % OddValues.Length];
+            var key = $"key {random.Next()}";
             await one.FindsNoKeyAsync(key);
             await one.PutsAsync(key, "too early", random.NextInt64(1, 1000), PutResult.NoKey);
             await one.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
@@ -41,25 +39,48 @@ public sealed class ServiceScenarios
             await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
             await one.PutsAsync(key, "ahead", random.NextInt64(2, 1000), PutResult.VersionMismatch);
             await one.PutsAsync(key, "far ahead", FarAhead + 1, PutResult.VersionMismatch);
-            await other.PutsAsync(key, odd, 1, PutResult.Ok);
-            await one.GetsAsync(key, odd, 2);
+            await other.PutsAsync(key, "second", 1, PutResult.Ok);
+            await one.GetsAsync(key, "second", 2);
             await one.PutsAsync(key, "behind", 1, PutResult.VersionMismatch);
-            await one.PutsAsync(key, "", 2, PutResult.Ok);
+            await one.PutsAsync(key, "third", 2, PutResult.Ok);
             await one.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
-            await other.GetsAsync(key, "", 3);
-            await other.PutsAsync(key, "", 3, PutResult.Ok);
-            await one.GetsAsync(key, "", 4);
+            await other.GetsAsync(key, "third", 3);
+            await other.PutsAsync(key, "third", 3, PutResult.Ok);
+            await one.GetsAsync(key, "third", 4);
             await PutEqualAtOnceAsync(one, other, key, 4);
         }
-
-        await clients[0].PutsAsync("like", "this", 0, PutResult.Ok);
-        foreach (var similar in (string[])["Like", " like", "like ", "lik", "likes"])
-            await clients[1].FindsNoKeyAsync(similar);
 
         var load = new KvWorkload(cluster) { PauseMax = 80.Milliseconds() };
         load.Start([clients[0]]);
         await cluster.PassAsync(5.Seconds());
         await cluster.ConcludeAsync(load);
+    }
+
+    /// <summary>Keys and values can be empty, or contain any characters. Keys that differ only in case or in spaces are different
+    /// keys.</summary>
+    /// <remarks>Usual bugs: an empty value counts as a missing key; a separator in a value breaks the format of a command or a
+    /// table.</remarks>
+    [Scenario(Part = "B")]
+    public async Task Keys_and_values_can_be_any_strings(KvCluster cluster)
+    {
+        var clients = await cluster.StartAsync(2);
+        var (one, other) = (clients[0], clients[1]);
+        foreach (var key in new[] { "", "Schlüssel \u00e9\n", new string('k', 300), "like" })
+        {
+            await one.FindsNoKeyAsync(key);
+            var version = 0;
+            foreach (var value in OddValues.Prepend("").Append(""))
+            {
+                await one.PutsAsync(key, value, version, PutResult.Ok);
+                version++;
+                await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
+                await other.GetsAsync(key, value, version);
+            }
+        }
+
+        foreach (var similar in new[] { "Like", " like", "like ", "lik", "likes" })
+            await other.FindsNoKeyAsync(similar);
+        await cluster.ConcludeAsync();
     }
 
     /// <summary>Each of two hundred puts of one client takes at most a third of a heartbeat on average.</summary>

@@ -8,7 +8,7 @@ public sealed class SubmitScenarios
     /// <summary>Every server executes each command, and the server that got the command returns the machine's answer.</summary>
     /// <remarks>6.5840: TestBasic4A. Usual bugs: only the leader's machine executes commands; the leader answers before the command is
     /// committed; a server that doesn't lead answers instead of returning null.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task Commands_return_the_answers_of_the_machine(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
@@ -19,10 +19,6 @@ public sealed class SubmitScenarios
             await cluster.ExecutedAsync(cluster.Servers);
         }
 
-        // A command can be empty. The machine's answer to it is empty, too, but not null.
-        await cluster.AnsweredAsync(cluster.Submit(leader, ""), "an answer without faults");
-        // The bytes of this command, FF and FE, are not text in UTF-8.
-        await cluster.AnsweredAsync(cluster.Submit(leader, "\u00ff\u00fe"), "an answer without faults");
         foreach (var follower in cluster.Except(leader))
         {
             var command = cluster.Submit(follower);
@@ -34,13 +30,11 @@ public sealed class SubmitScenarios
     /// <summary>Fifty commands that are submitted at the same time are each executed once, and all answered within the limit, even if a
     /// round trip between servers takes 30 ms.</summary>
     /// <remarks>6.5840: TestConcurrent4A. Usual bugs: only one caller can wait at a time; the server replicates one command at a time; it
-    /// registers a caller after the command was applied; it mixes up the order of the answers; each command starts a loop that never ends;
-    /// a calculation with logLimit overflows.</remarks>
-    [Scenario(Part = "A")]
+    /// registers a caller after the command was applied; it mixes up the order of the answers.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task Concurrent_commands_are_executed_once_each(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
-        var idle = await cluster.CountIdleTurnsAsync();
         var leader = await cluster.LeaderAsync();
         for (var round = 0; round < 2; round++)
         {
@@ -56,10 +50,33 @@ public sealed class SubmitScenarios
             await cluster.ExecutedAsync(cluster.Servers);
             cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         }
+    }
 
-        cluster.EndFaults();
+    /// <summary>After a hundred commands, idle servers work no harder than before, and have created no snapshot.</summary>
+    /// <remarks>Usual bugs: each command starts a loop that never ends; a calculation with logLimit overflows.</remarks>
+    [Scenario(Part = "A")]
+    public async Task Commands_leave_no_loops_and_no_needless_snapshots_behind(MachineCluster cluster)
+    {
+        await cluster.AgreeAsync(cluster.Servers);
+        var idle = await cluster.CountIdleTurnsAsync();
+        foreach (var command in cluster.Submit(await cluster.LeaderAsync(), 100))
+            await cluster.AnsweredAsync(command, "an answer without faults");
         await cluster.CheckIdleWorkAsync(idle);
         cluster.CheckNoSnapshots(earlier: 0);
+    }
+
+    /// <summary>A command and its answer can be any bytes, or none.</summary>
+    /// <remarks>Usual bugs: an empty answer becomes null; an empty command is skipped; commands are stored as text.</remarks>
+    [Scenario(Part = "A")]
+    public async Task A_command_can_be_empty_or_binary(MachineCluster cluster)
+    {
+        await cluster.AgreeAsync(cluster.Servers);
+        var leader = await cluster.LeaderAsync();
+        // A command can be empty. The machine's answer to it is empty, too, but not null.
+        await cluster.AnsweredAsync(cluster.Submit(leader, ""), "an answer without faults");
+        // The bytes of this command, FF and FE, are not text in UTF-8.
+        await cluster.AnsweredAsync(cluster.Submit(leader, "\u00ff\u00fe"), "an answer without faults");
+        await cluster.ExecutedAsync(cluster.Servers);
     }
 
     /// <summary>When the leader is cut off, the other servers continue with the same state, and the old leader executes all missed commands

@@ -34,8 +34,12 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public async Task ReleaseAsync(string name, int holder = 0)
     {
         var call = _cluster.Locks.Releases(name, this, holder);
+        long answered = Node.CallsAnswered;
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
         _cluster.Locks.Released(call);
+        Rules.Released.Check(
+            Node.CallsAnswered > answered || _cluster.IsReal,
+            $"no reply has reached {this} since it began to release \"{name}\", but the release returned at {_cluster.Locks.MarkRelease(name)}");
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------

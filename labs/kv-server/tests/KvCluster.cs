@@ -13,7 +13,7 @@ public sealed class KvCluster : Cluster
         : base(trial)
     {
         Server = World.AddGroup("server", 1, (node, _) => Subject.Create<IKeyValueServer>(node))[0];
-        History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true };
+        History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true, ChecksClerks = !IsReal };
         Locks = new LockWatch(World);
         PatienceRule = Rules.Operation;
     }

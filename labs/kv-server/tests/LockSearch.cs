@@ -258,11 +258,7 @@ internal sealed class LockSearch : ClientSearch
 
     private async Task ReleaseAsync(Holder holder)
     {
-        long answered = holder.Client.Node.CallsAnswered;
         await holder.Client.ReleaseAsync(holder.Name, holder.Number);
-        Rules.Released.Check(
-            holder.Client.Node.CallsAnswered > answered,
-            $"no reply has reached {holder.Client} since it began to release \"{holder.Name}\", but the release returned at {Cluster.Locks.MarkRelease(holder.Name)}");
         _holders.Remove(holder);
         holder.Done.SetResult();
     }

@@ -15,10 +15,9 @@ public sealed class ReliableScenarios
 
     /// <summary>The server executes a put only if its version equals the key's. Version 0 creates the key, and each executed put adds
     /// 1.</summary>
-    /// <remarks>Usual bugs: the server doesn't compare versions, or accepts newer ones; a refused put still changes something; an empty
-    /// value counts as a missing key; any version creates a missing key; a version is cut to 32 bits; a value that contains a separator
-    /// breaks the format in which it is stored; a put of the same value doesn't increase the version.</remarks>
-    [Scenario(Part = "A")]
+    /// <remarks>Usual bugs: the server doesn't compare versions, or accepts newer ones; a refused put still changes something; any version
+    /// creates a missing key; a version is cut to 32 bits; a put of the same value doesn't increase the version.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task A_put_needs_the_right_version(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
@@ -26,9 +25,8 @@ public sealed class ReliableScenarios
         {
             var random = cluster.RandomFor(round);
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
-            var key = round switch { 0 => "", 1 => "Schlüssel \u00e9\n", _ => $"key {random.Next()}" };
+            var key = $"key {random.Next()}";
             var ahead = random.NextInt64(2, 1000);
-            var odd = OddValues[round % OddValues.Length];
 
             await one.FindsNoKeyAsync(key);
             await one.PutsAsync(key, "too early", 1, PutResult.NoKey);
@@ -44,43 +42,67 @@ public sealed class ReliableScenarios
             await one.PutsAsync(key, "far ahead", FarAhead + 1, PutResult.VersionMismatch);
             await one.GetsAsync(key, "first", 1);
 
-            await other.PutsAsync(key, odd, 1, PutResult.Ok);
-            await one.GetsAsync(key, odd, 2);
+            await other.PutsAsync(key, "second", 1, PutResult.Ok);
+            await one.GetsAsync(key, "second", 2);
             await one.PutsAsync(key, "behind", 1, PutResult.VersionMismatch);
-            await one.PutsAsync(key, "", 2, PutResult.Ok);
+            await one.PutsAsync(key, "third", 2, PutResult.Ok);
             await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
-            await other.GetsAsync(key, "", 3);
-            await other.PutsAsync(key, "after nothing", 3, PutResult.Ok);
-            await one.GetsAsync(key, "after nothing", 4);
-            await one.PutsAsync(key, "after nothing", 4, PutResult.Ok);
-            await other.GetsAsync(key, "after nothing", 5);
+            await other.GetsAsync(key, "third", 3);
+            await other.PutsAsync(key, "fourth", 3, PutResult.Ok);
+            await one.GetsAsync(key, "fourth", 4);
+            await one.PutsAsync(key, "fourth", 4, PutResult.Ok);
+            await other.GetsAsync(key, "fourth", 5);
         }
 
         cluster.CheckHistory();
     }
 
     /// <summary>Each key has a separate version, which no put to another key changes.</summary>
-    /// <remarks>Usual bugs: all keys share one version; a put to one key changes another key's version; similar keys are treated as
-    /// equal.</remarks>
-    [Scenario(Part = "A")]
+    /// <remarks>Usual bugs: all keys share one version; a put to one key changes another key's version.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task Each_key_has_its_own_version(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
         var random = cluster.RandomFor(0);
-        var versions = new long[LikeKeys.Length];
+        var versions = new long[8];
         for (var step = 0; step < 120; step++)
         {
             var key = random.Next(versions.Length);
-            await cluster.Draw(random).PutsAsync(LikeKeys[key], $"{key}.{step}", versions[key]++, PutResult.Ok);
+            await cluster.Draw(random).PutsAsync($"key {key}", $"{key}.{step}", versions[key]++, PutResult.Ok);
             var asked = random.Next(versions.Length);
-            var reply = await cluster.Draw(random).GetAsync(LikeKeys[asked]);
+            var reply = await cluster.Draw(random).GetAsync($"key {asked}");
             Rules.RightAnswer.Check(
                 reply.Version == versions[asked],
-                $"\"{LikeKeys[asked]}\" was put {versions[asked]} times, but its version is {reply.Version}");
+                $"\"key {asked}\" was put {versions[asked]} times, but its version is {reply.Version}");
         }
 
         foreach (var client in clients)
             await client.GetsAsync("greeting", (await clients[0].GetAsync("greeting")).Value, 1);
+
+        cluster.CheckHistory();
+    }
+
+    /// <summary>Keys and values can be empty, or contain any characters. Keys that differ only in case or in spaces are different
+    /// keys.</summary>
+    /// <remarks>Usual bugs: an empty value counts as a missing key; a separator in a value breaks the format of a command or a
+    /// table.</remarks>
+    [Scenario(Part = "A")]
+    public async Task Keys_and_values_can_be_any_strings(KvCluster cluster)
+    {
+        var clients = await cluster.StartAsync(2);
+        var (one, other) = (clients[0], clients[1]);
+        foreach (var key in LikeKeys.Append("").Append("Schlüssel \u00e9\n"))
+        {
+            await one.FindsNoKeyAsync(key);
+            var version = 0;
+            foreach (var value in OddValues.Prepend("").Append(""))
+            {
+                await one.PutsAsync(key, value, version, PutResult.Ok);
+                version++;
+                await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
+                await other.GetsAsync(key, value, version);
+            }
+        }
 
         cluster.CheckHistory();
     }

@@ -31,7 +31,7 @@ public sealed class Paxos : IPaxos, IPaxosProbe
     public void Start(int sequence, string value)
     {
         // TODO(A): start an activity (_node.Start) that proposes until the instance is decided. Don't wait for it here.
-        // TODO(B): do nothing if the instance is forgotten.
+        // TODO(B): do nothing if the instance is decided, forgotten, or already started here.
         throw new NotImplementedException("Paxos.Start: part A is not written yet");
     }
 
@@ -44,6 +44,7 @@ public sealed class Paxos : IPaxos, IPaxosProbe
     public void Done(int sequence, ReadOnlyMemory<byte> snapshot = default)
     {
         // TODO(B): remember the number, remove the instances below Min, and save both changes and the snapshot with one Save.
+        // Ignore a number that is lower than an earlier one.
         throw new NotImplementedException("Paxos.Done: part B is not written yet");
     }
 
@@ -66,8 +67,10 @@ public sealed class Paxos : IPaxos, IPaxosProbe
     // TODO(A): choose a ballot that is higher than any that this server has seen. No other server may use it, and this server may use it
     // only once, even after a crash.
 
-    // TODO(A): phase 1: send a Prepare to all acceptors at once, including your own. Continue when a majority has promised; don't wait for
-    // the rest. Phase 2: send an Accept to all acceptors. With which value? (2.2, P2c.)
+    // TODO(A): phase 1: ask your own acceptor first, so that the ballot is saved. Then send a Prepare to all others at once. Continue when
+    // a majority has promised; don't wait for the rest. Phase 2: send an Accept to all acceptors. With which value? (2.2, P2c.)
+
+    // TODO(A): when a majority has accepted, remember the value, and send a Decided to all others.
 
     // TODO(A): if a ballot fails, wait for a random time, and try a higher one.
 

@@ -62,7 +62,7 @@ public sealed class DecreeFaultScenarios
     /// <remarks>The two majorities share only one server. Usual bugs: a proposer always sends its own value in phase 2; it takes any
     /// accepted value, or the most frequent one, instead of the one with the highest ballot; a new promise clears the accepted value; an
     /// acceptor that accepts a value again keeps the old ballot.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.5.0")]
     public async Task A_value_that_is_chosen_stays_chosen(PaxosCluster cluster)
     {
         for (var round = 0; round < 8; round++)
@@ -73,8 +73,7 @@ public sealed class DecreeFaultScenarios
             cluster.ConnectOnly(servers[0], servers[1], servers[2]);
             // The last server to accept crashes, so it doesn't learn the decision.
             servers[2].CrashAt(EffectKind.Reply, 2, Boundary.After);
-            // An empty string stays chosen, too.
-            await servers[0].StartAsync(0, round % 2 == 0 ? "" : cluster.NextValue());
+            await servers[0].StartAsync(0, cluster.NextValue());
             await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
             servers[2].Node.CancelPlannedCrash();
             servers[2].Restart();

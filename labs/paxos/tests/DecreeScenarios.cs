@@ -8,14 +8,13 @@ public sealed class DecreeScenarios
     /// <summary>One server proposes a value, and all servers learn it with few messages.</summary>
     /// <remarks>Usual bugs: only the proposer learns the decision; an acceptor handles its own server's proposal as if another server had
     /// sent it.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task The_value_of_a_single_proposer_is_chosen(PaxosCluster cluster)
     {
         for (var round = 0; round < 5; round++)
         {
             var proposer = cluster.Shuffled(cluster.RandomFor(round))[0];
-            // The empty string is a value like any other.
-            var (value, before) = (round == 0 ? "" : cluster.NextValue(), cluster.Network.Calls);
+            var (value, before) = (cluster.NextValue(), cluster.Network.Calls);
             await cluster.PassAsync(10.Milliseconds());
             await proposer.StartAsync(0, value);
             await cluster.DecidesAsync(cluster.Servers);
@@ -24,6 +23,27 @@ public sealed class DecreeScenarios
                 cluster.World, cluster.Network.Calls - before, "calls for a value without a competing proposal");
             cluster.Renew();
         }
+    }
+
+    /// <summary>The empty string is chosen like any other value, and stays chosen.</summary>
+    /// <remarks>Usual bug: an empty value counts as no decision, or as no vote.</remarks>
+    [Scenario(Part = "A")]
+    public async Task A_value_can_be_empty(PaxosCluster cluster)
+    {
+        await cluster.PassAsync(10.Milliseconds());
+        var servers = cluster.Shuffled(cluster.RandomFor(0));
+        servers[2].Crash();
+        // The other acceptor crashes after its vote, so it doesn't learn the decision.
+        servers[1].CrashAt(EffectKind.Reply, 2, Boundary.After);
+        await servers[0].StartAsync(0, "");
+        await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
+        servers[0].Crash();
+        servers[1].Node.CancelPlannedCrash();
+        servers[1].Restart();
+        servers[2].Restart();
+        await servers[2].StartAsync(0, cluster.NextValue());
+        await cluster.DecidesAsync([servers[2]]);
+        await cluster.ConvergeAsync();
     }
 
     /// <summary>A group of one server decides, because the server is a majority of its group.</summary>

@@ -7,9 +7,7 @@ public sealed class SequenceCluster : PaxosCluster
 
     /// <summary>Starts the servers.</summary>
     public SequenceCluster(Trial trial)
-        : base(trial, isSequence: true)
-    {
-    }
+        : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
     /// <summary>Returns the next instance that no server has begun.</summary>
     public int Next() => _next++;

@@ -4,18 +4,9 @@ namespace Labs.PaxosLab.Tests;
 internal sealed class SequenceWatch
 {
     private readonly SequenceCluster _cluster;
-    private readonly Dictionary<PaxosServer, (int Life, int Max)> _max = [];
     private readonly Dictionary<PaxosServer, (int Life, int Sequence)> _done = [];
 
-    public SequenceWatch(SequenceCluster cluster)
-    {
-        _cluster = cluster;
-        cluster.World.AddInvariant(node =>
-        {
-            if (node.IsRunning && cluster.Servers.FirstOrDefault(one => one.Node == node) is { Paxos: not null } server)
-                CheckMax(server);
-        });
-    }
+    public SequenceWatch(SequenceCluster cluster) => _cluster = cluster;
 
     /// <summary>Starts an instance, of which the server has heard from then on.</summary>
     public static async Task StartAsync(PaxosServer server, int sequence, string value)
@@ -84,17 +75,4 @@ internal sealed class SequenceWatch
 
     private static void ExpectMax(PaxosServer server, int least, string why) =>
         Rules.Max.Check(!(server.Max < least), $"Max of {server} is {server.Max}, but {why} instance {least}");
-
-    private void CheckMax(PaxosServer server)
-    {
-        if (server.Max is not { } max || _max.GetValueOrDefault(server) is var before && before == (server.Node.Incarnation, max))
-            return;
-        _max[server] = (server.Node.Incarnation, max);
-        Rules.Max.Check(
-            before.Life != server.Node.Incarnation || max > before.Max,
-            $"Max of {server} went back from {before.Max} to {max} without a restart");
-        Rules.Max.Check(
-            max <= _cluster.DecisionLog.Begun.DefaultIfEmpty(-1).Max(),
-            $"Max of {server} is {max}, but no service has started such a high instance");
-    }
 }

@@ -6,10 +6,30 @@ namespace Labs.PaxosLab.Tests;
 public sealed class ServiceScenarios
 {
     /// <summary>A client gets the values that other clients have put and appended, whichever servers they use.</summary>
-    /// <remarks>2015: TestBasic. Usual bugs: a server answers from its own copy; it executes its own proposal instead of the chosen value;
-    /// requests or snapshots are texts with separators.</remarks>
-    [Scenario(Part = "C")]
+    /// <remarks>2015: TestBasic. Usual bugs: a server answers from its own copy; it executes its own proposal instead of the chosen
+    /// value.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Clients_get_what_others_have_put(KvCluster cluster)
+    {
+        var clients = await cluster.StartAsync(3);
+        string[] values = ["", "", ""];
+        for (var round = 0; round < 20; round++)
+        {
+            var random = cluster.RandomFor(round);
+            var (key, text, writer) = (random.Next(values.Length), $"x{round}", clients[random.Next(3)]);
+            var isPut = random.Next(3) == 0;
+            await (isPut ? writer.PutAsync($"key {key}", text) : writer.AppendAsync($"key {key}", text));
+            values[key] = isPut ? text : values[key] + text;
+            await clients[random.Next(3)].GetsAsync($"key {key}", values[key]);
+        }
+
+        await cluster.ConcludeAsync();
+    }
+
+    /// <summary>Keys and values can be empty or contain any characters, also in a snapshot. A client's time of day can go back.</summary>
+    /// <remarks>Usual bugs: requests or snapshots are texts with separators; a request's number is the time of day.</remarks>
+    [Scenario(Part = "C")]
+    public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
         const string signs = "|,:;/\t\n\"\\'";

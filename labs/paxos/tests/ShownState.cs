@@ -17,10 +17,24 @@ internal static class ShownState
 
         if (highest > 0)
             yield return new("ballot", $"{highest}", StateRole.Epoch);
+        if (decisions.ByBeginning is [.., var newest] && server.Look(paxos => LacksProbe(paxos, newest)))
+            yield return StateValue.MissingProbe(nameof(IPaxosProbe));
     }
 
     /// <summary>Returns the name of an instance's state.</summary>
     public static string NameOf(int sequence) => $"instance {sequence}";
+
+    private static bool LacksProbe(IPaxos paxos, int sequence)
+    {
+        try
+        {
+            return (paxos as IPaxosProbe)?.PromisedBallot(sequence) is null;
+        }
+        catch (NotImplementedException)
+        {
+            return true;
+        }
+    }
 
     private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
     {

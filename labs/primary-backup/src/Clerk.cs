@@ -21,7 +21,7 @@ public sealed class Clerk : IClerk
     public Task<string> GetAsync(string key)
     {
         // TODO(B): ask the view service for the primary (GetView), and remember it. Send the request to the primary. If no answer comes,
-        // or it is no longer the primary, pause, and ask the view service again.
+        // or it is no longer the primary, pause, and ask the view service again. Do the same if there is no primary yet.
         throw new NotImplementedException("Clerk.GetAsync: part B is not written yet");
     }
 

@@ -9,7 +9,7 @@ public sealed class FailoverScenarios
     /// <remarks>When the client reads, another client's append has reached only the primary. Usual bugs: the primary answers before the
     /// backup has the operation; it executes a write first, and a get returns the new value before the backup has it; the clerk keeps
     /// asking a dead server.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_backup_takes_over_with_all_answered_operations(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -44,7 +44,7 @@ public sealed class FailoverScenarios
     /// <summary>When primary and backup have both crashed, no server answers, because no server has the data.</summary>
     /// <remarks>Usual bugs: an empty server, new or restarted, answers clients; a clerk doesn't pause between its requests, perhaps only as
     /// long as no server has ever pinged.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task No_server_answers_when_all_data_are_lost(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -79,7 +79,7 @@ public sealed class FailoverScenarios
     /// <summary>An operation that begins when a server has just crashed is executed within the limit.</summary>
     /// <remarks>Usual bugs: the primary waits forever for a dead backup; the clerk gives up, or waits ten seconds for a dead
     /// server.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task An_operation_right_after_a_crash_succeeds(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -105,31 +105,31 @@ public sealed class FailoverScenarios
     /// it sends.</summary>
     /// <remarks>Usual bugs: the primary answers before the backup has the operation; the backup doesn't remember the client's operation,
     /// and executes a repeated request again.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task A_primary_can_crash_at_any_step(PbCluster cluster) => SweepAsync(cluster, isPrimary: true);
 
     /// <summary>No answered append is lost and none is executed twice if the backup crashes just before or after a request or reply that it
     /// sends.</summary>
     /// <remarks>Usual bugs: the primary takes a missing reply for a confirmation; it executes an operation twice when the backup is
     /// replaced.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task A_backup_can_crash_at_any_step(PbCluster cluster) => SweepAsync(cluster, isPrimary: false);
 
     /// <summary>The service recovers each time the primary or the backup crashes and returns empty, while clients work.</summary>
     /// <remarks>Usual bugs: all those of this part.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task The_service_survives_repeated_crashes(PbCluster cluster) => CrashRepeatedlyAsync(cluster, isUnreliable: false);
 
     /// <summary>The service recovers from repeated crashes of the primary or the backup, while messages are lost.</summary>
     /// <remarks>Usual bugs: all those of this part.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task The_service_survives_crashes_on_an_unreliable_network(PbCluster cluster) =>
         CrashRepeatedlyAsync(cluster, isUnreliable: true);
 
     /// <summary>A server that restarts within milliseconds counts as a new one, because it is empty even if it missed no ping.</summary>
     /// <remarks>Usual bugs: a restarted backup accepts operations without having the data; a restarted primary continues as the
     /// primary.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_server_that_restarts_immediately_counts_as_new(PbCluster cluster)
     {
         var service = cluster.NewService();

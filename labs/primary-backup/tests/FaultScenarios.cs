@@ -10,7 +10,7 @@ public sealed class FaultScenarios
     /// separately.</summary>
     /// <remarks>Usual bug: a primary continues without a backup although the view service can't hear it, or although it can't hear the view
     /// service.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Operations_stay_linearizable_while_links_fail_one_way(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -50,7 +50,7 @@ public sealed class FaultScenarios
     /// replaced.</summary>
     /// <remarks>Usual bugs: a server executes an old operation again; it takes a late reply of an earlier view for one of the current
     /// view.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Duplicated_and_late_messages_execute_nothing_twice(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -90,7 +90,7 @@ public sealed class FaultScenarios
     /// <summary>Clients get answers although messages are lost and callers learn it only by a timeout.</summary>
     /// <remarks>Usual bugs: a server pings only after the reply to its last ping, and counts as dead; the primary or the clerk waits ten
     /// seconds, or forever, for a lost message.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Lost_messages_are_noticed_by_a_timeout(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -110,7 +110,7 @@ public sealed class FaultScenarios
     /// its restart are all executed.</summary>
     /// <remarks>Usual bug: the numbers of a client's operations begin again after its restart, so the servers take new operations for old
     /// ones.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Restarted_clients_continue_correctly(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -135,7 +135,7 @@ public sealed class FaultScenarios
     /// <summary>The service recovers each time after a random mix of cut links, one-way cuts, pauses, drifting clocks, bad networks and a
     /// crash.</summary>
     /// <remarks>A server crashes only when two have the data. Usual bugs: all those of this part.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_service_survives_a_storm(PbCluster cluster)
     {
         var service = cluster.NewService();

@@ -9,7 +9,7 @@ public sealed class OldPrimaryScenarios
     /// <remarks>The former backup must refuse its operations. Usual bugs: the primary answers gets from its own copy; the backup accepts
     /// operations without checking the view; a primary accepts operations from another server; a refused primary asks again without a
     /// pause.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_promoted_backup_refuses_its_old_primary(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -56,7 +56,7 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A get that arrives late at a replaced primary doesn't return an old value.</summary>
     /// <remarks>Usual bug: the primary answers a get without asking its backup.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_late_get_at_an_old_primary_returns_no_old_value(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -138,7 +138,7 @@ public sealed class OldPrimaryScenarios
     /// reached again.</summary>
     /// <remarks>Usual bugs: a primary that can't reach its backup assumes that the backup is dead, although the view service hasn't said
     /// so; a server that is idle, or the backup of another primary, confirms the old primary's operations.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_is_cut_off_completes_no_operation(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -191,7 +191,7 @@ public sealed class OldPrimaryScenarios
     /// <summary>A server that knows that it isn't the primary answers no client, even if the client can reach no other server.</summary>
     /// <remarks>The client remembers it as the primary, but it has become the backup and was then cut off. Usual bug: a backup answers gets
     /// because it has all data.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_backup_answers_no_client(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -228,7 +228,7 @@ public sealed class OldPrimaryScenarios
     /// change.</summary>
     /// <remarks>Both servers can reach the view service. Usual bugs: the primary takes a missing reply for a confirmation; it decides by
     /// itself to continue without a backup.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_cannot_reach_its_backup_answers_no_client(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -269,7 +269,7 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A primary that is paused, replaced and resumed does no harm, even if it was in the middle of a request.</summary>
     /// <remarks>Usual bug: after an await, the server doesn't check again what it knew before.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_replaced_primary_that_resumes_does_no_harm(PbCluster cluster)
     {
         var service = cluster.NewService();

@@ -63,7 +63,7 @@ internal static class Rules
     public static readonly Rule Pings = Rule.Progress(
         "pings",
         "B",
-        "A server pings every `Pace.Ping`, even while it waits for a late answer. So it stays in the view as long as its pings arrive.",
+        "A server pings every `Pace.Ping`, whatever it waits for, and stays in the view as long as its pings arrive.",
         "no-view");
 
     // 0.14 s
@@ -120,7 +120,7 @@ internal static class Rules
     public static readonly AmountRule ClientRequests = Rule.AtMost(
         "client-requests",
         "B",
-        "For 100 operations, a client sends one request each, and at most {} more. So it asks the view service only if something is wrong.",
+        "For 100 operations, a client sends one request each, and at most {} more. Its requests to the view service count, too.",
         10,
         "budget");
 

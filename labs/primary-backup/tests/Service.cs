@@ -63,13 +63,13 @@ public sealed partial class Service
     /// <summary>Starts servers and clients, and checks that the service works: all clients get the value that the operator puts.</summary>
     /// <param name="servers">The number of servers.</param>
     /// <param name="clients">The number of clients, without the operator's.</param>
+    /// <param name="asksEarly">Whether one client asks before there is a primary.</param>
     /// <returns>The clients, without the operator's.</returns>
-    public async Task<IReadOnlyList<KvClient>> StartAsync(int servers, int clients)
+    public async Task<IReadOnlyList<KvClient>> StartAsync(int servers, int clients, bool asksEarly = false)
     {
         AddClients(clients + 1);
-        // One client asks before there is a primary.
         Cluster.Patience = null;
-        var early = _clients[1].GetAsync("greeting");
+        var early = asksEarly ? _clients[1].GetAsync("greeting") : Task.CompletedTask;
         await Cluster.PassAsync(Pace.Ping);
         AddServers(servers);
         await SettleAsync(hasBackup: servers > 1);

@@ -8,7 +8,7 @@ public sealed class ServiceScenarios
     /// <summary>A single server executes gets, puts and appends correctly.</summary>
     /// <remarks>Usual bugs: a get of a missing key returns null; an append to a missing key is lost; the first primary waits for a
     /// backup.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_single_server_serves_clients(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -17,13 +17,36 @@ public sealed class ServiceScenarios
         await clients[0].PutAsync("a", "1");
         await clients[1].AppendAsync("a", "2");
         await clients[0].GetsAsync("a", "12");
+        await clients[0].AppendAsync("b", "3");
+        await clients[1].GetsAsync("b", "3");
+        // An equal operation is not a repeated one.
+        await clients[0].AppendAsync("b", "3");
+        await clients[1].GetsAsync("b", "33");
+        service.CheckHistory();
+    }
+
+    /// <summary>A client that asks before any server has started gets its answer from the first primary.</summary>
+    /// <remarks>Usual bug: the clerk expects each view to have a primary, but view 0 has none.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_client_can_ask_before_there_is_a_primary(PbCluster cluster)
+    {
+        var service = cluster.NewService();
+        await service.StartAsync(servers: 2, clients: 1, asksEarly: true);
+        service.CheckHistory();
+    }
+
+    /// <summary>Keys and values can be empty, and keys can differ only in case. A client's time of day can go back.</summary>
+    /// <remarks>Usual bugs: an empty value counts as a get; an operation's number is the time of day.</remarks>
+    [Scenario(Part = "B")]
+    public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(PbCluster cluster)
+    {
+        var service = cluster.NewService();
+        var clients = await service.StartAsync(servers: 1, clients: 2);
+        await clients[0].PutAsync("a", "1");
         // The client's next operation is newer than its last one, whatever time its clock shows.
         clients[0].Node.JumpClock(-3600.Seconds());
-        await clients[0].AppendAsync("A", "3");
-        await clients[1].GetsAsync("A", "3");
-        // An equal operation is not a repeated one.
-        await clients[0].AppendAsync("A", "3");
-        await clients[1].GetsAsync("A", "33");
+        await clients[0].AppendAsync("A", "2");
+        await clients[1].GetsAsync("A", "2");
         await clients[1].PutAsync("a", "");
         await clients[0].GetsAsync("a", "");
         await clients[0].AppendAsync("", "empty");
@@ -34,7 +57,7 @@ public sealed class ServiceScenarios
     /// <summary>A new backup gets all existing data, and has them when the primary crashes.</summary>
     /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary pauses longer
     /// and longer if the backup doesn't answer.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_new_backup_gets_all_data(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -86,7 +109,7 @@ public sealed class ServiceScenarios
     /// <summary>Clerks ask the view service only if something is wrong, and servers only ping it.</summary>
     /// <remarks>Usual bugs: the clerk asks for the view before each operation; a server does the same, to make sure that it is still the
     /// primary; a server tries forever to send its data to the backup of an old view.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_view_service_gets_few_requests(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -111,7 +134,7 @@ public sealed class ServiceScenarios
     /// <summary>Each of a hundred appends is executed only once although messages are lost.</summary>
     /// <remarks>Usual bugs: a server executes a repeated request again; the clerk gives up; a lost reply of the backup stops the primary
     /// forever.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task An_append_is_executed_once_however_often_it_is_sent(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -127,7 +150,7 @@ public sealed class ServiceScenarios
 
     /// <summary>Primary and backup have the same values after several clients have written the same keys at the same time.</summary>
     /// <remarks>Usual bug: concurrent operations reach the backup in another order than the primary has executed them in.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Primary_and_backup_execute_operations_in_the_same_order(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -148,12 +171,12 @@ public sealed class ServiceScenarios
     /// <summary>The value contains each of 90 concurrent appends exactly once, and those of each client in order, at the primary and at its
     /// backup.</summary>
     /// <remarks>Usual bugs: those of the previous scenario; an append is a get and a put, with another operation between them.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task Concurrent_appends_are_all_there(PbCluster cluster) => AppendAtOnceAsync(cluster, isUnreliable: false);
 
     /// <summary>The value contains each of 90 concurrent appends exactly once although messages are lost.</summary>
     /// <remarks>Usual bugs: those of the two previous scenarios; the primary executes an operation that its backup didn't get.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task Concurrent_appends_are_all_there_on_an_unreliable_network(PbCluster cluster) =>
         AppendAtOnceAsync(cluster, isUnreliable: true);
 

@@ -8,7 +8,7 @@ public sealed class TransferScenarios
     /// <remarks>A get whose answer was lost is repeated, too. Usual bugs: a new backup gets the data, but not the numbers of the clients'
     /// last operations, or not the answers that belong to them; the servers forget a client after some time, or if many others come; two
     /// clients have the same number.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_new_backup_recognizes_a_retry(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -66,7 +66,7 @@ public sealed class TransferScenarios
     /// <summary>A former backup that returns gets the operations that it missed, and has them when the primary crashes.</summary>
     /// <remarks>Usual bugs: the primary doesn't send the data to a server that was its backup before; that server continues with its old
     /// data.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_returning_backup_gets_what_it_missed(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -96,7 +96,7 @@ public sealed class TransferScenarios
     /// restart.</summary>
     /// <remarks>Usual bugs: the primary waits for its backup, and doesn't learn of newer views meanwhile; it doesn't repeat the messages
     /// that it sent to the crashed server.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_new_backup_can_crash_at_any_step_of_the_transfer(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -127,7 +127,7 @@ public sealed class TransferScenarios
     /// answers.</summary>
     /// <remarks>Each round has a new service. Usual bugs: the primary acknowledges the view before the data have arrived, so an empty
     /// server takes over; a backup accepts operations before it has the data.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_crashes_during_the_transfer_loses_nothing(PbCluster cluster)
     {
         for (var round = 0; round < 5; round++)
@@ -179,7 +179,7 @@ public sealed class TransferScenarios
 
     /// <summary>Data that arrive at the backup twice or late, even in a later view, don't overwrite newer operations.</summary>
     /// <remarks>Usual bug: a second copy of the data overwrites operations that the backup has executed since.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Late_data_overwrite_nothing(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -221,7 +221,7 @@ public sealed class TransferScenarios
     /// <summary>A backup refuses data that were sent in an earlier view, and accepts those of the current one.</summary>
     /// <remarks>The server was removed while the data were under way, and is the backup again when they arrive. Usual bug: a backup accepts
     /// any data, and then ignores the right ones because it expects data only once in a view.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_backup_refuses_data_of_an_earlier_view(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -259,7 +259,7 @@ public sealed class TransferScenarios
     /// primary crashes.</summary>
     /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after them; the primary counts the
     /// confirmation of a former backup, although the new one got the data without the operation.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
         await TakeInUnderLoadAsync(
@@ -271,7 +271,7 @@ public sealed class TransferScenarios
     /// <summary>A primary that learns of its new backup doesn't return to an older view when a late reply to an earlier ping
     /// arrives.</summary>
     /// <remarks>Usual bug: the server takes the view that arrived last for the newest.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task A_primary_does_not_return_to_an_older_view(PbCluster cluster) => TakeInUnderLoadAsync(
         cluster,
         (view, primary, backup) => cluster.Network.SetLatency(view, primary, 1.Milliseconds(), 450.Milliseconds()));

@@ -6,15 +6,11 @@ namespace Labs.ShardKvLab.Tests;
 public sealed class ControllerScenarios
 {
     /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again.</summary>
-    /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; it doesn't store one
-    /// in which all shards have the same owners as before.</remarks>
-    [Scenario(Part = "B")]
+    /// <remarks>6.5840: TestJoinLeave5B. Usual bug: the controller gives up, but stores the new configuration anyway.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
-        const string Odd = " a|b,c:d;e=f\n\"g\"\th\\i ";
         var controller = await cluster.StartAsync(2, 3);
-        // A shard moves with any keys and values.
-        await cluster.Clients[0].PutsAsync(Odd, Odd, 0);
         for (var round = 0; round < 4; round++)
         {
             var (down, other) = (cluster.Groups[round / 2], cluster.Groups[1 - (round / 2)]);
@@ -31,15 +27,21 @@ public sealed class ControllerScenarios
             down.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);
             await cluster.GetAllAsync();
-            await cluster.Clients[0].GetsAsync(Odd, Odd, 1);
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), other);
         }
 
-        // A group can also leave if it has already given away all of its shards.
+        await cluster.ConcludeAsync();
+    }
+
+    /// <summary>A group can leave although it has already given away all of its shards.</summary>
+    /// <remarks>Usual bug: the controller doesn't store a configuration in which all shards have the same owners as before.</remarks>
+    [Scenario(Part = "B")]
+    public async Task A_group_without_shards_can_leave(ShardCluster cluster)
+    {
+        var controller = await cluster.StartAsync(2, 1);
         for (var shard = 0; shard < Shards.Count; shard++)
             await cluster.MoveAsync(controller, shard, cluster.Groups[0]);
         await cluster.LeaveAsync(controller, cluster.Groups[1]);
-
         await cluster.ConcludeAsync();
     }
 

@@ -7,11 +7,48 @@ namespace Labs.ShardKvLab.Tests;
 /// leader; the next leaders must have everything that the clients were told.</remarks>
 public sealed class MoveScenarios
 {
-    /// <summary>A client waits until the first group has joined, which then serves all shards, also after its leader has crashed.</summary>
-    /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bugs: a clerk without a configuration gives up, or reports a
-    /// missing key; the group's first shards exist only in the leader's memory.</remarks>
-    [Scenario(Part = "A")]
+    /// <summary>The first group that joins serves all shards, also after its leader has crashed.</summary>
+    /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bug: the group's first shards exist only in the leader's
+    /// memory.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task The_first_group_serves_all_shards(ShardCluster cluster)
+    {
+        var controller = cluster.AddController();
+        cluster.AddClients(2);
+        await cluster.JoinAsync(controller, cluster.AddGroup());
+        cluster.PatienceRule = Rules.FirstOperation;
+        foreach (var key in ShardCluster.Keys)
+            await cluster.Clients[0].PutsAsync(key, "first", 0);
+        // The clerk knows the leader now, so it sends each of these puts once, and can't return Maybe.
+        await cluster.Clients[0].PutsAsync("missing", "too early", 1, PutResult.NoKey);
+        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "again", 0);
+        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "ahead", 2);
+        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "second", 1, PutResult.Ok);
+        await cluster.Clients[0].GetsAsync(ShardCluster.Keys[0], "second", 2);
+        await cluster.GetAllAsync();
+        await cluster.ConcludeAsync();
+    }
+
+    /// <summary>A shard moves with keys and values that are empty, or contain any characters.</summary>
+    /// <remarks>Usual bug: a shard's content is a text with separators.</remarks>
+    [Scenario(Part = "A")]
+    public async Task Keys_and_values_can_be_any_strings(ShardCluster cluster)
+    {
+        const string Odd = " a|b,c:d;e=f\n\"g\"\th\\i ";
+        var controller = await cluster.StartAsync(1, 1);
+        await cluster.Clients[0].PutsAsync(Odd, Odd, 0);
+        await cluster.Clients[0].PutsAsync("", "", 0);
+        await cluster.JoinAsync(controller, cluster.AddGroup());
+        await cluster.LeaveAsync(controller, cluster.Groups[0]);
+        await cluster.Clients[0].GetsAsync(Odd, Odd, 1);
+        await cluster.Clients[0].GetsAsync("", "", 1);
+        await cluster.ConcludeAsync();
+    }
+
+    /// <summary>A client that asks before there is a configuration gets its answer from the first group.</summary>
+    /// <remarks>Usual bug: a clerk without a configuration gives up, or reports a missing key.</remarks>
+    [Scenario(Part = "A")]
+    public async Task A_client_waits_until_the_first_group_has_joined(ShardCluster cluster)
     {
         var controller = cluster.AddController();
         cluster.AddClients(2);
@@ -23,15 +60,7 @@ public sealed class MoveScenarios
         await cluster.JoinAsync(controller, cluster.AddGroup());
         await cluster.FinishAsync("one client", early);
         cluster.PatienceRule = Rules.FirstOperation;
-        foreach (var key in ShardCluster.Keys)
-            await cluster.Clients[0].PutsAsync(key, "first", 0);
-        // The clerk knows the leader now, so it sends each of these puts once, and can't return Maybe.
-        await cluster.Clients[0].PutsAsync("missing", "too early", 1, PutResult.NoKey);
-        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "again", 0);
-        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "ahead", 2);
-        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "", 1, PutResult.Ok);
-        await cluster.Clients[0].GetsAsync(ShardCluster.Keys[0], "", 2);
-        await cluster.GetAllAsync();
+        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "first", 0);
         await cluster.ConcludeAsync();
     }
 

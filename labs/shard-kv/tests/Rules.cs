@@ -59,7 +59,7 @@ internal static class Rules
     public static readonly TimeRule Change = Rule.Within(
         "fast-change",
         "A",
-        "Once all groups are up and connected, a change takes at most {}. So limit growing pauses to a second.",
+        "Once all groups are up and connected, a change takes at most {}, however long it has waited for a group before.",
         10.Seconds(),
         "no-change");
 
@@ -88,7 +88,7 @@ internal static class Rules
     public static readonly Rule RememberLeader = Rule.Safety(
         "remember-leader",
         "A",
-        "A clerk remembers which server of each group answered last, and asks it first. So while nothing is wrong, a put with a wrong "
+        "A clerk remembers which server of each group answered last, and asks it first. While nothing is wrong, a put with a wrong "
             + "version returns `VersionMismatch`, and not `Maybe`.") with
     {
         OnlyStaged = "In a search, a clerk can seldom be sure that the server which answered last still leads.",

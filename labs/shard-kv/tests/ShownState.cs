@@ -11,7 +11,9 @@ internal static class ShownState
         [
             new("role", status.IsLeader ? "leader" : "follower", status.IsLeader ? StateRole.Leads : StateRole.Follows),
             new("term", $"{status.Term}", StateRole.Epoch),
-            new("shards", server.Node.Inspect<IShardServer, string>(served => Shards(served, "")) ?? ""),
+            server.Node.Inspect<IShardServer, bool>(LacksProbe)
+                ? StateValue.MissingProbe(nameof(IShardProbe))
+                : new("shards", server.Node.Inspect<IShardServer, string>(served => Shards(served, "")) ?? ""),
         ];
     }
 
@@ -26,6 +28,18 @@ internal static class ShownState
         {
             // The student has not written the probe yet.
             return "";
+        }
+    }
+
+    private static bool LacksProbe(IShardServer server)
+    {
+        try
+        {
+            return (server as IShardProbe)?.ServedShards is null;
+        }
+        catch (NotImplementedException)
+        {
+            return true;
         }
     }
 }

@@ -7,8 +7,10 @@ namespace Labs.KvRaftLab.Tests;
 /// <param name="server">The server.</param>
 /// <param name="watch">The tester's observer, which checks everything that Raft applies.</param>
 /// <param name="usesLeases">Whether Raft may use leases.</param>
-internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch, bool usesLeases) : RaftAdapter(server, watch), IRaftReads
+internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch, bool usesLeases)
+    : RaftAdapter(node, server, watch), IRaftReads
 {
+    private readonly INode _node = node;
     private readonly Server _server = server;
     private readonly Queue<(long Arrived, Action Call)> _delayed = new();
 
@@ -36,16 +38,16 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
             return;
         }
 
-        _delayed.Enqueue((node.Clock.GetTimestamp(), call));
+        _delayed.Enqueue((_node.Clock.GetTimestamp(), call));
         if (_delayed.Count == 1)
-            node.Start(PassDelayedAsync);
+            _node.Start(PassDelayedAsync);
     }
 
     private async Task PassDelayedAsync()
     {
         while (_delayed.TryPeek(out var next))
         {
-            await node.Delay(_server.ApplyDelay - node.Clock.GetElapsedTime(next.Arrived));
+            await _node.Delay(_server.ApplyDelay - _node.Clock.GetElapsedTime(next.Arrived));
             next.Call();
             _delayed.Dequeue();
         }
