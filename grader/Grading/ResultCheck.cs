@@ -77,8 +77,8 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         if (_file.Tests.Any(HasOtherPlans))
         {
             output.WriteLine(
-                $"The searches draw other plans than in release {_file.Framework}, so only their verdicts were compared. "
-                + "Only that release can repeat their trials.");
+                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherPlans)} of these scenarios have changed. "
+                + "Of these, only the verdicts were compared; only that release can repeat their trials.");
         }
 
         var differences = saved.Differences(AsInFile(request, now));
@@ -118,7 +118,9 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         SubmissionHash = request.Submission.FormerHashes.Contains(_file.SubmissionHash) ? _file.SubmissionHash : now.SubmissionHash,
         Notes = _file.Notes,
         Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) =>
-            HasOtherPlans(stored) && test.Verdict == stored.Verdict ? stored : WithMembersOf(stored, AsInFile(test, stored)))],
+            HasOtherPlans(stored) && test.Verdict == stored.Verdict
+                ? stored with { Score = AsInFile(test, stored).Score }
+                : WithMembersOf(stored, AsInFile(test, stored)))],
     };
 
     private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
