@@ -74,7 +74,7 @@ public sealed class Scenario
     /// <remarks>A hidden plan is not a search, because it draws nothing.</remarks>
     public bool IsSearch => _drawsPlans && (Plan is null || IsMine);
 
-    /// <summary>The oldest release in which a seed draws the same plan in this search; null if it is not a search.</summary>
+    /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
     public string? DrawnSince { get; internal set; }
 
     /// <summary>The ids of the rules that only give advice.</summary>

@@ -12,7 +12,8 @@ namespace Labs.Grader.Tests;
 public sealed class EarlierGradingTests
 {
     private const string Renamed = "A_put_whose_reply_was_lost_may_have_been_done";
-    private const string Unchanged = "A_put_needs_the_right_version";
+    private const string Unchanged = "Only_one_put_with_the_same_version_succeeds";
+    private const string Changed = "A_put_needs_the_right_version";
     private const string Secret = "a secret of the class, with a mark";
     private const string Verified = "Verified: the second grading has the same result as the file.\n";
 
@@ -97,6 +98,7 @@ public sealed class EarlierGradingTests
     }
 
     [TestCase(Unchanged, "1.1.0", 0, "Passed after")]
+    [TestCase(Changed, "1.4.0", 4, "The scenario has changed in release 1.5.0")]
     [TestCase(Unchanged, "1.0.0", 4, "Release 1.0.0 recorded this trial. This is release")]
     [TestCase(Unchanged, "99.0.0", 4, "Release 99.0.0 recorded this trial. This is the older release")]
     [TestCase("A_put_is_done_only_with_the_right_version", null, 4, "Only release 1.0.0 called this scenario")]
@@ -153,7 +155,7 @@ public sealed class EarlierGradingTests
         var (path, identity) = CopyJournal(release, folder);
         using var journal = new TrialJournal(path, identity, resume: true);
 
-        var kept = journal.Find(new TrialOrder(Unchanged, 0, 0xd618ea8fe048a121), isAgain: false);
+        var kept = journal.Find(new TrialOrder(Changed, 0, 0xd618ea8fe048a121), isAgain: false);
 
         Assert.That(kept?.Run.TraceHash, Is.EqualTo(11996772324891004070));
         Assert.That(journal.Notice, Does.StartWith($"Release {release} began this journal. Its trials are the same"));
