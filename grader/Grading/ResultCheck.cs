@@ -126,7 +126,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
 
     // Up to release 1.2.0, a failure had its reason only as a sentence. Only 1.4.0 counted early ends among the passes.
-    private TestResult WithMembersOf(TestResult stored, TestResult now) => now with
+    private static TestResult WithMembersOf(TestResult stored, TestResult now) => now with
     {
         Failures = stored.Failures is [{ Text: null }, ..] ? [.. WordedAs(stored, now).Select(AsSentence)] : [.. WordedAs(stored, now)],
         EndedEarly = stored.EndedEarly,

@@ -97,7 +97,7 @@ internal sealed partial class WaitChain
     }
 
     // Nothing is under way for the late servers. The last call of their groups shows who acted last.
-    private IEnumerable<StallClue> Silence(string[] late)
+    private StallClue[] Silence(string[] late)
     {
         var groups = late.Select(TracedEvents.GroupOf).ToHashSet();
         var calls = _run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();

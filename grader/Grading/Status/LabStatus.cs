@@ -103,10 +103,10 @@ internal sealed class LabStatus
         return string.Join(", ", remarks.OfType<string>());
     }
 
-    private string Describe(IReadOnlyList<string> models)
+    private string Describe(string[] models)
     {
         if (IsAsInCourse(models)) return "";
-        return models.Count == 0 ? ", without a model" : $", on the model of {string.Join(" and ", models)}";
+        return models.Length == 0 ? ", without a model" : $", on the model of {string.Join(" and ", models)}";
     }
 
     // An update may have removed a model.
