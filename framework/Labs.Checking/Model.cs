@@ -4,7 +4,7 @@ using Labs.Checking.Search;
 namespace Labs.Checking;
 
 /// <summary>A model of your own: a state, and what each operation does if operations happen one after the other.</summary>
-/// <remarks>States and results are compared by their content, so they can be records, tuples and collections of any kind. An operation's
+/// <remarks>States and results are compared by the content of their declared types: records, tuples and collections. An operation's
 /// function must not change the state that it gets, and must always return the same for the same arguments.</remarks>
 /// <example>
 /// <code>
@@ -19,13 +19,29 @@ namespace Labs.Checking;
 /// <typeparam name="TState">The state of the whole service.</typeparam>
 public sealed class Model<TState>(string name, TState initial) : ServiceModel
 {
+    private readonly ModelOrders _orders = new(initial, typeof(TState));
+
     /// <inheritdoc/>
     public override string Name => name;
 
     /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Defined];
 
-    internal override IOrders Orders { get; } = new ModelOrders(initial);
+    internal override IOrders Orders => _orders;
+
+    internal ContentEquality Equality => _orders.Equality;
+
+    /// <summary>States when two values of a type are equal, wherever a state or result has that type. Call it before you define
+    /// operations.</summary>
+    /// <param name="content">Returns what counts of a value that is not null, such as a tuple of some of its properties. States with
+    /// equal content must allow the same results from then on.</param>
+    /// <typeparam name="T">The type, as it is declared.</typeparam>
+    /// <typeparam name="TContent">The type that is compared, and shown in messages, in its place.</typeparam>
+    public void CompareBy<T, TContent>(Func<T, TContent> content)
+    {
+        ArgumentNullException.ThrowIfNull(content);
+        Equality.Stated[ContentShape.Of(typeof(T)).Type] = new ContentMember(typeof(TContent), value => content((T)value));
+    }
 
     /// <summary>Defines an operation that may change the state.</summary>
     /// <param name="name">The operation's name in messages.</param>
@@ -38,7 +54,11 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     public ModelOperation<TInput, TResult> Define<TInput, TResult>(
         string name,
         Func<TState, TInput, IEnumerable<(TResult Result, TState Next)>> outcomes,
-        Func<TInput, IEnumerable<string>>? keys = null) => Define(name, outcomes, keys, isRead: false);
+        Func<TInput, IEnumerable<string>>? keys = null)
+    {
+        CheckResult(name, typeof(TResult));
+        return Define(name, outcomes, keys, isRead: false);
+    }
 
     /// <summary>Defines an operation that changes nothing, and has one possible result.</summary>
     /// <param name="name">The operation's name in messages.</param>
@@ -47,14 +67,26 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
     /// <typeparam name="TResult">The result.</typeparam>
     public ModelOperation<TInput, TResult> DefineRead<TInput, TResult>(
-        string name, Func<TState, TInput, TResult> result, Func<TInput, IEnumerable<string>>? keys = null) =>
-        Define<TInput, TResult>(name, (state, input) => [(result(state, input), state)], keys, isRead: true);
+        string name, Func<TState, TInput, TResult> result, Func<TInput, IEnumerable<string>>? keys = null)
+    {
+        CheckResult(name, typeof(TResult));
+        return Define<TInput, TResult>(name, (state, input) => [(result(state, input), state)], keys, isRead: true);
+    }
 
     internal ModelOperation<TInput, TResult> Define<TInput, TResult>(
-        string name, Func<TState, TInput, IEnumerable<(TResult, TState)>> outcomes, Func<TInput, IEnumerable<string>>? keys, bool isRead) =>
-        new(name, input => new ModelCall(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
-            outcomes((TState)state!, input).Select(outcome => (ContentText.Of(outcome.Item1), (object?)outcome.Item2))));
+        string name, Func<TState, TInput, IEnumerable<(TResult, TState)>> outcomes, Func<TInput, IEnumerable<string>>? keys, bool isRead)
+    {
+        return new(name, Bind, Equality);
+
+        ModelCall Bind(TInput input) => new(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
+            outcomes((TState)state!, input).Select(outcome => (Equality.TextOf(outcome.Item1, typeof(TResult)), (object?)outcome.Item2)));
+    }
 
     private protected override string? Misuse(Operation operation) =>
         operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
+
+    private void CheckResult(string operation, Type result)
+    {
+        if (Equality.Objection(operation, result) is { } objection) throw new InvalidOperationException(objection);
+    }
 }

@@ -9,8 +9,10 @@ public sealed class ModelOperation<TInput, TResult>
 {
     private readonly string _name;
     private readonly Func<TInput, ModelCall> _bind;
+    private readonly ContentEquality _equality;
 
-    internal ModelOperation(string name, Func<TInput, ModelCall> bind) => (_name, _bind) = (name, bind);
+    internal ModelOperation(string name, Func<TInput, ModelCall> bind, ContentEquality equality) =>
+        (_name, _bind, _equality) = (name, bind, equality);
 
     /// <summary>Creates the entry for a call that has returned.</summary>
     /// <param name="client">The client's number.</param>
@@ -19,7 +21,7 @@ public sealed class ModelOperation<TInput, TResult>
     /// <param name="called">The time of the call, in any unit.</param>
     /// <param name="returned">The time of the return.</param>
     public Operation Returned(long client, TInput input, TResult result, long called, long returned) =>
-        Pending(client, input, called) with { Return = returned, Value = ContentText.Of(result) };
+        Pending(client, input, called) with { Return = returned, Value = _equality.TextOf(result, typeof(TResult)) };
 
     /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
     /// <param name="client">The client's number.</param>

@@ -1,7 +1,5 @@
 using System.Collections;
-using System.Collections.Concurrent;
 using System.Globalization;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -9,29 +7,26 @@ namespace Labs.Checking.Models;
 
 /// <summary>Writes the content of any value as one line. Two values of a type have the same content if they have the same text.</summary>
 /// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>.</remarks>
+/// <param name="equality">The equality of the model.</param>
 /// <param name="text">The text to append to.</param>
 /// <param name="writeString">Appends a string.</param>
-internal sealed class ContentText(StringBuilder text, Action<StringBuilder, string> writeString)
+internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
     private const int DepthMax = 200;
     private const int ShownMax = 100;
 
-    private static readonly Type[] Unordered =
-        [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
+    // A long tuple keeps its further items in this field.
+    private const int RestOfTuple = 7;
 
-    private static readonly ConcurrentDictionary<Type, (bool IsUnordered, FieldInfo[] Fields)> Shapes = new();
+    private static readonly ContentEquality Usual = new();
 
     /// <summary>Returns the text of a value.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
-    public static string Of<T>(T value)
-    {
-        var text = new StringBuilder();
-        new ContentText(text, Quote).Write(value, typeof(T));
-        return text.ToString();
-    }
+    public static string Of<T>(T value) => Usual.TextOf(value, typeof(T));
 
     /// <summary>Returns the text of an input, as it stands between the parentheses of a call.</summary>
-    public static string OfArguments<T>(T input) => input is ITuple ? Of(input)[1..^1] : Of(input);
+    public static string OfArguments<T>(T input) =>
+        input is ITuple all ? string.Join(", ", Enumerable.Range(0, all.Length).Select(i => Of(all[i]))) : Of(input);
 
     /// <summary>Shortens a long text in the middle.</summary>
     public static string Short(string text)
@@ -59,82 +54,109 @@ internal sealed class ContentText(StringBuilder text, Action<StringBuilder, stri
 
     /// <summary>Appends a value.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="declared">The type of its variable, if known. A sorted set that stands for a list is written as a list.</param>
+    /// <param name="declared">The type of its variable. A sorted set that stands for a list is written as a list.</param>
     /// <param name="depth">The number of values that it is a part of.</param>
-    public void Write(object? value, Type? declared = null, int depth = 0)
+    public void Write(object? value, Type declared, int depth = 0)
     {
-        if (depth > DepthMax || value is Delegate or Type or Task)
-            throw new InvalidOperationException($"a state or result contains {value?.GetType().Name}, which is nested too deeply or is not data; use records and collections");
-        switch (value)
+        if (value is null)
         {
-            case string letters: writeString(text, letters); break;
-            case char letter: writeString(text, $"{letter}"); break;
-            case ReadOnlyMemory<byte> bytes: Write(bytes.ToArray(), null, depth); break;
-            case ITuple tuple: WriteAll("(", Enumerable.Range(0, tuple.Length).Select(i => tuple[i]), ")", depth); break;
-            case IEnumerable items when ShapeOf(declared is { IsInterface: true } ? declared : value.GetType()).IsUnordered:
-                WriteSorted(items, depth);
-                break;
-            case IEnumerable items: WriteAll("[", items, "]", depth); break;
-            case null or bool or IFormattable: text.Append(Simple(value)); break;
-            default: WriteFields(value, depth); break;
+            text.Append("null");
+            return;
         }
+
+        var shape = ContentShape.Of(declared);
+        if (depth > DepthMax)
+            throw new InvalidOperationException($"a value of the type {shape.Name} contains itself, or is nested more than {DepthMax} deep; use a collection, or state what counts with CompareBy");
+        if (!equality.Stated.ContainsKey(shape.Type)) shape = shape.CaseOf(value);
+        if (!equality.Stated.TryGetValue(shape.Type, out var stated))
+        {
+            WriteAs(shape, value, depth + 1);
+            return;
+        }
+
+        object? content = stated.Read(value);
+        if (content is not null && stated.Type == shape.Type) WriteAs(shape.CaseOf(content), content, depth + 1);
+        else Write(content, stated.Type, depth + 1);
     }
 
-    private static string Simple(object? value) => value switch
+    private static string Simple(object value) => value switch
     {
         bool truth => truth ? "true" : "false",
+        0d or 0f => "0",
         decimal number => number.ToString("G29", CultureInfo.InvariantCulture),
-        IFormattable other => other.ToString(value is DateTime or DateTimeOffset ? "O" : null, CultureInfo.InvariantCulture),
-        _ => "null",
+        _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
     };
 
-    private static (bool IsUnordered, FieldInfo[] Fields) ShapeOf(Type type) => Shapes.GetOrAdd(type, static type => (
-        type.GetInterfaces().Append(type).Any(one => one.IsGenericType && Unordered.Contains(one.GetGenericTypeDefinition())),
-        [.. FieldsOf(type)]));
-
-    private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null ? [] : FieldsOf(type.BaseType).Concat(
-        type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
-            .OrderBy(field => field.MetadataToken));
-
-    private void WriteAll(string open, IEnumerable items, string close, int depth, FieldInfo[]? fields = null)
+    // A sorted collection in the usual order has the text of a set, which is also what stored histories have.
+    private static bool IsAscending(IEnumerable items)
     {
-        text.Append(open);
-        int place = 0;
-        foreach (object? item in items)
+        object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];
+        return keys.Zip(keys.Skip(1)).All(pair => pair switch
         {
-            text.Append(place > 0 ? ", " : "");
-            Write(item, fields?[place].FieldType, depth + 1);
-            place++;
-        }
-
-        text.Append(close);
+            (string one, string next) => string.CompareOrdinal(one, next) < 0,
+            (IFormattable and IComparable one, { } next) => one.GetType() == next.GetType() && one.CompareTo(next) < 0,
+            _ => false,
+        });
     }
 
-    private void WriteSorted(IEnumerable items, int depth)
+    private void WriteAs(ContentShape shape, object value, int depth)
+    {
+        if (value is Delegate or Type or Task) throw new InvalidOperationException(ContentEquality.Refusal(shape.Type));
+        if (shape.Kind == ContentKind.Simple && value is string or char) writeString(text, value.ToString()!);
+        else if (shape.Kind == ContentKind.Simple) text.Append(Simple(value));
+        else if (shape.Kind == ContentKind.Pair || shape is { Item: not null, Members: [] }) WriteParts(shape, value, depth);
+        else
+        {
+            text.Append(shape.Kind == ContentKind.Tuple ? "" : shape.Name).Append('(');
+            WriteParts(shape, value, depth);
+            text.Append(')');
+        }
+    }
+
+    private void WriteParts(ContentShape shape, object value, int depth)
+    {
+        if (shape.Item is not null) WriteItems(shape, value, depth);
+        for (int i = 0; i < shape.Members.Count; i++)
+        {
+            if (i > 0 || shape.Item is not null) text.Append(shape.Kind == ContentKind.Pair ? ": " : ", ");
+            var member = shape.Members[i];
+            if (shape.Kind == ContentKind.Tuple && i == RestOfTuple) WriteParts(ContentShape.Of(member.Type), member.Read(value)!, depth);
+            else Write(member.Read(value), member.Type, depth);
+        }
+    }
+
+    private void WriteItems(ContentShape shape, object value, int depth)
+    {
+        var items = value as IEnumerable ?? (IEnumerable)shape.Type.GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!;
+        if (shape.Kind == ContentKind.Set || (shape.Kind == ContentKind.Sorted && IsAscending(items)))
+        {
+            WriteSet(items, shape.Item!, depth);
+            return;
+        }
+
+        text.Append('[');
+        string separator = "";
+        foreach (object? item in items)
+        {
+            text.Append(separator);
+            Write(item, shape.Item!, depth);
+            separator = ", ";
+        }
+
+        text.Append(']');
+    }
+
+    private void WriteSet(IEnumerable items, Type declared, int depth)
     {
         var (start, texts) = (text.Length, new List<string>());
         foreach (object? item in items)
         {
-            Write(item, null, depth + 1);
+            Write(item, declared, depth);
             texts.Add(text.ToString(start, text.Length - start));
             text.Length = start;
         }
 
         texts.Sort(StringComparer.Ordinal);
         text.Append('{').AppendJoin(", ", texts).Append('}');
-    }
-
-    private void WriteFields(object value, int depth)
-    {
-        var (type, fields) = (value.GetType(), ShapeOf(value.GetType()).Fields);
-        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>))
-        {
-            Write(fields[0].GetValue(value), fields[0].FieldType, depth + 1);
-            text.Append(": ");
-            Write(fields[1].GetValue(value), fields[1].FieldType, depth + 1);
-            return;
-        }
-
-        WriteAll($"{type.Name.Split('`')[0]}(", fields.Select(field => field.GetValue(value)), ")", depth, fields);
     }
 }

@@ -1,4 +1,4 @@
-using System.Numerics;
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -13,8 +13,13 @@ internal sealed class Fingerprints
     private readonly Dictionary<string, UInt128> _longStrings = new(ReferenceEqualityComparer.Instance);
     private readonly StringBuilder _text = new();
     private readonly ContentText _writer;
+    private readonly Type _state;
 
-    public Fingerprints() => _writer = new ContentText(_text, WriteString);
+    public Fingerprints(ContentEquality equality, Type state)
+    {
+        _writer = new ContentText(equality, _text, WriteString);
+        _state = state;
+    }
 
     /// <summary>The number of letters that have been read, as a measure of the work and the memory that the states have cost.</summary>
     public long Letters { get; private set; }
@@ -23,7 +28,7 @@ internal sealed class Fingerprints
     public UInt128 Of(object? state)
     {
         _text.Clear();
-        _writer.Write(state);
+        _writer.Write(state, _state);
         return Hash(_text.ToString());
     }
 
@@ -42,15 +47,6 @@ internal sealed class Fingerprints
     private UInt128 Hash(string text)
     {
         Letters += text.Length;
-        var (high, low) = ((ulong)text.Length, 0x243F6A8885A308D3UL);
-        foreach (ulong word in MemoryMarshal.Cast<char, ulong>(text.AsSpan())) Add(word);
-        foreach (char letter in text.AsSpan(text.Length & ~3)) Add(letter);
-        return new UInt128(high, low);
-
-        void Add(ulong word)
-        {
-            high = BitOperations.RotateLeft((high ^ word) * 0x9E3779B97F4A7C15, 29) + low;
-            low = BitOperations.RotateLeft((low + word) * 0xC2B2AE3D27D4EB4F, 31) ^ high;
-        }
+        return XxHash128.HashToUInt128(MemoryMarshal.AsBytes(text.AsSpan()));
     }
 }

@@ -15,7 +15,7 @@ internal sealed class ModelAutomaton : Automaton
     private const int BytesPerState = 300;
 
     private readonly SearchLimit _limit;
-    private readonly Fingerprints _fingerprints = new();
+    private readonly Fingerprints _fingerprints;
     private readonly List<Operation> _kinds = [];
     private readonly List<object?> _states = [];
     private readonly Dictionary<UInt128, int> _stateNumbers = [];
@@ -23,10 +23,11 @@ internal sealed class ModelAutomaton : Automaton
     private readonly Dictionary<string, int> _setNumbers = [];
     private int _calls;
 
-    public ModelAutomaton(object? initial, IReadOnlyList<Operation> operations, SearchLimit limit)
+    public ModelAutomaton(ModelOrders model, IReadOnlyList<Operation> operations, SearchLimit limit)
     {
         _limit = limit;
-        Initial = SetOf([StateOf(initial)]);
+        _fingerprints = model.NewFingerprints();
+        Initial = SetOf([StateOf(model.Initial)]);
         var details = new Dictionary<(string?, string?, string?), int>();
         ClassOf = [.. operations.Select(operation =>
         {

@@ -4,7 +4,8 @@ namespace Labs.Checking.Models;
 
 /// <summary>Prepares the operations of a <see cref="Model{TState}"/> for the search, and explains where no order goes on.</summary>
 /// <param name="initial">The state before the first operation.</param>
-internal sealed class ModelOrders(object? initial) : IOrders
+/// <param name="stateType">The declared type of the states.</param>
+internal sealed class ModelOrders(object? initial, Type stateType) : IOrders
 {
     private const int ShownMax = 3;
 
@@ -14,6 +15,12 @@ internal sealed class ModelOrders(object? initial) : IOrders
 
     /// <summary>The state before the first operation.</summary>
     public object? Initial => initial;
+
+    /// <summary>The way in which states and results are compared.</summary>
+    public ContentEquality Equality { get; } = new();
+
+    /// <summary>Creates the hash function of the states, for one thread.</summary>
+    public Fingerprints NewFingerprints() => new(Equality, stateType);
 
     /// <summary>Splits a history into groups of operations that no key connects.</summary>
     public IReadOnlyList<IReadOnlyList<Operation>> Split(History history)
@@ -39,16 +46,17 @@ internal sealed class ModelOrders(object? initial) : IOrders
     }
 
     /// <inheritdoc/>
-    public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(initial, operations, limit);
+    public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(this, operations, limit);
 
     /// <inheritdoc/>
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
-        var automaton = new ModelAutomaton(initial, order, new SearchLimit(CheckLimit.None));
+        var automaton = new ModelAutomaton(this, order, new SearchLimit(CheckLimit.None));
         var states = automaton.StatesOf(automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step)).ToList();
         var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
         string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results)}";
-        return new Contradiction(blocked.Key, order, $"is {AnyOf(states.Select(ContentText.Of))}, so {then}", blocked, isFirst);
+        var texts = states.Select(state => Equality.TextOf(state, stateType));
+        return new Contradiction(blocked.Key, order, $"is {AnyOf(texts)}, so {then}", blocked, isFirst);
     }
 
     /// <summary>Counts the configurations that a search visits if it has to try all orders of these operations.</summary>
@@ -57,7 +65,7 @@ internal sealed class ModelOrders(object? initial) : IOrders
     public (long Configurations, long LettersAhead)? CountOrders(IReadOnlyList<Operation> operations, long statesMax)
     {
         long count = 0, letters = 0;
-        var fingerprints = new Fingerprints();
+        var fingerprints = NewFingerprints();
         foreach (var group in Split(new History(operations)))
         {
             long end = group.Max(operation => operation.Return ?? operation.Call) + 1;

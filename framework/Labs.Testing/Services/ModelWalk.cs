@@ -14,6 +14,12 @@ internal static class ModelWalk
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
     public static ModelFacts Run(Declaration service)
     {
+        foreach (var operation in service.Operations)
+        {
+            if (OrdersOf(service).Equality.Objection(operation.Name, operation.ResultType) is { } objection)
+                throw new DeclarationException(objection);
+        }
+
         var facts = new ModelFacts([], []);
         for (int walk = 0; walk < Walks; walk++)
         {
@@ -22,18 +28,23 @@ internal static class ModelWalk
             var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
             if (result.Contradictions is [var wrong, ..])
             {
+                string cause = wrong.Blocked.Meaning!.Keys.Length > 0
+                    ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
+                    : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
                 throw new DeclarationException(
-                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all, and let the model use no fields");
+                    $"the result of {OperationText.Call(wrong.Blocked)} depends on more than {cause}, and let the model use no fields");
             }
         }
 
         return facts;
     }
 
+    private static ModelOrders OrdersOf(Declaration service) => (ModelOrders)service.Model.Orders!;
+
     private static List<Operation> Walk(Declaration service, Dice dice, ModelFacts facts)
     {
         var (inputs, known, fingerprints) =
-            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), new Fingerprints());
+            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), OrdersOf(service).NewFingerprints());
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;

@@ -1,4 +1,3 @@
-using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -190,6 +189,10 @@ public abstract partial class Service<TClerk, TState>
     protected StepWord<T> ResultOf<TResult, T>(string operation, Func<TResult, T?> take, T first) =>
         _declared.ResultOf(operation, take, first);
 
+    /// <summary>States when two values of a type are equal, wherever a state or result has that type.</summary>
+    /// <inheritdoc cref="Checking.Model{TState}.CompareBy"/>
+    protected void CompareBy<T, TContent>(Func<T, TContent> content) => _model.CompareBy(content);
+
     private Func<NodeHandle, object?[], Task<TResult>> AddRead<TResult>(
         string name, IStepWord[] words, Func<TClerk, object?[], Task<TResult>> call, Func<TState, object?[], TResult> model) =>
         Add<TResult>(name, OperationRole.Read, words, call, (state, input) => [(model(state, input), state)]);
@@ -230,6 +233,6 @@ public abstract partial class Service<TClerk, TState>
         _declared.Add(operation);
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
 
-        static ServiceAnswer Answer(TResult result) => new(result, ContentText.Of(result));
+        ServiceAnswer Answer(TResult result) => new(result, _model.Equality.TextOf(result, typeof(TResult)));
     }
 }

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
+using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
@@ -16,7 +17,7 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
     private readonly Assembly?[] _loaded;
 
     public SubjectLoadContext(IReadOnlyList<SubmissionAssembly> images, bool weave)
-        : base("subject")
+        : base(ContentShape.SubmissionContext)
     {
         _loaded = new Assembly?[images.Count];
         _names = [.. images.Select(image => NameOf(image.Assembly))];

@@ -19,7 +19,7 @@ internal static class DependencyRules
     private static readonly (string Project, string[] MayReference, bool MayUsePackages)[] Rules =
     [
         (Framework, [], false),
-        (Checking, [], false),
+        (Checking, [], true),
         (Analyzers, [], true),
         (Wire, [Framework], true),
         (Simulation, [Framework, Wire], false),

@@ -50,9 +50,9 @@ internal sealed class DependencyTests
     }
 
     [Test]
-    public void The_checker_references_only_the_base_library()
+    public void The_checker_references_only_the_base_library_and_its_hash_functions()
     {
-        Assert.That(References(typeof(History).Assembly), Is.Empty);
+        Assert.That(References(typeof(History).Assembly), Is.SubsetOf(["System.IO.Hashing"]));
     }
 
     [Test]
