@@ -98,6 +98,9 @@ internal sealed partial class Kernel
     /// <summary>A number that grows whenever an operation returns, or a wait of the scenario ends.</summary>
     public long Answers { get; set; }
 
+    /// <summary>Says whether an exception that escapes from a node is the lab's own, and not the submission's.</summary>
+    public Func<Exception, bool> IsLabError { get; set; } = _ => false;
+
     /// <summary>Whether the nodes have written as many log lines as a run keeps.</summary>
     public bool IsLogFull => _logLines > _options.LogLineLimit;
 

@@ -25,7 +25,7 @@ internal sealed class ServiceLoad
     private readonly ILookup<(OperationRole Role, bool IsObserver), ServiceOperation> _operations;
     private readonly List<string> _changing = [];
     private readonly HashSet<string> _keys = [];
-    private readonly List<(ServiceOperation Operation, object?[] Input)> _remembered = [];
+    private readonly List<PastCall> _remembered = [];
     private int _begun;
     private int _clients;
 
@@ -52,7 +52,7 @@ internal sealed class ServiceLoad
         {
             var usable = _operations.SelectMany(some => some).ToHashSet();
             await new FinalReads(
-                _service, _remembered, (one, input) => usable.Contains(one) ? call(one, input) : Task.FromResult<string?>(null))
+                _service, _remembered, dice, (one, input) => usable.Contains(one) ? call(one, input) : Task.FromResult<string?>(null))
                 .RunAsync();
         }
 
@@ -62,12 +62,16 @@ internal sealed class ServiceLoad
             var (key, isChange) = (operation.KeyOf(input) ?? "", operation.Role != OperationRole.Read);
             if (isChange && _changing.Count(other => other == key) >= ChangesAtOnceMax)
                 return false;
-            if ((_keys.Add(key) || _begun < KeysAtOnce * KeysAtOnce) && _remembered.Count < RememberedMax)
-                _remembered.Add((operation, input));
+            bool hasNewKeys = _keys.Add(string.Join('\n', new Arguments(input).KeysFor([.. operation.Words])));
+            if ((hasNewKeys || _begun < KeysAtOnce * KeysAtOnce) && _remembered.Count < RememberedMax)
+                _remembered.Add(new PastCall(operation, input));
             _begun++;
-            _changing.AddRange(isChange ? [key] : []);
+            if (isChange)
+                _changing.Add(key);
             await call(operation, input);
-            return !isChange || _changing.Remove(key);
+            if (isChange)
+                _changing.Remove(key);
+            return true;
         }
     }
 

@@ -34,6 +34,8 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
     public bool HasOnlyTextKeys =>
         _operations.TrueForAll(one => one.Words.Any(word => word.IsKey) && one.Words.All(word => !word.IsKey || word.HasTexts));
 
+    public TimeSpan? CatchUp { get; set; }
+
     public List<Func<NodeHandle, Task>> HealthChecks { get; } = [];
 
     public required Action<StepKinds, SearchFaults, SearchTime> DefineSteps { get; init; }
@@ -69,7 +71,7 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
     {
         var source = _operations.Find(one => one.Name == operation);
         Demand(source is not null, $"no operation named '{operation}' is declared before this line; declare it first");
-        Demand(source!.ResultType == typeof(TResult), $"the result of '{operation}' is a {source.ResultType.Name}, not a {typeof(TResult).Name}");
+        Demand(source!.ResultType == typeof(TResult), $"the result of '{operation}' has the type {source.ResultType.Name}, not {typeof(TResult).Name}");
         return new("RESULT", ContentText.Of, Read, () => $"a result of {operation}, such as {ContentText.Of(first)}")
         {
             Source = new(operation, result => result is null ? null : take((TResult)result), first),
@@ -114,6 +116,12 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
         Demand(
             Recovery is null || (Recovery > TimeSpan.Zero && Servers.Faults.HasFlag(Harm.Crash)),
             "Recovery is the time before a crash; it must be positive, and AddServers must allow Harm.Crash");
+        Demand(
+            CatchUp is null || (Recovery is null && GroupSizes.Any(servers => MayBeAway(servers) > 0)),
+            "CatchUp is the time before servers stay away; set it together with MayBeAway, and without Recovery, which includes it");
+        Demand(
+            CatchUp is null || (CatchUp > TimeSpan.Zero && CatchUp <= 10 * ProgressLimit),
+            "CatchUp must be positive, and at most ten times ProgressLimit");
     }
 
     /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>

@@ -2,25 +2,28 @@ namespace Labs.Testing;
 
 /// <summary>Reads what a declared service has stored, with the operations that need no new input.</summary>
 /// <param name="service">The service.</param>
-/// <param name="earlier">The calls so far, from which the keys and texts are taken.</param>
+/// <param name="earlier">The calls so far, from which the inputs are taken.</param>
+/// <param name="dice">Draws a sample if there are too many inputs.</param>
 /// <param name="call">Calls an operation; returns null if no answer will come.</param>
 internal sealed class FinalReads(
-    Declaration service,
-    IReadOnlyList<(ServiceOperation Operation, object?[] Input)> earlier,
-    Func<ServiceOperation, object?[], Task<string?>> call)
+    Declaration service, IReadOnlyList<PastCall> earlier, Dice dice, Func<ServiceOperation, object?[], Task<string?>> call)
 {
     // An operation that keeps returning the same has nothing more to show, like an attempt to take a lock that is held.
     private const int EqualResultsMax = 4;
+
+    // Changes cost more than reads, so fewer are used if a read shows the state, too.
+    private const int InputsMax = 1000;
+    private const int ChangesBesideReadsMax = 30;
 
     /// <summary>Returns an input that any operation accepts: the first example of each word.</summary>
     public static object?[] ExampleOf(IEnumerable<IStepWord> words) => [.. words.Select(word =>
         word.Source is { } source ? source.First : word.Examples.Select(text => ValueOf(word, text)).FirstOrDefault())];
 
-    /// <summary>Calls each read for each key. Then empties what only a change can show, such as a queue.</summary>
+    /// <summary>Calls each read for all that was written. Then empties what only a change can show, such as a queue.</summary>
     public async Task RunAsync()
     {
-        var observers = service.Operations.Where(operation => operation.IsObserver).ToList();
-        if (observers.Count == 0)
+        var observers = service.Operations.Where(operation => operation.IsObserver || IsOnlyUseOfId(operation)).ToList();
+        if (!observers.Exists(operation => operation.IsObserver))
             observers = [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
         foreach (var operation in observers.OrderBy(operation => operation.Role))
         {
@@ -38,7 +41,7 @@ internal sealed class FinalReads(
     {
         var ofEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();
         string? key = operation.KeyOf(input), last = null;
-        int left = operation is { Role: OperationRole.Update, IsObserver: true }
+        int left = operation is { Role: OperationRole.Update, IsObserver: true } && !IsEndless(operation, input)
             ? earlier.Count(other => other.Operation.Role != OperationRole.Read && other.Operation != operation
                 && (key is null || (other.Operation.KeyOf(other.Input) ?? key) == key))
             : 0;
@@ -54,19 +57,32 @@ internal sealed class FinalReads(
         return true;
     }
 
-    // Each value of each word occurs at least once.
-    private IEnumerable<object?[]> InputsOf(ServiceOperation operation)
+    // An update such as claim(id) may be the only way to see what is stored under an id.
+    private bool IsOnlyUseOfId(ServiceOperation operation) =>
+        operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
+        && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));
+
+    // An update that has new results even in an empty service, like a counter, never empties anything.
+    private bool IsEndless(ServiceOperation update, object?[] input)
     {
-        var choices = operation.Words.Select(ValuesOf).ToList();
-        return Enumerable.Range(0, choices.Select(values => values.Count).DefaultIfEmpty(1).Max())
-            .Select(i => choices.Select(values => values[i % values.Count]).ToArray());
+        HashSet<string> results = [];
+        object? state = service.Initial;
+        for (int i = 0; i < EqualResultsMax && update.Outcomes(state, input) is [var outcome, ..]; i++)
+        {
+            results.Add(outcome.Answer.Text);
+            state = outcome.Next;
+        }
+
+        return results.Count == EqualResultsMax && HasRead(update);
     }
 
-    private List<object?> ValuesOf(IStepWord word)
+    private bool HasRead(ServiceOperation update) => service.Operations.Any(other =>
+        other.Role == OperationRole.Read && other.Words.SequenceEqual(update.Words.Where(word => !word.IsCaller)));
+
+    private List<object?[]> InputsOf(ServiceOperation operation)
     {
-        var used = earlier.SelectMany(one => one.Input.Zip(one.Operation.Words))
-            .Where(one => (one.Second.IsKey, one.Second.Type, one.Second.Source) == (word.IsKey, word.Type, word.Source))
-            .Select(one => one.First).DistinctBy(word.Write).Where(value => word.TryRead(word.Write(value), out _));
-        return [.. used.DefaultIfEmpty(ExampleOf([word])[0])];
+        var inputs = new ReadInputs(earlier).Of(operation);
+        int most = operation.Role == OperationRole.Update && HasRead(operation) ? ChangesBesideReadsMax : InputsMax;
+        return inputs.Count <= most ? inputs : [.. dice.Shuffled(inputs)[..most]];
     }
 }

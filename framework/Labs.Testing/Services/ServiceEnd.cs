@@ -1,4 +1,5 @@
 using Labs.Framework;
+using Labs.Simulation;
 
 namespace Labs.Testing;
 
@@ -9,6 +10,7 @@ namespace Labs.Testing;
 internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHandle, bool> isReady)
 {
     private readonly ServiceHistory _history = service.History;
+    private ServiceCall? _undecided;
 
     /// <summary>A client that can begin an operation; null if all of them rightly wait.</summary>
     public NodeHandle? Client =>
@@ -37,7 +39,15 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
         while (_history.Waiting.FirstOrDefault() is { } call)
         {
             var blocked = UntilBlockedAsync(call, mayBlock ? service.Timeout : rule.Limit - 1.Milliseconds());
-            await WithinAsync(rule, call, Task.WhenAny(call.Ended, blocked));
+            try
+            {
+                await WithinAsync(rule, call, Task.WhenAny(call.Ended, blocked));
+            }
+            catch (FailureException) when (_undecided == call)
+            {
+                throw new InconclusiveException($"{call}, and gets no answer; the check whether the contract lets it wait is undecided");
+            }
+
             if (!call.Ended.IsCompleted)
             {
                 await blocked;
@@ -48,7 +58,8 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
 
     private Task ReadAsync(TimeRule rule, IEnumerable<ServiceCall> after) => new FinalReads(
         service,
-        [.. after.Select(call => (call.Operation, call.Input))],
+        [.. after.Select(call => new PastCall(call.Operation, call.Input, call.Answer?.Value))],
+        new Dice(service.Cluster.World.RandomFor("final reads", _history.Calls.Count)),
         async (operation, input) => (await CallAsync(rule, operation, input))?.Answer?.Text).RunAsync();
 
     private async Task<ServiceCall?> CallAsync(TimeRule rule, ServiceOperation operation, object?[] input)
@@ -66,8 +77,18 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
 
     private async Task UntilBlockedAsync(ServiceCall call, TimeSpan period)
     {
-        do
+        bool? mayWait = false;
+        while (mayWait == false)
+        {
             await service.Cluster.PassAsync(period);
-        while (!call.Ended.IsCompleted && !_history.MayAllBeBlocked());
+            mayWait = call.Ended.IsCompleted ? true : _history.MayAllBeBlocked();
+        }
+
+        if (mayWait is null)
+        {
+            // An answer in time would still settle the question.
+            _undecided = call;
+            await call.Ended;
+        }
     }
 }

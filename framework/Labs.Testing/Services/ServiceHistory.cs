@@ -72,9 +72,12 @@ internal sealed class ServiceHistory
 
     /// <summary>Whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
     /// <param name="more">A further call that is about to begin, if any.</param>
-    public bool MayAllBeBlocked(Operation? more = null)
+    /// <returns>The answer; null if the check is undecided.</returns>
+    public bool? MayAllBeBlocked(Operation? more = null)
     {
         var waiting = Waiting.ToList();
+        if (waiting.Exists(call => call.Operation.Role != OperationRole.Update))
+            return false;
         var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.Meaning!).ToList();
         if (calls is not [var first, ..])
             return true;
@@ -91,7 +94,8 @@ internal sealed class ServiceHistory
         var related = _service.Model.Orders!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), question]))
             .First(group => group.Any(entry => ReferenceEquals(entry, question)));
         var limit = new CheckLimit { StatesMax = 100 * HistoryRoom.OrdersMax };
-        return new LinearizabilityChecker(_service.Model).Check(new History(related), limit).Verdict == CheckVerdict.Ok;
+        var verdict = new LinearizabilityChecker(_service.Model).Check(new History(related), limit).Verdict;
+        return verdict == CheckVerdict.Unknown ? null : verdict == CheckVerdict.Ok;
     }
 
     private async Task PerformAsync(ServiceCall call)
@@ -111,7 +115,9 @@ internal sealed class ServiceHistory
         (call.Answer, _isChecked) = (answer, false);
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
         _open.Remove(call);
-        Known.Learn(call.Client.Id, call.Operation, call.Input, answer);
+        _world.Kernel.Answers++;
+        // The lab's function may throw, and nobody may be waiting for this task.
+        _world.RunAsTester(() => Known.Learn(call.Client.Id, call.Operation, call.Input, answer));
         call.Returned = Note(call, EventKind.Return);
     }
 

@@ -52,9 +52,10 @@ internal sealed class ServiceRules
         AfterFaults = Within("after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
         var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{service.MayBeAway(size)} of {size}").ToList();
+        string rest = service.CatchUp is { } catchUp ? $" This holds only if they leave after {TraceText.Seconds(catchUp)} without any fault." : "";
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {FaultText.List(away, "or")} servers stay away, whichever they are.",
+            $"An operation also returns within {{}} if up to {FaultText.List(away, "or")} servers stay away, whichever they are.{rest}",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(

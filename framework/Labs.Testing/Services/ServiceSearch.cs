@@ -74,7 +74,8 @@ internal sealed class ServiceSearch : PlanSearch
             Parts.Run.Call(new StepCall(step, values));
     }
 
-    private TimeSpan Rest() => _service.Recovery is { } time ? time + (_service.Cluster.Grace / GraceShare) : TimeSpan.Zero;
+    private TimeSpan Rest() =>
+        (_service.Recovery ?? _service.CatchUp) is { } time ? time + (_service.Cluster.Grace / GraceShare) : TimeSpan.Zero;
 
     private void LimitCrashes()
     {

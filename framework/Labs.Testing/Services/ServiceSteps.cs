@@ -70,6 +70,8 @@ internal sealed class ServiceSteps : ICallDraw
 
     public NodeHandle? Waiting => _history.Waiting.FirstOrDefault()?.Client;
 
+    public bool IsWaiting(NodeHandle client) => _history.Waiting.Any(call => call.Client == client);
+
     /// <summary>Notes which server answers a client.</summary>
     public void Notice(SearchPoint point)
     {
@@ -102,7 +104,7 @@ internal sealed class ServiceSteps : ICallDraw
             if (isAgain)
                 values = _dice.Pick(_drawn.FindAll(one => one.Operation == operation).TakeLast(2).ToList()).Values;
             if (MayBlock && Clients.Count(_isReady) == 1
-                && _history.MayAllBeBlocked(operation.Begin(0, _history.Known.Resolve(client!.Id, operation, values), 0)))
+                && _history.MayAllBeBlocked(operation.Begin(0, _history.Known.Resolve(client!.Id, operation, values), 0)) != false)
             {
                 isWrite = null;
                 continue;

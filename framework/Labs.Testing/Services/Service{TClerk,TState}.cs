@@ -45,6 +45,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     {
         _model = new Model<TState>($"labs/{Rule.LabOf(path)}", initial);
         _declared = new Declaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
+        World.Kernel.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
     }
 
     /// <summary>The four clients. Each does one operation at a time.</summary>
@@ -75,6 +76,11 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// at once.</summary>
     /// <remarks>Set it if servers keep their data only in memory, so that the service needs time to copy the data.</remarks>
     protected TimeSpan? Recovery { get => _declared.Recovery; init => _declared.Recovery = value; }
+
+    /// <summary>The time without any fault after which the others must answer if some servers stay away. By default, they must do so
+    /// at any time.</summary>
+    /// <remarks>Set it if only a server that has caught up can take over. Unlike <see cref="Recovery"/>, it limits no crash.</remarks>
+    protected TimeSpan? CatchUp { get => _declared.CatchUp; init => _declared.CatchUp = value; }
 
     /// <summary>The parts of the lab to which the scenarios of the ladder belong. The default is A, B and C.</summary>
     protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }

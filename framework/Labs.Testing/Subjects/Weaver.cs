@@ -133,6 +133,8 @@ internal sealed class Weaver
         if (IsTrivialAccessor(method) || IsEmptyConstructor(method))
             return;
 
+        // A suite calls these methods. Their frames must show in stack traces, which decide whose exception it is.
+        method.NoInlining |= method.IsVirtual;
         body.SimplifyMacros();
         var instructions = body.Instructions;
         TickBeforeBackwardBranches(body.GetILProcessor(), [.. instructions]);
