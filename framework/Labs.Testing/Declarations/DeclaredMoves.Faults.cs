@@ -47,7 +47,7 @@ internal sealed partial class DeclaredMoves
 
     private void Separate(SimulatedNode server)
     {
-        var peers = _search.World.Nodes.Where(node => node != server && !node.IsClient).ToList();
+        var peers = PeersOf(server);
         if (peers.Count == 0 || !_faults.Allows(Harm.Cut, server) || _dice.Chance(20))
             SendAway(server, SearchFaults.Forever);
         else if (_system.Given.Any() && _dice.Chance(DeclaredOdds.LosesOnlyGiven))
@@ -73,7 +73,7 @@ internal sealed partial class DeclaredMoves
         _calls.Reserved.Clear();
         if (sleepers is [var first, ..])
             Ask(first);
-        _search.Messages.Held.Where(held => held.To == server && held.IsReply).ToList().ForEach(_search.Messages.Deliver);
+        DeliverHeld(server, areReplies: true);
         if (sleepers is [_, var second] && _dice.Chance(50))
             Ask(second);
         if (_dice.Chance(80))
@@ -182,7 +182,8 @@ internal sealed partial class DeclaredMoves
 
     private void Retry() => _clients.DrawRetry(() =>
     {
-        List<Action> moves = [_clients.DrawWait, .. Can(DeclaredSystem.Absences) ? [() => Replace(Target()), Shift] : Array.Empty<Action>()];
+        List<Action> moves =
+            [_clients.DrawWait, .. Can(DeclaredSystem.Absences) ? [() => Replace(Target()), Shift] : Array.Empty<Action>()];
         if (Can(Harm.Crash) && _system.Recovery is null)
             moves.Add(RestartAll);
         Times(_dice.OneOf(1, 1, 2), () => _dice.Pick(moves)());
@@ -206,6 +207,43 @@ internal sealed partial class DeclaredMoves
             _scale.DrawCrowd(DeclaredOdds.CrowdMax, steps);
         _clients.DrawEndOfRetry(client);
     }
+
+    // A client's first request arrives only after its retry, or its next operation, has had an effect of which the client knows nothing.
+    private void OvertakeRequest()
+    {
+        if (_calls.AnyReady() is not { } client)
+            return;
+        Observe(client, Reaction);
+        HoldMessages(client.Node, areReplies: false, () => _calls.Draw(client, isWrite: true));
+        if (_dice.Chance(50))
+        {
+            _calls.Await(client, Reaction);
+            Observe(client, Reaction);
+        }
+
+        HoldMessages(client.Node, areReplies: true, () =>
+        {
+            _calls.Draw(client, isWrite: true);
+            _calls.Await(client, Reaction);
+        });
+        DeliverHeld(client.Node, areReplies: false);
+        _calls.Await(client, Reaction);
+        Observe(Reaction);
+    }
+
+    private void HoldMessages(SimulatedNode caller, bool areReplies, Action during)
+    {
+        _atMessage = (message, _) =>
+        {
+            if (message.Caller == caller && message.IsReply == areReplies && _faults.Allows(Harm.Hold, caller))
+                _search.Messages.Hold(SearchFaults.Forever);
+        };
+        during();
+        _atMessage = null;
+    }
+
+    private void DeliverHeld(SimulatedNode caller, bool areReplies) =>
+        _search.Messages.Held.Where(held => held.Caller == caller && held.IsReply == areReplies).ToList().ForEach(_search.Messages.Deliver);
 
     private void RestartAll()
     {

@@ -41,10 +41,15 @@ internal sealed partial class DeclaredMoves
         _calls.DrawStyle();
         if (_dice.Chance(DeclaredOdds.WaitForFirstAnswer))
             Write(_system.ProgressLimit);
-        if (_scale.Drawn is Dimensions.Durations or Dimensions.Repetitions || (_rung.IsSearch && _dice.Chance(DeclaredOdds.Crowd)))
+        bool hasBacklog =
+            _scale.Drawn is Dimensions.Durations or Dimensions.Repetitions || (_rung.IsSearch && _dice.Chance(DeclaredOdds.Crowd));
+        if (hasBacklog)
             DrawBacklog();
-        for (int left = _dice.Between(1, DeclaredOdds.RoundsMax); left > 0; left--)
-            DrawRound();
+        var style = hasBacklog || _scale.Drawn != Dimensions.None ? null : DrawDenseStyle();
+        if (style is null)
+            Times(_dice.Between(1, DeclaredOdds.RoundsMax), DrawRound);
+        else
+            DrawDense(style);
         Calm();
         if (Can(DeclaredSystem.Absences) && _system.MayBeAway(_system.Size) > 0)
             Times(_dice.Pick(DeclaredOdds.Failovers), FailOver);
@@ -70,6 +75,8 @@ internal sealed partial class DeclaredMoves
             _search.Messages.Hold(SearchFaults.Forever);
         }
 
+        if (point.Message is { IsTaken: false } message)
+            _atMessage?.Invoke(message, !point.IsIdle);
         _search.RandomFaults.At(point);
         _clients.DrawAt(point);
         if (!point.IsIdle && _dice.Chance(_racePercent))
@@ -124,6 +131,7 @@ internal sealed partial class DeclaredMoves
             ((ofClients & DeclaredSystem.Absences) != Harm.None, [_clients.DrawClientFault]),
             (_system.Given.Any(given => (given.Faults & _rung.Faults & DeclaredSystem.Absences) != Harm.None), [HarmAny]),
             (any.HasFlag(Harm.Hold), [SlowLink]),
+            (ofClients.HasFlag(Harm.Hold), [OvertakeRequest, OvertakeRequest]),
             (any.HasFlag(Harm.Duplicate), [() => _clients.DrawOldMessages(Target())]),
             ((any & (Harm.Drift | Harm.Jump)) != Harm.None, [HarmClock]),
             (_rung.IsSearch && _system.Kinds.All(kind => kind.Faults.HasFlag(Harm.Pause)), [Sleep]),

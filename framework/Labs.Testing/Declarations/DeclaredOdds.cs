@@ -30,6 +30,16 @@ internal static class DeclaredOdds
     // Faults during the start find few bugs, and delay everything else.
     public const int WaitForFirstAnswer = 90;
 
+    // The trials in which faults are the rule, and their lengths.
+    public const int Dense = 25;
+    public const int DenseWithAllFaults = 55;
+    public const int DenseCallsMax = 50;
+    public const int StormStepsMax = 150;
+    public const int StormMessagesMax = 1500;
+    public const int ChurnSteps = 50;
+    public const int ChurnFaultsMax = 150;
+    public const int PartialWrites = 20;
+
     public const int RoundsMax = 3;
     public const int MovesMax = 6;
 

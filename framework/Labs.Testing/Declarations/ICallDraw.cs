@@ -23,6 +23,9 @@ internal interface ICallDraw
     /// <summary>The number of calls that have been drawn. It stays 0 in a protocol without requests.</summary>
     int Drawn { get; }
 
+    /// <summary>Whether a client's call has not returned.</summary>
+    bool IsWaiting(NodeHandle client) => Waiting == client;
+
     /// <summary>Draws the kinds of call of the next steps.</summary>
     void DrawStyle();
 
