@@ -156,7 +156,8 @@ public sealed record StudentReport(LabResult Result)
     {
         for (var place = innermost; place is not null; place = place.Caller)
         {
-            yield return $"  {(place == innermost ? "at" : "called from")} {PlainText.Line($"{place.File}:{place.Line} in {place.Method}")}";
+            string relation = place == innermost ? "at" : "called from";
+            yield return $"  {relation} {PlainText.Line($"{place.File}:{place.Line} in {place.Method}")}";
             if (place.Text is { } text) yield return $"    {PlainText.Line(text)}";
         }
     }

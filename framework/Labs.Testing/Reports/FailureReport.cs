@@ -92,6 +92,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The messages that have broken a budget; null for other failures, and if the run has kept no events.</summary>
     private TrafficTable? Traffic { get; init; }
 
+    /// <summary>The call or the message that led to an exception; empty if none is known.</summary>
+    private string Input { get; init; } = "";
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
@@ -137,6 +140,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Thrown = thrown,
             Why = why,
             Chain = stall,
+            Input = LastInput.Of(traced.Run),
             Traffic = TrafficTable.Of(traced.Run),
             HasPrinted = traced.Console.Length > 0,
         };
@@ -187,6 +191,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     {
         List<string> lines = [];
         Add(lines, "code", Callers().Prepend(Code()));
+        Add(lines, "input", TraceText.Plain(Input));
         Add(lines, "sent", Traffic?.Lines(PathFor).Select(TraceText.Plain) ?? []);
         return lines;
     }
@@ -251,7 +256,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     internal string Frame() => Frames().FirstOrDefault("");
 
     /// <summary>Lists that frame and its callers.</summary>
-    internal IEnumerable<string> Frames() => CodePlace.WithCallersIn(Details).Select(place => $"{place with { File = PathFor(place.File) }}");
+    internal IEnumerable<string> Frames() =>
+        CodePlace.WithCallersIn(Details).Select(place => $"{place with { File = PathFor(place.File) }}");
 
     private string[] Shorten(string[] evidence, int linesMax) => evidence.Length <= linesMax
         ? evidence

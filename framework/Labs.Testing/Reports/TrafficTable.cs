@@ -11,7 +11,7 @@ internal sealed class TrafficTable(CountedTraffic traffic, RunIndex index)
 
     /// <summary>The time that was measured, in words.</summary>
     public string Title => FormattableString.Invariant(
-        $"The messages that were counted, from {traffic.From.TotalSeconds:0.000} s to {traffic.To.TotalSeconds:0.000} s");
+        $"Messages counted from {traffic.From.TotalSeconds:0.000} s to {traffic.To.TotalSeconds:0.000} s");
 
     /// <summary>The largest rows, and then a row without a sender that sums up the others.</summary>
     public IEnumerable<CountedTraffic.Row> Rows
@@ -58,8 +58,12 @@ internal sealed class TrafficTable(CountedTraffic traffic, RunIndex index)
             yield return $"  {cells[0].PadRight(widths[0])}  {cells[1].PadRight(widths[1])}  {numbers}  {cells[4]}".TrimEnd();
         }
 
-        if (ExampleOf(traffic.Rows[0]) is { Peer: { } peer } sent)
-            yield return $"For example, {Name(sent.Node)} sent {Wording.Message(sent)} to {Name(peer)} at {Wording.When(sent)}.";
+        if (ExampleOf(traffic.Rows[0]) is not { Peer: { } peer } sent)
+            yield break;
+        yield return $"For example, {Name(sent.Node)} sent {Wording.Message(sent)} to {Name(peer)} at {Wording.When(sent)}.";
+        var answered = index.Calls.Where(call => call.Caller == sent.Node && call.Target == peer && call.Answer?.Id < sent.Id);
+        if (answered.MaxBy(call => call.Answer!.Id) is { Answer: { Variant: EventVariant.Delayed } reply } last)
+            yield return $"Its last reply from {Name(peer)} had come at {Wording.When(reply)}, for a request sent at {Wording.When(last.Send)}.";
     }
 
     private string Name(string node) => NodeNames.In(node, _onlyGroup);

@@ -45,10 +45,11 @@ public sealed class RunIndex
     public IReadOnlyList<TracedOperation> Operations => _operations.Values;
 
     /// <summary>The numbers of the events of all calls that only repeat the previous one, such as heartbeats without news. They have the
-    /// same request, server and reply, and change no state.</summary>
+    /// same request, server and reply, and change no state. A reply that is late, unlike the one before it, is news.</summary>
     public IReadOnlySet<int> Repeated => field ??= Calls.GroupBy(call => (call.Caller, call.Target, call.Send.Type))
         .SelectMany(link => link.Zip(link.Skip(1)))
         .Where(pair => IsPlain(pair.First) && IsPlain(pair.Second) && pair.First.Content == pair.Second.Content)
+        .Where(pair => pair.Second.Answer!.Variant == EventVariant.None || pair.First.Answer!.Variant == EventVariant.Delayed)
         .Where(pair => pair.Second.Events.All(happened => happened.State is null))
         .SelectMany(pair => pair.Second.Events, (_, happened) => happened.Id).ToHashSet();
 

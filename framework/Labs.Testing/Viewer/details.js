@@ -112,7 +112,7 @@ function trafficPart(page) {
   const rows = run.traffic.map(({ sender, message, count, bytes, source, event }) => {
     const name = event === null ? message : element('button', { class: 'link', click: () => page.select(event, true) }, message);
     const place = source ? element('div', {}, placeElement(run.code[source - 1])) : null;
-    const numbers = [count, bytes].map(number => element('td', {}, number.toLocaleString('en')));
+    const numbers = [count, bytes].map(number => element('td', { class: 'amount' }, number.toLocaleString('en')));
     return element('tr', {}, element('td', {}, sender), element('td', {}, name, place), ...numbers);
   });
   return tablePart(run.trafficTitle, ['sender', 'message', 'count', 'bytes'], rows);
