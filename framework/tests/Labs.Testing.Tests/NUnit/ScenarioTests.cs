@@ -93,7 +93,7 @@ public sealed class ScenarioTests
         _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=1");
 
         Assert.That(_run.Output.ToString(), Does.Contain("\nStart here: Servers greet each other (part A)\n  liveness: "));
-        Assert.That(_run.Output.ToString(), Does.Match("For later:\n  A  A server answers\n     exception at .*\n\nStart here"));
+        Assert.That(_run.Output.ToString(), Does.Match("For later:\n  A  A server answers\n     exception at .*\n.*\n\nStart here"));
     }
 
     [Test]

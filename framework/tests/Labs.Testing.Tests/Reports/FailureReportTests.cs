@@ -68,6 +68,8 @@ public sealed class FailureReportTests
               left-simulation: toy/1 threw: no more greetings
               3 of 17 trials failed, at 1.234 599 s of virtual time
               code     labs/toy/src/Toy.cs:20 in Toy.Greet
+                       called from labs/toy/src/Toy.cs:12 in Toy.OnHello
+                       called from labs/toy/src/Toy.cs:44 in Toy.GreetAsync
               also     toy/1 threw InvalidOperationException at Toy.OnHello in labs/toy/src/Toy.cs:line 12
               read     labs/toy/README.md#greetings
               picture  .labs/toy.html
