@@ -78,7 +78,7 @@ internal sealed class RunData(RunPage page)
         Column("at", happened => -before + (before = happened.At.Ticks));
         Column("node", happened => TextOf(happened.Node));
         Column("kind", happened => TextOf(happened.Kind));
-        Column("text", happened => TextOf(ShortText(happened, index)));
+        Column("text", happened => TextOf(ShortText(happened)));
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
         Column("call", happened => happened.Call == 0 ? -1 : happened.Id - happened.Call);
         Column("peer", happened => TextOf(happened.Peer));
@@ -87,6 +87,7 @@ internal sealed class RunData(RunPage page)
         Column("hidden", happened => focus.IsHidden(happened) ? 1 : 0);
         Column("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late ? 1 : 0);
         Column("turns", happened => IsTurningPoint(happened) ? 1 : 0);
+        Column("delayed", happened => happened.Variant == EventVariant.Delayed ? 1 : 0);
         Column("fate", happened => TextOf(losses[happened.Id].LastOrDefault()));
         Column("source", happened => _code.NumberOf(happened.Source));
         Column("caller", happened => _code.NumberOf(happened.Caller));
@@ -173,12 +174,10 @@ internal sealed class RunData(RunPage page)
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not "applied" });
 
     // The row already has the other node, and less punctuation lets most messages fit.
-    private static string ShortText(TraceEvent happened, RunIndex index) => happened switch
+    private static string ShortText(TraceEvent happened) => happened switch
     {
         { Event: EventKind.Lost } => $"{happened.Type} to {happened.Peer}: {happened.Value}",
         { Event: EventKind.Save or EventKind.Call } => RecordText.Compact(happened.Text),
-        { Variant: EventVariant.Delayed, Value: { } message } when index.CallOf(happened) is { } call =>
-            $"{RecordText.Compact(message)}, request sent at {Wording.When(call.Send)}",
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
         _ => happened.Text,
     };

@@ -38,6 +38,7 @@
  * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.
  * @property {number[]} caller The same for the line that called that line's method.
  * @property {number[]} node
+ * @property {number[]} delayed
  * @property {number[]} hidden
  * @property {Float64Array} seconds
  * @property {Int32Array} origin For the arrival of a message, the event that sent it.
@@ -96,6 +97,8 @@ function describe(run, i) {
   const parts = [element('span', { class: 'kind' }, hasLabel ? `${run.kindOf(i)} ` : '')];
   if (arrow && run.peerOf(i)) parts.push(element('span', { class: 'peer' }, `${arrow} ${run.peerOf(i)}`), ' ');
   if (run.fateOf(i)) parts.push(element('span', { class: 'fate' }, `✕ ${run.fateOf(i)} `));
+  if (run.delayed[i] && run.callOf[i] >= 0)
+    parts.push(element('small', {}, `request sent at ${run.seconds[run.callOf[i]].toFixed(3)} s: `));
   parts.push(element('span', { class: 'text' }, run.textOf(i)));
   // Changes come last, so that they never cut a message. The columns and the details show them, too.
   for (const value of run.changes.get(i) ?? []) parts.push(' ', element('span', { class: 'change' }, changeText(value)));

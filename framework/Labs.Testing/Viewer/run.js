@@ -3,7 +3,7 @@
 class Run {
   constructor(data) {
     // An older picture, which is opened for comparison, lacks these parts.
-    Object.assign(this, { clues: [], traffic: [], conditions: [], looks: [], arrives: [], fate: [], hidden: [] }, data);
+    Object.assign(this, { clues: [], traffic: [], conditions: [], looks: [], arrives: [], fate: [], delayed: [], hidden: [] }, data);
     const count = this.count = data.at.length;
     this.seconds = new Float64Array(count);
     this.causeOf = new Int32Array(count).fill(-1);

@@ -20,7 +20,7 @@ public sealed class ExactLineTests
             public void Write(string value) => node.Start(async () => await AddAsync(value.Length));
             private async Task AddAsync(int count)
             {
-                await Task.Yield();
+                await Task.CompletedTask;
                 for (int i = 0; i < count; i++)
                     _log.Add(At(i));
             }
@@ -57,12 +57,12 @@ public sealed class ExactLineTests
         const string Frames = @"KeeperServer.cs:12 in Keeper.At\s+private int At.int index. => _log.index.;\s+"
             + @"called from \S+:10 in Keeper.AddAsync\s+called from \S+:5 in Keeper.Write\s";
 
-        string grade = course.Grade("--scenario", "Search*", "--trials", "3", "--json", "result.json").Output;
+        string grade = course.Grade("--scenario", "A_written*", "--trials", "10", "--json", "result.json").Output;
         var result = ResultReader.Read(File.ReadAllBytes(course.PathOf("result.json")));
         using var feedback = new MemoryStream();
         TextFile.Write(feedback, new StudentReport(result));
         string seed = Seeds.Format(result.Tests[0].Failures.First(failure => failure.Place is not null).Seed);
-        string replay = course.Run("replay", "keeper", "--scenario", "Search_in_crashes", "--seed", seed).Output;
+        string replay = course.Run("replay", "keeper", "--scenario", result.Tests[0].Name, "--seed", seed).Output;
 
         Assert.That(new[] { grade, System.Text.Encoding.UTF8.GetString(feedback.ToArray()), replay }, Has.All.Match(Frames));
         Assert.That(replay, Does.Match("enter +Write.value: \"").And.Match(@"throw .* at Keeper.At in \S+:line 12"));
@@ -98,7 +98,7 @@ public sealed class ExactLineTests
         string[] lines = file.Text().Split('\n');
         var starts = CSharpSyntaxTree.ParseText(file.Text()).GetRoot().DescendantNodes().OfType<BlockSyntax>()
             .SelectMany(block => block.Statements, (_, statement) => statement.GetLocation().GetLineSpan().StartLinePosition)
-            .Where(start => lines[start.Line][..start.Character].IsWhiteSpace()).Select(start => start.Line).ToHashSet();
+            .Where(start => lines[start.Line].AsSpan(0, start.Character).IsWhiteSpace()).Select(start => start.Line).ToHashSet();
         List<string> planted = [];
         foreach (var (number, line) in lines.Index())
         {

@@ -134,6 +134,23 @@ public sealed class StallPageTests
         await Expect(_page.Locator(".side")).ToContainTextAsync("in labs/toy/src/Toy.cs:line 7");
     }
 
+    [Test]
+    public async Task The_page_of_a_broken_budget_opens_at_a_message_of_the_largest_sender()
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
+        world.AddGroup("server", 3, (node, _) => Start(node, new int[3]));
+        var run = world.Run(async () =>
+        {
+            await world.Tester.Delay(1.Seconds());
+            Testing.Expect.Budget(world, world.Network.Calls, limit: 1, "rumors");
+        });
+
+        await Open(new TrialResult(1, Verdict.Failed, run), sourceFolder: null);
+
+        await Expect(Selected).ToContainTextAsync("server/0 send");
+        await Expect(_page.Locator("td.amount").First).ToHaveTextAsync($"{run.Calls}");
+    }
+
     private ILocator Selected => _page.Locator(".row[aria-selected=true]");
 
     private static TrialResult Failing(string reason, string details)
