@@ -86,6 +86,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>Whether the submission has written to the console, which a report doesn't show.</summary>
     private bool HasPrinted { get; init; }
 
+    /// <summary>The optional interface that the submission lacks, if it could explain this kind of failure; otherwise null.</summary>
+    private string? MissingProbe { get; init; }
+
     /// <summary>The whole chain that ends in <see cref="Why"/>; null if only that link is known.</summary>
     private Stall? Chain { get; init; }
 
@@ -142,6 +145,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Chain = stall,
             Input = LastInput.Of(traced.Run),
             Traffic = TrafficTable.Of(traced.Run),
+            MissingProbe = MissingProbeIn(traced.Run),
             HasPrinted = traced.Console.Length > 0,
         };
     }
@@ -182,6 +186,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         if (!IsUnwritten && Counted() is { Length: > 0 } counted)
             lines.Add($"  {counted}");
         lines.AddRange(Shorten([.. Evidence()], Math.Max(1, LinesMax - lines.Count - after.Count)));
+        if (MissingProbe is not null)
+            Add(after, "probe", $"if you implement the optional {MissingProbe}, this report can name the first wrong state of a server");
         Add(after, "model", ModelAdvice?.For(this) ?? "");
         return [.. lines, .. after];
     }
@@ -221,6 +227,10 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         foreach (string caller in Frames().Skip(1))
             yield return $"called from {caller}";
     }
+
+    private static string? MissingProbeIn(RunResult run) => run.Failure is { Kind: FailureKind.Safety or FailureKind.Liveness, Cause: null }
+        ? run.Trace.SelectMany(happened => happened.State ?? []).FirstOrDefault(value => value.Role == StateRole.MissingProbe)?.Name
+        : null;
 
     private IEnumerable<string> WhyLines() => Why is null ? [] : (Chain ?? new Stall(null, [Why])).Lines(PathFor);
 
