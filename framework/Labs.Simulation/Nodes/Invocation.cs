@@ -49,6 +49,9 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         if (!target.IsAlive)
             return;
         target.Finish(this);
+        // A call that returns at once may only be a poll of the scenario.
+        if (_hasWaited)
+            target.Kernel.Answers++;
         NoteReturn();
         target.Node.World.CompleteForTester(() => _returned.SetResult(result));
     }

@@ -176,7 +176,6 @@ public class ClientHistory
     {
         (operation.Returned, _checked) = (_world.NextMoment(), null);
         _lines[operation.Client][operation.Line] = false;
-        _world.Kernel.Answers++;
     }
 
     private protected void Note(ClientOperation operation, string result)

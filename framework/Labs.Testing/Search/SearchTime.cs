@@ -40,6 +40,9 @@ public sealed class SearchTime
     /// <summary>Whether the solution seems to wait in the middle of its work, for up to 30 ms, while the clocks stand still.</summary>
     public bool HasShortWaits => _shortWaits > ShortWaitsByChance;
 
+    /// <summary>Whether each wait of the plan ends as soon as any time has passed, because the trial has done too much work.</summary>
+    internal bool IsHurried { get; set; }
+
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>
     public void Wait(TimeSpan time) => _wait(time);
 
@@ -149,7 +152,8 @@ public sealed class SearchTime
         var kernel = _world.Kernel;
         // The second half of the scenario's time is for the end of the run, however long a plan is.
         long left = _run.Point is null ? Math.Max(0, (kernel.TimeLimit / 2) - kernel.Now) : 0;
+        long start = kernel.Now;
         if (_run.Point is not { Message: null })
-            kernel.RunUntil(kernel.Now + Math.Min(time.Ticks, left), isDone);
+            kernel.RunUntil(start + Math.Min(time.Ticks, left), () => isDone?.Invoke() == true || (IsHurried && kernel.Now > start));
     }
 }

@@ -12,10 +12,15 @@ internal sealed class AnswerWatch(SearchParts search)
     // Counting the pending operations costs more than an event.
     private const long WorkBetweenChecks = 100;
 
+    // A right solution that saves long values again and again needs many bytes for one answer, but not this much time.
+    private static readonly TimeSpan TimeBeforeBytesCount = TimeSpan.FromSeconds(30);
+
     private readonly Kernel _kernel = search.World.Kernel;
     private long _nextCheck;
     private long _answers;
     private long _stepsBeforeWait;
+    private long _eventsBeforeWait;
+    private TimeSpan _startOfWait;
     private int _pending;
 
     /// <summary>The trial's work up to the last answer. It stands still during a wait, so that the cap can't end an endless one.</summary>
@@ -36,12 +41,16 @@ internal sealed class AnswerWatch(SearchParts search)
         if (!search.Run.HasEnded || !isWaiting || isAnswered)
         {
             WorkBeforeWait = work;
+            _eventsBeforeWait = _kernel.Events;
+            _startOfWait = search.World.Now;
             _stepsBeforeWait = _kernel.Limits.Steps;
             return;
         }
 
-        search.World.NoteMargin("work without an answer in a large trial", work - WorkBeforeWait, WorkMax);
-        if (work - WorkBeforeWait > WorkMax)
+        bool doBytesCount = search.World.Now - _startOfWait > TimeBeforeBytesCount;
+        long unanswered = doBytesCount ? work - WorkBeforeWait : _kernel.Events - _eventsBeforeWait;
+        search.World.NoteMargin("work without an answer in a large trial", unanswered, WorkMax);
+        if (unanswered > WorkMax)
             Fail($"the nodes did the work of {WorkMax:N0} events");
         else if (_kernel.Limits.SampledSteps - _stepsBeforeWait > StepsMax)
             Fail($"your code made {StepsMax:N0} calls and loop iterations");

@@ -27,7 +27,7 @@ public sealed class SearchScale
     internal SearchScale(SearchParts search)
     {
         _search = search;
-        _cap = new WorkCap(search.World, new AnswerWatch(search));
+        _cap = new WorkCap(search.World, search.Time, new AnswerWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
     }
 

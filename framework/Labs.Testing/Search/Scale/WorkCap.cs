@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Counts the work of a large trial. The trial stops growing long before its cap, so that it reaches its final checks.</summary>
 /// <remarks>Work is counted in events, bytes and steps, so a trial has the same size on every machine. The cap and the host's limits are
 /// the last resort: a trial that stops there is not checked.</remarks>
-internal sealed class WorkCap(World world, AnswerWatch answers)
+internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
 {
     /// <summary>The number of the submission's steps after which a trial stops growing.</summary>
     public const long GrowthStepsMax = 50_000_000;
@@ -13,6 +13,9 @@ internal sealed class WorkCap(World world, AnswerWatch answers)
     // The steps that enlarge a trial stop at the first amount of work, and the drawn plan ends at the second.
     private const long GrowthMax = 100_000;
     private const long PlanMax = 250_000;
+
+    // The plan's waits end here. So a loop that polls can't use up the simulation's total of events before the faults are over.
+    private const long WaitsMax = 2_500_000;
     private const long Cap = 5_000_000;
 
     // A long step with less work leaves the trial at its usual size, as when all nodes sleep.
@@ -77,6 +80,7 @@ internal sealed class WorkCap(World world, AnswerWatch answers)
         if (kernel.Now == _instant)
             return;
         _instant = kernel.Now;
+        time.IsHurried = Work > WaitsMax;
         answers.Check(Work);
         if (answers.WorkBeforeWait > Cap)
             End(EarlyEnd.Cap, "it has done as much work as a large trial may");

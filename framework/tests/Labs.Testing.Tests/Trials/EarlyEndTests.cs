@@ -61,6 +61,7 @@ public sealed class EarlyEndTests
             readonly Bare _cluster;
             string _bugAtEnd = "no bug";
             bool _isEndless;
+            TimeSpan _rest;
 
             public Stopping(Bare cluster) : base(cluster)
             {
@@ -78,6 +79,7 @@ public sealed class EarlyEndTests
             protected override async Task FinishAsync()
             {
                 Repair();
+                await _cluster.PassAsync(_rest);
                 if (_isEndless) await _cluster.UntilAsync(Rules.InTime, "an answer", "the server", () => false);
                 Show(_bugAtEnd);
                 await _cluster.PassAsync(1.Milliseconds());
@@ -103,9 +105,9 @@ public sealed class EarlyEndTests
                 Rules.Soon.Check(stop != "a timeout", "it is late");
                 if (stop == "an inconclusive check") throw new InconclusiveException("who knows");
                 if (stop == "an exception of the scenario") throw new AggregateException(new FormatException("the cause"));
-                if (stop == "the cap") Work(SaveAgainAndAgain, 2.Seconds());
+                _rest = stop == "the cap" ? 2.Seconds() : TimeSpan.Zero;
                 _isEndless = stop == "work without an answer";
-                if (_isEndless) Work(SaveAgainAndAgain, TimeSpan.Zero);
+                if (_isEndless || stop == "the cap") Work(SaveAgainAndAgain, 2.Seconds());
                 if (stop == "the limit of log lines") Work(node => { for (int line = 0; line <= 100_000; line++) node.Log("a"); }, 1.Seconds());
                 if (stop is "the total of events" or "the host's limit") Work(node => node.Every(1.Milliseconds(), () => { }), 2.Seconds());
                 if (stop == "advice, with too long a history")
@@ -116,10 +118,10 @@ public sealed class EarlyEndTests
             }
 
             // Each save counts with the size that the state has at the end of the turn, so this is much work, but takes little time.
-            static void SaveAgainAndAgain(INode node) => node.Every(1.Milliseconds(), () =>
+            static void SaveAgainAndAgain(INode node) => node.Every(250.Milliseconds(), () =>
             {
-                for (int i = 0; i < 1000; i++) node.Persister.Save(new Large([]));
-                node.Persister.Save(new Large(new byte[100_000]));
+                for (int i = 0; i < 200; i++) node.Persister.Save(new Large([]));
+                node.Persister.Save(new Large(new byte[500_000]));
             });
 
             void Work(Action<INode> work, TimeSpan time)

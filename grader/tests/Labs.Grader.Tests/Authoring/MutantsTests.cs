@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Labs.Grader.Authoring;
+using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
@@ -55,6 +57,23 @@ public sealed class MutantsTests
         Assert.That(deaf.GetProperty("kinds")[0].GetString(), Is.EqualTo("liveness"));
         Assert.That(deaf.GetProperty("scenarios")[0].GetProperty("failed").GetInt32(), Is.Zero);
         Assert.That(deaf.GetProperty("scenarios")[1].GetProperty("failed").GetInt32(), Is.EqualTo(40));
+    }
+
+    [Test]
+    public void A_trial_that_the_reference_fails_too_kills_no_mutant()
+    {
+        var catalog = new LabCatalog(Path.Combine(BuiltLab.RootFolder, "grader", "tests"));
+        var suite = catalog.Open("echo");
+        var bank = MutantBank.Open(catalog, suite.Suite.Lab).All();
+        var mutants = new MutantCompiler(suite, catalog, hasRules: false).All(bank, "mutant", CancellationToken.None);
+        var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: 1, StopsAtDeath: false, Best: null);
+        var runner = new MutantRunner(plan, jobs: 1, new WorkerLimits(WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory));
+
+        // The first mutant fails one of the two scenarios, and stands for a wrong reference. The second fails both.
+        var results = runner.Run(mutants, mutants[0].Submission.Job, () => { }, (_, _) => { }, CancellationToken.None);
+
+        Assert.That(results.Select(result => result.IsDead), Is.EqualTo([false, true]));
+        Assert.That(results.Select(result => result.ReferenceFailures.Count), Is.All.EqualTo(1));
     }
 
     [Test]
