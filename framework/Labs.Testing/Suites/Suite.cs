@@ -72,7 +72,9 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         foreach (var scenario in suite.Scenarios)
         {
             scenario.AdviceRules = advice;
-            if (scenario.IsSearch && !Release.IsBefore(drawnSince!, scenario.DrawnSince))
+            // The staged scenarios of a declaration end with final reads, which Labs chooses as it chooses plans.
+            bool isDrawn = scenario.IsSearch || declared.Scenarios.Count > 0;
+            if (isDrawn && !Release.IsBefore(drawnSince!, scenario.DrawnSince))
                 scenario.DrawnSince = drawnSince;
         }
 

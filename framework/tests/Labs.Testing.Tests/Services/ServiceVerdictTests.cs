@@ -26,6 +26,10 @@ public sealed class ServiceVerdictTests
         Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
     }
 
+    [Test]
+    public void A_staged_scenario_counts_as_changed_since_its_final_reads_have() =>
+        Assert.That(Table.Find("Sound_data")!.DrawnSince, Is.EqualTo("1.5.0"));
+
     [TestCase("Lost_link", """linked("lost", "a") and got false""")]
     [TestCase("Lost_entry", "at(2) and got \"\"")]
     [TestCase("Task_fails", "client/0 threw TimeoutException")]
