@@ -58,6 +58,8 @@ internal sealed class HandoutCommand(CommandContext context)
             Context.Print($"Left out: {string.Join(", ", others)}. To choose the labs, list them in {CourseSettings.FilePath}, or give --labs.");
         if (students is not null) Context.Print(HintsLine(course.Settings.Hints, stated.Hints));
         if (folder is not null) WritePackages(folder, packages.Value);
+        if (!hasHandout)
+            Context.Print($"The tool has the labs {string.Join(", ", labs)}, {(course.Settings.Hints ? "with" : "without")} their hints.");
         if (SuiteBuild.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
         if (students is not null) PrintNextSteps(students, labs);

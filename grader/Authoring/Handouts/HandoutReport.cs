@@ -17,7 +17,9 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
         foreach (string line in DroppedParts.Describe(catalog, suite)) yield return line;
         foreach (string lower in suite.Lab.WithModel) yield return $"{lab} runs on the model of {lower}.";
         if (HiddenOf(suite) is not { } hidden) yield break;
-        yield return suite.Lab.HandsOutHidden ? $"Students get {hidden}, because of \"releaseHidden\" in its lab.json." : $"Students don't get {hidden}.";
+        yield return suite.Lab.HandsOutHidden
+            ? $"Students get {hidden}, because of \"releaseHidden\" in its lab.json."
+            : $"Students don't get {hidden}.";
     }
 
     /// <summary>Says what Gradescope shows of a lab's hidden scenarios; returns null if there are none.</summary>

@@ -47,8 +47,8 @@ internal static class HiddenCopies
         if (Path.GetExtension(file.Path) != ".cs") return [[.. StepsOrLines(text).Select(Squeeze)]];
         return
             from method in CSharpSyntaxTree.ParseText(text).GetRoot().DescendantNodes().OfType<MethodDeclarationSyntax>()
-            let statements = method.DescendantNodes().Where(node =>
-                node is ExpressionStatementSyntax or LocalDeclarationStatementSyntax or ReturnStatementSyntax or ArrowExpressionClauseSyntax)
+            let statements = method.DescendantNodes().Where(node => node is ExpressionStatementSyntax
+                or LocalDeclarationStatementSyntax or ReturnStatementSyntax or ArrowExpressionClauseSyntax)
             select statements.Select(statement => Squeeze(statement.ToString())).Distinct().ToArray();
     }
 
@@ -66,7 +66,8 @@ internal static class HiddenCopies
 
     private static bool IsPlan(SourceFile file) => Path.GetExtension(file.Path) == PlanFile.Extension;
 
-    private static bool IsSuiteCode(SourceFile file) => file.Path.Split('/') is [_, _, "tests", ..] && Path.GetExtension(file.Path) == ".cs";
+    private static bool IsSuiteCode(SourceFile file) =>
+        file.Path.Split('/') is [_, _, "tests", ..] && Path.GetExtension(file.Path) == ".cs";
 
     // Layout, punctuation and the marks of comments don't count.
     private static string Squeeze(string text) => string.Concat(text.Where(char.IsLetterOrDigit));

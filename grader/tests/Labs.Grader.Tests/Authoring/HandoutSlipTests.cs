@@ -71,6 +71,14 @@ public sealed class HandoutSlipTests
     }
 
     [Test]
+    public void Without_a_handout_and_a_feed_the_command_says_what_the_packages_contain()
+    {
+        AddMember("echo", "\"optIn\": true");
+
+        Assert.That(Run("handout", "--packages", "feed").Output, Does.Contain("The tool has the labs echo, vault, with their hints."));
+    }
+
+    [Test]
     public void A_lab_that_a_later_release_adds_is_handed_out_only_on_request()
     {
         AddMember("echo", "\"optIn\": true");
