@@ -17,7 +17,11 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <param name="trial">The trial.</param>
     /// <param name="path">The source file of the caller, which the compiler fills in.</param>
     protected Protocol(Trial trial, [CallerFilePath] string path = "")
-        : base(trial) => _declared = new ProtocolDeclaration(this, trial, path);
+        : base(trial)
+    {
+        _declared = new ProtocolDeclaration(this, trial, path);
+        World.Kernel.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TServer).Assembly);
+    }
 
     /// <summary>The numbers of servers. The ladder and <c>labs run</c> use the first, and the search draws one. The default is 3.</summary>
     protected IReadOnlyList<int> GroupSizes { get => _declared.GroupSizes; init => _declared.GroupSizes = value; }
