@@ -3,6 +3,19 @@ namespace Labs.BroadcastLab.Tests;
 /// <summary>The scenarios besides those that <see cref="BroadcastProtocol"/> brings. Each checks the rules up to its part.</summary>
 public sealed class Scenarios
 {
+    /// <summary>The run of the handout's diagram. This finds servers that don't pass a value on, or that try it only once.</summary>
+    [Scenario(Part = "A")]
+    public async Task A_value_outlives_its_sender(BroadcastProtocol protocol)
+    {
+        var servers = protocol.Shuffled(protocol.RandomFor(round: 0));
+        protocol.Isolate(servers[2]);
+        await protocol.BroadcastAsync(servers[0], 7);
+        await protocol.BroadcastAsync(servers[1], 3);
+        await protocol.PassAsync(2.Seconds());
+        servers[0].Stop();
+        await protocol.FinishAsync();
+    }
+
     /// <summary>A server that is silent for minutes may still be correct. This finds senders that give up, or pause ever longer.</summary>
     [Scenario(Part = "A", LimitSeconds = 600)]
     public async Task A_server_that_was_cut_off_for_minutes_catches_up(BroadcastProtocol protocol)

@@ -45,9 +45,9 @@ public sealed class BroadcastServer : IBroadcastServer
 
     private void Learn(Post post, int holder)
     {
-        if (!_holders.ContainsKey(post.Value))
+        bool isNew = _holders.TryAdd(post.Value, [_node.Id]);
+        if (isNew)
         {
-            _holders[post.Value] = [_node.Id];
             _waiting.Add(post);
             foreach (var peer in _node.Others)
                 _node.Start(() => RelayAsync(peer, post));
