@@ -23,7 +23,7 @@ internal sealed class BatchOutputs(ResultsFolder results)
             if (hash.Length == 0 && name != feedback?.RelativeTo(results.Folder) && Directory.Exists(path))
                 yield return $"{path} has old reports from an earlier run; delete it, or renew it with --feedback.";
             if (hash.Length > 0 && hash != HashOf(gradebook) && File.Exists(path))
-                yield return $"{path} is out of date, and so is any grade file beside it; run 'labs course' again.";
+                yield return $"{path} is out of date until you run 'labs course' again, and so is any grade file beside it.";
         }
     }
 
