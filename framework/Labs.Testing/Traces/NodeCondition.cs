@@ -34,7 +34,8 @@ public sealed record NodeCondition(TraceEvent Since)
             EventKind.Start => this with { Start = happened, IsDown = false },
             EventKind.Crash => this with { IsDown = true, IsPaused = false },
             EventKind.Pause or EventKind.Resume => this with { IsPaused = happened.Event == EventKind.Pause },
-            EventKind.Enter or EventKind.Other or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late
+            EventKind.Other or EventKind.Enter
+                or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late
                 or EventKind.Lost or EventKind.Timeout or EventKind.Save or EventKind.Call or EventKind.Log or EventKind.Throw
                 or EventKind.State or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Cut or EventKind.Join
                 or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Invoke

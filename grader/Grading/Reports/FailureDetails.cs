@@ -25,7 +25,7 @@ internal static class FailureDetails
         };
     }
 
-    /// <summary>Returns the lines that follow the failure of a single run: its code, the rule that it broke, and the clues of a stall.</summary>
+    /// <summary>Returns the lines that follow the failure of a single run: its code, its rule, and the clues of a stall.</summary>
     public static IEnumerable<string> After(Scenario scenario, TrialResult traced, SourceLines sources)
     {
         var report = FailureReport.Of(scenario, traced) with { TextOf = sources.TextOf };

@@ -77,7 +77,10 @@ public sealed class JobScenarios
         var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 12, reduces: 4);
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
         await cluster.UntilAllWorkAsync(
-            Rules.TwelveMaps, "the first reduce after 12 maps of 2 s on 4 workers", "while the job is under way", () => cluster.Watch.HasReduced);
+            Rules.TwelveMaps,
+            "the first reduce after 12 maps of 2 s on 4 workers",
+            "while the job is under way",
+            () => cluster.Watch.HasReduced);
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
     }

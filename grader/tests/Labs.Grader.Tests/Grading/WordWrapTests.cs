@@ -5,10 +5,11 @@ namespace Labs.Grader.Tests;
 
 public sealed class WordWrapTests
 {
-    private const string Prose = "  why      server 0 hasn't replied, and its handler's wait began at 1.234 s (labs/raft/src/Raft.Log.cs:12).";
+    private const string Prose =
+        "  why      server 0 hasn't replied, and its handler's wait began at 1.234 s (labs/raft/src/Raft.Log.cs:12).";
 
     private static readonly string Command =
-        $"  run      {ShellWord.Launcher} replay raft --scenario Logs_survive_restarts --seed 0x0123456789abcdef --submission 'my own labs'";
+        $"  run      {ShellWord.Launcher} replay raft --scenario Logs_survive --seed 0x0123456789abcdef --submission 'my own labs'";
 
     [Test]
     public void No_window_breaks_a_word_and_a_command_stays_one_line()
