@@ -72,7 +72,7 @@ internal sealed partial class Kernel
     public Deviations? Deviations { get; }
 
     /// <summary>A fault that would be in force now if the schedule did not suppress it; null if there is none.</summary>
-    public Fault? SuppressedFault => Deviations is null ? null : _faults.Find(fault => fault.IsSuppressed);
+    public Fault? SuppressedFault => Deviations is null && Advice is null ? null : _faults.Find(fault => fault.IsSuppressed);
 
     /// <summary>Virtual time in ticks of 100 ns.</summary>
     public long Now { get; private set; }

@@ -10,7 +10,7 @@ public abstract partial class Cluster
     /// <summary>The newest wait that has not ended; null if there is none.</summary>
     internal Wait? OpenWait => _waits.LastOrDefault();
 
-    /// <summary>Ends the faults under which a rule of advice demands an answer; null if the scenario can't do that.</summary>
+    /// <summary>Ends the faults of a search's ending after a rule of advice; null if no such ending runs.</summary>
     internal Action? RepairAfterAdvice { get; set; }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
@@ -104,7 +104,15 @@ public abstract partial class Cluster
         while (!holds())
         {
             if (World.Now - start >= Limit(within))
-                throw Overdue(wait, timedOut());
+            {
+                var error = timedOut();
+                // A search skips the rest of its ending instead.
+                if (RepairAfterAdvice is not null || AdviceIn(error) is not { } advice)
+                    throw Overdue(wait, error);
+                Repair(advice);
+                return;
+            }
+
             await PassAsync(NextPoll(start));
         }
 
@@ -126,12 +134,11 @@ public abstract partial class Cluster
             if (left > TimeSpan.Zero && Grace > TimeSpan.Zero)
                 continue;
             var error = timedOut();
-            if (RepairAfterAdvice is null || error is not FailureException late || World.Kernel.Counts(late.Kind, late.Violation))
+            if (AdviceIn(error) is not { } advice)
                 throw Overdue(wait, error);
             // The operation is still under way, so its client can't begin the final reads. Without the faults, it must return.
-            World.Kernel.NoteAdvice(late.Violation);
-            RepairAfterAdvice();
-            var violation = new Violation($"even after the end of all faults, {late.Violation.Text}", late.Violation.See);
+            Repair(advice);
+            var violation = new Violation($"even after the end of all faults, {advice.Text}", advice.See);
             await WaitAsync(within, what, of, task, () => new FailureException(FailureKind.Liveness, violation));
             return;
         }
@@ -160,6 +167,24 @@ public abstract partial class Cluster
                 throw Overdue(wait, timedOut(answer));
             await PassAsync(NextPoll(start));
         }
+    }
+
+    private Violation? AdviceIn(Exception error) =>
+        error is FailureException late && !World.Kernel.Counts(late.Kind, late.Violation) ? late.Violation : null;
+
+    private void Repair(Violation advice)
+    {
+        World.Kernel.NoteAdvice(advice);
+        World.WaitingFor = null;
+        if (RepairAfterAdvice is not null)
+        {
+            RepairAfterAdvice();
+            return;
+        }
+
+        // The scenario's later checks may rely on the faults, or on the wait. If one of them fails, the trial is only unchecked.
+        World.Kernel.AddFault(() => "the rest of a wait for a rule of advice").Inject(happens: false);
+        EndFaults();
     }
 
     private Wait BeginWait(string what, Func<Exception>? timedOut)

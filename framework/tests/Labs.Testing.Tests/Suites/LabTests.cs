@@ -38,7 +38,7 @@ public sealed class LabTests
         "\"label\": \"toy\"",
         "line 3: label is not known; "
             + "members are name, title, assembly, parts, scenarios, owns, buildsOn, models, withModel, trialMilliseconds, retiredNames, "
-            + "demands, searchesSince, releaseHidden.")]
+            + "demands, searchesSince, releaseHidden, optIn.")]
     [TestCase("[\"raft\"]", "\"raft\"", "line 3: buildsOn is a string; write a list.")]
     [TestCase("[\"raft\"]", "[\"raft\", null]", "line 3: buildsOn[1] is null; write a string that is not empty.")]
     [TestCase("{ \"name\": \"B\"", "{ \"name\": \"b\"", "line 4: parts[1].name is \"b\"; write one capital letter.")]

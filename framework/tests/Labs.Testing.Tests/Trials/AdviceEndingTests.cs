@@ -52,14 +52,29 @@ public sealed class AdviceEndingTests
         public class S
         {
             [Scenario(Part = "A")] public Task Search_it(Bare cluster) => new Pinging(cluster).RunAsync();
+
+            [Scenario(Part = "A")]
+            public async Task Staged(Bare cluster)
+            {
+                await cluster.UntilAsync(Rules.Slow, "a miracle", "all", () => false);
+                Rules.Right.Check(false, "there was no miracle");
+            }
         }
         """;
 
     private const string SlowLinks = "at the end, messages from and to server/0 keep taking 1 s";
     private const string Quiet = "at the end, no new operation begins";
 
-    private static readonly Scenario Search = Submissions.LoadSuite(Source, ["Search_it"]).Scenarios[0];
+    private static readonly Suite Suite = Submissions.LoadSuite(Source, ["Search_it", "Staged"]);
     private static readonly Subject Toy = Submissions.Load(Submissions.Toy());
+
+    [Test]
+    public void A_staged_check_that_fails_after_advice_proves_nothing()
+    {
+        var run = TrialRunner.Run(Suite.Find("Staged")!, Toy, seed: 1).Run;
+
+        Assert.That(run.Inconclusive, Does.Contain("there was no miracle"));
+    }
 
     [TestCase(SlowLinks, "no bug", null)]
     [TestCase(SlowLinks, "a wrong read", FailureKind.Safety)]
@@ -70,7 +85,7 @@ public sealed class AdviceEndingTests
     {
         var plan = Searching.CounterSearch.Plan($"have \"{bug}\"", ending);
 
-        var run = TrialRunner.Run(Search, Toy, seed: 1, new TrialOptions { Schedule = plan }).Run;
+        var run = TrialRunner.Run(Suite.Find("Search_it")!, Toy, seed: 1, new TrialOptions { Schedule = plan }).Run;
 
         Assert.That(run.Inconclusive, Is.Null);
         Assert.That(run.Advice?.Rule, Is.EqualTo("slow"));
