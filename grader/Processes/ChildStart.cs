@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Pipes;
+using System.Reflection;
 using System.Text;
 
 namespace Labs.Grader.Processes;
@@ -70,8 +71,12 @@ internal static class ChildStart
     {
         string program = Environment.ProcessPath ?? throw new InvalidOperationException("the path of the grader's program is unknown");
         string own = typeof(ChildStart).Assembly.Location;
-        bool isHosted = Path.GetFileNameWithoutExtension(program) != Path.GetFileNameWithoutExtension(own);
-        return isHosted ? [program, own, .. arguments] : [program, .. arguments];
+        if (Path.GetFileNameWithoutExtension(program).StartsWith("dotnet", StringComparison.OrdinalIgnoreCase))
+            return [program, own, .. arguments];
+        if (Assembly.GetEntryAssembly() == typeof(ChildStart).Assembly) return [program, .. arguments];
+
+        // Another program has loaded the grader, such as testhost.exe on Windows.
+        return [Path.ChangeExtension(own, OperatingSystem.IsWindows() ? ".exe" : null), .. arguments];
     }
 
     private static ProcessStartInfo Command(ChildKind kind, string[] line, long memory)

@@ -22,8 +22,9 @@ internal static class CommandHost
     {
         BuildSuites(lab => arguments is [_, var named, ..] && named == lab);
         using var typed = new StringReader(input);
-        using var printed = new StringWriter();
-        using var errors = new StringWriter();
+        // The program ends redirected lines like this on Windows, too.
+        using var printed = new StringWriter { NewLine = "\n" };
+        using var errors = new StringWriter { NewLine = "\n" };
         var context = new CommandContext(typed, TextWriter.Synchronized(printed), TextWriter.Synchronized(errors), folder, Variable);
         int status = CommandLine.Run(arguments, context);
         return new LabsProcess.Outcome(status, printed.ToString(), errors.ToString());
