@@ -3,7 +3,6 @@ namespace Labs.Simulation;
 /// <summary>The facts of a client's operation, as far as they are known at one of its events.</summary>
 /// <remarks><see cref="Kind"/> and <see cref="Result"/> are names from the checker's enums, which the simulation doesn't
 /// reference.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationDetail
 {
     /// <summary>The name of its <c>OperationKind</c>; <see langword="null"/> unless it is a get, put or append of one key.</summary>
