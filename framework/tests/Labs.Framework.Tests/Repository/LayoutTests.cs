@@ -10,7 +10,11 @@ internal sealed class LayoutTests
     [Category("Thorough")]
     public void The_top_level_has_only_known_files_and_folders()
     {
-        var start = new ProcessStartInfo("git", ["-C", WorkingTree.Root, "ls-files", "-z"]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("git", ["-C", WorkingTree.Root, "ls-files", "-z"])
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         using var git = Process.Start(start)!;
         string[] tracked = git.StandardOutput.ReadToEnd().Split('\0', StringSplitOptions.RemoveEmptyEntries);
         git.WaitForExit();

@@ -22,7 +22,8 @@ internal sealed class WorkflowTests
         var steps = Find(".github/workflows/ci.yml", @"(?<=run: ).*\S")
             .Select(step => step.Replace("${{ matrix.lab }}", "./lab", StringComparison.Ordinal));
 
-        Assert.That(commands, Has.Exactly(2).Items.And.SubsetOf(steps));
+        Assert.That(commands, Has.Exactly(2).Items);
+        Assert.That(commands, Is.SubsetOf(steps));
     }
 
     private static IEnumerable<string> Find(string path, string pattern) =>

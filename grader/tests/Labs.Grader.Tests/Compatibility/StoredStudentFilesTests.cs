@@ -37,7 +37,7 @@ public sealed class StoredStudentFilesTests
 
     [Test]
     public void The_status_shows_the_last_grade() =>
-        Assert.That(_course.Run("status", "keeper").Output, Does.StartWith("keeper: 10 of 100 points\n").And.Contain("lab updated since"));
+        Assert.That(_course.Run("status", "keeper").Output, Does.StartWith("keeper: 10 of 100 points,").And.Contain("lab updated since"));
 
     [Test]
     public void A_debugger_starts_in_the_shrunk_run_at_its_event()

@@ -16,7 +16,7 @@ internal static class Unix
 
     /// <summary>Starts a process that waits until it is killed, or until this one ends.</summary>
     public static Process StartIdleProcess() =>
-        Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "read line"]) { RedirectStandardInput = true })!;
+        Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "read line"]) { RedirectStandardInput = true, UseShellExecute = false })!;
 
     /// <summary>Makes a named pipe.</summary>
     public static void MakePipe(string path)
