@@ -140,7 +140,12 @@ internal static class WaysOut
             Later(node, cancel.Cancel);
             await channel.Reader.ReadAsync(cancel.Token);
         }),
-        new("file read", async node => await File.ReadAllTextAsync(Path.ChangeExtension(typeof(WaysOut).Assembly.Location, ".deps.json"))),
+        // A file that is opened for asynchronous access needs no thread of the pool on Windows.
+        new("file read", async node =>
+        {
+            using var file = File.OpenHandle(typeof(WaysOut).Assembly.Location);
+            await RandomAccess.ReadAsync(file, new byte[1], fileOffset: 0);
+        }),
         new("file write", async node =>
         {
             string path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());

@@ -99,7 +99,17 @@ internal sealed class SuiteRun : IDisposable
         }
     }
 
-    public void Dispose() => Directory.Delete(Root, recursive: true);
+    public void Dispose()
+    {
+        try
+        {
+            Directory.Delete(Root, recursive: true);
+        }
+        catch (Exception error) when (OperatingSystem.IsWindows() && error is IOException or UnauthorizedAccessException)
+        {
+            // Windows can't delete the assemblies that this process has loaded.
+        }
+    }
 
     /// <summary>Runs the suite on a thread that doesn't belong to the current NUnit run.</summary>
     private Dictionary<string, ITestResult> RunSeparately()

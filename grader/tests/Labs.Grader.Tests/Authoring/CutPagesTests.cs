@@ -154,8 +154,8 @@ public sealed class CutPagesTests
             from page in pages
             from link in Regex.Matches(page.Value, @"\]\(((?:[^)#:]+\.md)?)(#[^)]*)?\)")
             let file = link.Groups[1].Length == 0 ? Path.GetFileName(page.Key) : link.Groups[1].Value
-            let path = Path.GetFullPath(file, $"/{Path.GetDirectoryName(page.Key)}")
-            select $"{path[1..]}{link.Groups[2]}";
+            let path = Path.GetRelativePath(".", Path.Join(Path.GetDirectoryName(page.Key), file)).Replace('\\', '/')
+            select $"{path}{link.Groups[2]}";
         var ofReports = suites.Values.SelectMany(built => built.Suite.KeptRules).Select(rule => rule.See);
         Assert.That(links.Concat(ofReports).Where(link => link.StartsWith("labs/", StringComparison.Ordinal)).Except(targets), Is.Empty);
         foreach (var (lab, built) in suites)

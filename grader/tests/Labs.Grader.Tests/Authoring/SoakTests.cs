@@ -29,7 +29,7 @@ public sealed class SoakTests
     public void A_soak_names_its_slowest_trial_and_counts_the_large_trials_that_were_not_checked_to_their_end()
     {
         var tally = new SoakTally();
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         EarlyEnd[] ends = [EarlyEnd.Cap, EarlyEnd.None, EarlyEnd.Cap, EarlyEnd.Undecided];
 
         foreach (var (index, end) in ends.Index())
@@ -54,7 +54,7 @@ public sealed class SoakTests
     public void A_soak_counts_the_trials_that_broke_only_a_rule_of_advice()
     {
         var tally = new SoakTally();
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         var run = new RunResult(null, null, TimeSpan.Zero, 0, 0, 0, 0, [], []);
         var advised = run with { Advice = new Violation("it is slow", Rule: "soon") };
 

@@ -89,7 +89,7 @@ public sealed class ClassFolderTests
         var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")).Layout);
         listing.Unpacker.Write();
 
-        var found = listing.Submissions.Select(student => $"{student.Name} {Path.GetRelativePath(_folder.Path, student.First.Path)}");
+        var found = listing.Submissions.Select(student => $"{student.Name} {Relative(_folder.Path, student.First.Path)}");
         Assert.That(found, Is.EqualTo(new[]
         {
             "anon_x1Yz canvas/LATE_anon_x1Yz_2213_lab.zip", "lo_van_12 out/submissions/lo_van_12", "rivera_13 out/submissions/rivera_13",
@@ -135,7 +135,7 @@ public sealed class ClassFolderTests
 
         string[] copies = Directory.GetFiles(At("out/submissions"), "*", SearchOption.AllDirectories);
         Assert.That(
-            copies.Select(copy => Path.GetRelativePath(At("out/submissions"), copy)).Order(StringComparer.Ordinal),
+            copies.Select(copy => Relative(At("out/submissions"), copy)).Order(StringComparer.Ordinal),
             Is.EqualTo(new[] { "arivera_11/lab-1.zip", "bo_12/lab.zip" }));
     }
 
@@ -332,7 +332,9 @@ public sealed class ClassFolderTests
         Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("new")).Layout).Submissions.Single().Name, Is.EqualTo(name));
     }
 
-    private string At(string path) => Path.Combine(_folder.Path, path);
+    private static string Relative(string folder, string path) => Path.GetRelativePath(folder, path).Replace('\\', '/');
+
+    private string At(string path) => Path.Combine(_folder.Path, path.Replace('/', Path.DirectorySeparatorChar));
 
     private IEnumerable<string> Students(ResultsFolder results) =>
         ClassFolder.List(At("class"), results.Layout).Submissions.Select(student => student.Name);

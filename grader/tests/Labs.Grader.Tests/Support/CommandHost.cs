@@ -27,7 +27,9 @@ internal static class CommandHost
         using var errors = new StringWriter { NewLine = "\n" };
         var context = new CommandContext(typed, TextWriter.Synchronized(printed), TextWriter.Synchronized(errors), folder, Variable);
         int status = CommandLine.Run(arguments, context);
-        return new LabsProcess.Outcome(status, printed.ToString(), errors.ToString());
+        // Tables have the line ends of the system.
+        string output = printed.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
+        return new LabsProcess.Outcome(status, output, errors.ToString());
 
         string? Variable(string name) => environment.LastOrDefault(variable => variable.Name == name).Value;
     }

@@ -11,7 +11,8 @@ internal static class FixtureLab
         string original = Path.Combine(LabsProcess.Root, "labs", lab);
         var sources = folders.SelectMany(folder => SourcesIn(Path.Combine(original, folder)));
         string output = Path.Combine(original, "tests", "bin", "grading", SuiteBuild.Configuration);
-        var built = Directory.EnumerateFiles(output, "*.Tests.*").Concat(Directory.EnumerateFiles(output, "*.Api.*"));
+        var built = Directory.EnumerateFiles(output)
+            .Where(file => Path.GetExtension(Path.GetFileNameWithoutExtension(file)) is ".Tests" or ".Api");
         foreach (string file in sources.Concat(built))
         {
             string copy = Path.Combine(course, "labs", lab, Path.GetRelativePath(original, file));
