@@ -11,7 +11,7 @@ public abstract partial class Cluster
     internal Wait? OpenWait => _waits.LastOrDefault();
 
     /// <summary>Ends the faults of a search's ending after a rule of advice; null if no such ending runs.</summary>
-    internal Action? RepairAfterAdvice { get; set; }
+    internal Action? EndingRepair { get; set; }
 
     /// <summary>Waits for a task, and fails the trial if it takes too long.</summary>
     /// <param name="rule">The rule with the time limit.</param>
@@ -107,7 +107,7 @@ public abstract partial class Cluster
             {
                 var error = timedOut();
                 // A search skips the rest of its ending instead.
-                if (RepairAfterAdvice is not null || AdviceIn(error) is not { } advice)
+                if (EndingRepair is not null || AdviceIn(error) is not { } advice)
                     throw Overdue(wait, error);
                 Repair(advice);
                 return;
@@ -176,9 +176,9 @@ public abstract partial class Cluster
     {
         World.Kernel.NoteAdvice(advice);
         World.WaitingFor = null;
-        if (RepairAfterAdvice is not null)
+        if (EndingRepair is not null)
         {
-            RepairAfterAdvice();
+            EndingRepair();
             return;
         }
 

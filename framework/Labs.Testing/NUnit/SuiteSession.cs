@@ -77,7 +77,11 @@ internal sealed class SuiteSession
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
         int uncheckedMax = scenario.UncheckedMax(seeds.Count);
-        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed)) { HangLimit = _settings.TimeLimit, UncheckedMax = uncheckedMax };
+        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed))
+        {
+            HangLimit = _settings.TimeLimit,
+            UncheckedMax = uncheckedMax,
+        };
         var results = batch.Run();
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
             _remembered?.Update(_suite.Lab.Name, scenario.SeedName, SeedsOf(results, passed: false), SeedsOf(results, passed: true));

@@ -123,7 +123,7 @@ public sealed class SearchEndings
         if (_first is not null)
         {
             repair();
-            _search.Cluster.RepairAfterAdvice = RepairAll;
+            _search.Cluster.EndingRepair = RepairAll;
             try
             {
                 await _first();
@@ -134,7 +134,7 @@ public sealed class SearchEndings
                 RepairAll();
             }
 
-            _search.Cluster.RepairAfterAdvice = null;
+            _search.Cluster.EndingRepair = null;
         }
 
         await finish();
