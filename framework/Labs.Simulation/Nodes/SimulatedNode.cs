@@ -93,6 +93,8 @@ public sealed partial class SimulatedNode
     /// <summary>Whether the node is really paused, and the pause is not suppressed.</summary>
     public bool IsHalted => _pause.IsInForce;
 
+    internal bool IsPausedAtStart => IsHalted && Live is { Service: null };
+
     internal NodeClock Clock { get; }
 
     internal Disk Disk { get; set; } = Disk.Empty;

@@ -73,8 +73,8 @@ internal sealed class EventRecorder(World world)
     /// <summary>Records and checks the changes of a node's views, between two events.</summary>
     public void ReadViews(SimulatedNode node)
     {
-        // A check may compare the views of all servers that are up, so it waits for their constructors.
-        if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.Live is { Service: null }))
+        // A check may compare the views of all servers that are up, so it waits for their constructors, unless a pause delays one.
+        if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.Live is { Service: null } && !other.IsPausedAtStart))
             return;
         _viewReaders.ForEach(read => read(node));
         if (_dueChecks.Count == 0)

@@ -7,7 +7,9 @@ namespace Labs.Testing;
 public abstract partial class Protocol<TServer>
 {
     /// <summary>The numbers of the servers that are up now, even if they are paused or cut off.</summary>
-    protected IReadOnlyList<int> Up => [.. Servers.Where(server => server.Node.IsRunning).Select(server => server.Id)];
+    /// <remarks>A server that is paused before its constructor has run still counts as down, because its views are the old ones.</remarks>
+    protected IReadOnlyList<int> Up =>
+        [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
     /// <summary>The numbers of the servers that never stop for good. They are known only in <see cref="Eventually"/>.</summary>
     protected IReadOnlyList<int> Correct => _declared.Properties.Current is TimeRule

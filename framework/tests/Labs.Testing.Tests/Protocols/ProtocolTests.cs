@@ -51,6 +51,19 @@ public sealed class ProtocolTests
     public void Requests_and_upcalls_over_FIFO_links_are_checked(string bug, string? name, string? rule) =>
         Assert.That(FirstFailure(Chat(bug)), Is.EqualTo((name, rule)));
 
+    [TestCase("", null, null)]
+    [TestCase("forgets", "with_crashes", "grows")]
+    [TestCase("idle after a restart", "with_crashes", "agreed")]
+    [TestCase("falls during a pause", "A_paused_restart", "grows")]
+    public void Servers_that_restart_are_checked(string bug, string? name, string? rule)
+    {
+        string[] rungs = ["concurrent_requests", "crashes", "pauses", "stopped_servers", "all_faults"];
+        string[] listed = ["A_paused_restart", Works + "without_faults", .. rungs.Select(rung => $"{Works}with_{rung}"), Search];
+        var suite = Load(Read("tests/Labs.Testing.Tests/Protocols/Gossip.cs.txt"), bug, listed);
+
+        Assert.That(FirstFailure(suite), Is.EqualTo((name, rule)));
+    }
+
     [Test]
     public void A_crashed_server_makes_no_upcall() => Assert.That(Staged("upcall after send").Verdict, Is.EqualTo(Verdict.Passed));
 
