@@ -32,8 +32,10 @@ internal sealed partial class WaitChain
     /// <summary>Returns the links of the chain; none if it is not known what was late.</summary>
     public IEnumerable<StallClue> Follow()
     {
-        if (_run.Expected?.Wait is { Event: > 0 and int demand, Nodes: [var late] })
-            return FromDemand(_run.Events.First(happened => happened.Id == demand), late);
+        // A full trace may have dropped the event that created the demand.
+        var demand = _run.Events.FirstOrDefault(happened => happened.Id == _run.Expected?.Wait?.Event);
+        if (demand is not null && _run.Expected?.Wait is { Event: > 0, Nodes: [var late] })
+            return FromDemand(demand, late);
         if (_pending is not null && _run.End - _pending.At >= _run.Long)
             return FromCall(_pending);
         if (_run.Expected is not { } expected)
