@@ -19,7 +19,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     public void Weave()
     {
         var declared = module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf).ToHashSet();
-        var methods = module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody).ToList();
+        var methods = module.MethodsWithBody().ToList();
         var entries = methods.Where(method => method.IsVirtual && !method.IsGetter && declared.Contains(SignatureOf(method))).ToHashSet();
         foreach (var method in methods)
             MarkOwnCalls(method.Body, entries);
@@ -69,7 +69,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         {
             body.SimplifyMacros();
             var name = Instruction.Create(OpCodes.Ldstr, NameOf((MethodReference)call.Operand));
-            SourceMarkWeaver.InsertBefore(body.GetILProcessor(), call, [name, Call(nameof(SourceMarks.CallsContract))]);
+            body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
@@ -95,5 +95,5 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             instructions.Insert(i, marks[i]);
     }
 
-    private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, module.ImportReference(typeof(SourceMarks).GetMethod(mark)));
+    private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, module.ImportMethod(typeof(SourceMarks), mark));
 }

@@ -17,7 +17,7 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
     public bool Weave()
     {
         bool hasChanged = false;
-        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
+        foreach (var method in module.MethodsWithBody())
         {
             foreach (var use in method.Body.Instructions.ToArray())
                 hasChanged |= TryReplace(use) || TryConvertInserted(method.Body, use);
@@ -62,7 +62,7 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
             return false;
         use.Operand = new GenericInstanceMethod(append.ElementMethod) { GenericArguments = { module.TypeSystem.String } };
         body.SimplifyMacros();
-        Weaver.CallBefore(body.GetILProcessor(), use, Find(nameof(UnixLineEnds.InsertedTextOf)));
+        body.CallBefore(use, Find(nameof(UnixLineEnds.InsertedTextOf)));
         body.OptimizeMacros();
         return true;
     }

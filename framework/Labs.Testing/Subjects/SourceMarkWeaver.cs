@@ -22,9 +22,9 @@ internal sealed class SourceMarkWeaver
     private SourceMarkWeaver(ModuleDefinition module, IEnumerable<Site> sites)
     {
         _module = module;
-        _acts = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Acts)));
-        _calls = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Calls)));
-        _makes = module.ImportReference(typeof(SourceMarks).GetMethod(nameof(SourceMarks.Makes)));
+        _acts = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Acts));
+        _calls = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Calls));
+        _makes = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Makes));
         _awaits = new AwaitMarks(module);
         _replies =
         [
@@ -66,20 +66,20 @@ internal sealed class SourceMarkWeaver
 
     private void Mark(Site site, HashSet<string> marked)
     {
-        var (processor, instruction, callee) = (site.Body.GetILProcessor(), site.Instruction, CalleeOf(site));
+        string callee = CalleeOf(site);
         if (MakesReply(site))
-            InsertAfter(processor, instruction, [Instruction.Create(OpCodes.Dup), .. Call(_makes, site, site.Owner)]);
+            site.Body.InsertAfter(site.Instruction, [Instruction.Create(OpCodes.Dup), .. Call(_makes, site, site.Owner)]);
         else if (Acts(site))
-            InsertBefore(processor, instruction, Call(_acts, site, site.Owner));
+            site.Body.InsertBefore(site.Instruction, Call(_acts, site, site.Owner));
         else if (marked.Contains(callee))
-            InsertBefore(processor, instruction, Call(_calls, site, callee));
+            site.Body.InsertBefore(site.Instruction, Call(_calls, site, callee));
     }
 
     private static void Surround(Site site, Instruction[] before, Instruction[] after)
     {
-        InsertAfter(site.Body.GetILProcessor(), site.Instruction, after);
+        site.Body.InsertAfter(site.Instruction, after);
         if (before.Length > 0)
-            InsertBefore(site.Body.GetILProcessor(), site.Instruction, before);
+            site.Body.InsertBefore(site.Instruction, before);
     }
 
     // A static constructor runs once in a process, so only the first trial would know its lines.
@@ -142,27 +142,6 @@ internal sealed class SourceMarkWeaver
         Instruction.Create(OpCodes.Call, mark),
     ];
 
-    private static void InsertAfter(ILProcessor processor, Instruction instruction, Instruction[] added)
-    {
-        foreach (var next in added)
-        {
-            processor.InsertAfter(instruction, next);
-            instruction = next;
-        }
-    }
-
-    /// <summary>Adds instructions before another one.</summary>
-    /// <remarks>The instruction becomes the first added one, so that jumps to it include them. A prefix must stay with its call.</remarks>
-    public static void InsertBefore(ILProcessor processor, Instruction instruction, Instruction[] added)
-    {
-        while (instruction.Previous is { OpCode.OpCodeType: OpCodeType.Prefix } prefix)
-            instruction = prefix;
-        var first = added[0];
-        (instruction.OpCode, instruction.Operand, first.OpCode, first.Operand) =
-            (first.OpCode, first.Operand, instruction.OpCode, instruction.Operand);
-        InsertAfter(processor, instruction, [.. added[1..], first]);
-    }
-
     /// <summary>Finds the instructions at which code waits or continues, and those that make the things for which it waits.</summary>
     private sealed class AwaitMarks(ModuleDefinition module)
     {
@@ -205,7 +184,7 @@ internal sealed class SourceMarkWeaver
 
         private Instruction[] Line(string mark, Site site) => Call(Import(mark), site, method: null);
 
-        private MethodReference Import(string mark) => module.ImportReference(typeof(SourceMarks).GetMethod(mark));
+        private MethodReference Import(string mark) => module.ImportMethod(typeof(SourceMarks), mark);
     }
 
     /// <summary>An instruction that may be marked.</summary>

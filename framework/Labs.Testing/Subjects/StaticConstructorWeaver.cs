@@ -6,22 +6,13 @@ using Mono.Cecil.Rocks;
 namespace Labs.Testing;
 
 /// <summary>Adds the calls of <see cref="StaticConstructorGuard"/> to a submission.</summary>
-internal sealed class StaticConstructorWeaver
+internal sealed class StaticConstructorWeaver(ModuleDefinition module)
 {
-    private readonly MethodReference _begin;
-    private readonly MethodReference _end;
-    private readonly MethodReference _read;
-    private readonly MethodReference _replace;
-    private readonly TypeReference _exception;
-
-    public StaticConstructorWeaver(ModuleDefinition module)
-    {
-        _begin = module.ImportReference(typeof(StaticConstructorGuard).GetMethod(nameof(StaticConstructorGuard.Begin)));
-        _end = module.ImportReference(typeof(StaticConstructorGuard).GetMethod(nameof(StaticConstructorGuard.End)));
-        _read = module.ImportReference(typeof(StaticConstructorGuard).GetMethod(nameof(StaticConstructorGuard.Read)));
-        _replace = module.ImportReference(typeof(StaticConstructorGuard).GetMethod(nameof(StaticConstructorGuard.Replace)));
-        _exception = module.ImportReference(typeof(Exception));
-    }
+    private readonly MethodReference _begin = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Begin));
+    private readonly MethodReference _end = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.End));
+    private readonly MethodReference _read = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Read));
+    private readonly MethodReference _replace = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Replace));
+    private readonly TypeReference _exception = module.ImportReference(typeof(Exception));
 
     /// <summary>Adds a check before each use of the submission's static fields.</summary>
     /// <remarks>These fields can't change, and those of the base library are always ready. So are the compiler's own ones.</remarks>
@@ -34,7 +25,7 @@ internal sealed class StaticConstructorWeaver
                 && field.Resolve() is { IsInitOnly: true })
             {
                 var read = new GenericInstanceMethod(_read) { GenericArguments = { field.DeclaringType } };
-                Weaver.CallBefore(body.GetILProcessor(), use, read);
+                body.CallBefore(use, read);
             }
         }
     }

@@ -23,7 +23,7 @@ internal static class UnoptimizedWeaver
         // With the argument as bytes, the writer need not read the base library to find the size of the enum.
         attributes.Add(new CustomAttribute(constructor, [1, 0, .. BitConverter.GetBytes((int)Modes), 0, 0]));
 
-        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
+        foreach (var method in module.MethodsWithBody())
             SeparateStatements(method);
     }
 
@@ -31,9 +31,8 @@ internal static class UnoptimizedWeaver
     private static void SeparateStatements(MethodDefinition method)
     {
         var starts = method.DebugInformation.GetSequencePointMapping().Keys;
-        var processor = method.Body.GetILProcessor();
         method.Body.SimplifyMacros();
         foreach (var start in starts)
-            SourceMarkWeaver.InsertBefore(processor, start, [Instruction.Create(OpCodes.Nop)]);
+            method.Body.InsertBefore(start, [Instruction.Create(OpCodes.Nop)]);
     }
 }

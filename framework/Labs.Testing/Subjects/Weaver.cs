@@ -8,26 +8,15 @@ namespace Labs.Testing;
 /// <summary>Rewrites a submission's assembly so that it counts its steps, checks its stack and prints to its trial.</summary>
 /// <remarks>An endless computation repeats backward branches or calls, so these are counted. Some calls of the base library are checked
 /// first, because the compiler's rules don't see the types behind type parameters.</remarks>
-internal sealed class Weaver
+internal sealed class Weaver(ModuleDefinition target)
 {
-    private readonly MethodReference _enter;
-    private readonly MethodReference _tick;
-    private readonly TypeReference _console;
-    private readonly MethodReference _checkJson;
-    private readonly MethodReference _refuseJson;
-    private readonly MethodReference _checkCreated;
-    private readonly StaticConstructorWeaver _statics;
-
-    private Weaver(ModuleDefinition module)
-    {
-        _enter = module.ImportReference(typeof(StepBudget).GetMethod(nameof(StepBudget.Enter), Type.EmptyTypes));
-        _tick = module.ImportReference(typeof(StepBudget).GetMethod(nameof(StepBudget.Tick), Type.EmptyTypes));
-        _console = module.ImportReference(typeof(StudentConsole));
-        _checkJson = module.ImportReference(typeof(JsonContent).GetMethod(nameof(JsonContent.Check)));
-        _refuseJson = module.ImportReference(typeof(JsonContent).GetMethod(nameof(JsonContent.Refuse)));
-        _checkCreated = module.ImportReference(typeof(RandomGuard).GetMethod(nameof(RandomGuard.Check)));
-        _statics = new StaticConstructorWeaver(module);
-    }
+    private readonly MethodReference _enter = target.ImportMethod(typeof(StepBudget), nameof(StepBudget.Enter));
+    private readonly MethodReference _tick = target.ImportMethod(typeof(StepBudget), nameof(StepBudget.Tick));
+    private readonly TypeReference _console = target.ImportReference(typeof(StudentConsole));
+    private readonly MethodReference _checkJson = target.ImportMethod(typeof(JsonContent), nameof(JsonContent.Check));
+    private readonly MethodReference _refuseJson = target.ImportMethod(typeof(JsonContent), nameof(JsonContent.Refuse));
+    private readonly MethodReference _checkCreated = target.ImportMethod(typeof(RandomGuard), nameof(RandomGuard.Check));
+    private readonly StaticConstructorWeaver _statics = new(target);
 
     /// <summary>Rewrites an assembly, and its symbols if there are any.</summary>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
@@ -48,17 +37,6 @@ internal sealed class Weaver
             return Write(module) with { IsWoven = image.IsWoven };
         });
 
-    /// <summary>Adds a call before an instruction.</summary>
-    /// <remarks>The instruction itself becomes the call, and a copy follows it. So all jumps to it, and all protected blocks that begin or
-    /// end at it, include the call without further changes.</remarks>
-    public static void CallBefore(ILProcessor processor, Instruction instruction, MethodReference called)
-    {
-        var copy = Instruction.Create(OpCodes.Nop);
-        (copy.OpCode, copy.Operand) = (instruction.OpCode, instruction.Operand);
-        (instruction.OpCode, instruction.Operand) = (OpCodes.Call, called);
-        processor.InsertAfter(instruction, copy);
-    }
-
     private static SubmissionAssembly Change(
         SubmissionAssembly image, IAssemblyResolver references, Func<ModuleDefinition, SubmissionAssembly> change)
     {
@@ -78,7 +56,7 @@ internal sealed class Weaver
         SourceMarkWeaver.Weave(module);
         new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
-        foreach (var method in module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody))
+        foreach (var method in module.MethodsWithBody())
             weaver.Weave(method);
         new LineEndWeaver(module).Weave();
         return Write(module);
@@ -136,10 +114,9 @@ internal sealed class Weaver
         // A suite calls these methods. Their frames must show in stack traces, which decide whose exception it is.
         method.NoInlining |= method.IsVirtual;
         body.SimplifyMacros();
-        var instructions = body.Instructions;
-        TickBeforeBackwardBranches(body.GetILProcessor(), [.. instructions]);
-        CheckBeforeJson(body.GetILProcessor(), [.. instructions]);
-        CheckBeforeCreating(body.GetILProcessor(), [.. instructions]);
+        TickBeforeBackwardBranches(body);
+        CheckBeforeJson(body);
+        CheckBeforeCreating(body);
         // The call of Enter comes before any protected block that starts here, and outside any loop that returns here. Static constructors
         // are not counted, because they run once per process, and the first trial would have more steps than the others.
         if (method is { IsConstructor: true, IsStatic: true })
@@ -167,11 +144,10 @@ internal sealed class Weaver
 
     // Only a branch that is taken counts. A loop has one of these in each iteration, however the compiler has arranged its condition. So
     // optimized code takes as many steps as a debug build.
-    private void TickBeforeBackwardBranches(ILProcessor processor, Instruction[] original)
+    private void TickBeforeBackwardBranches(MethodBody body)
     {
-        var position = new Dictionary<Instruction, int>(original.Length);
-        for (int i = 0; i < original.Length; i++)
-            position[original[i]] = i;
+        var original = body.Instructions.ToArray();
+        var position = original.Index().ToDictionary(one => one.Item, one => one.Index);
 
         for (int i = 0; i < original.Length; i++)
         {
@@ -179,52 +155,50 @@ internal sealed class Weaver
             if (branch.Operand is Instruction target && position[target] <= i)
             {
                 if (branch.OpCode.FlowControl == FlowControl.Cond_Branch)
-                    branch.Operand = AddDetour(processor, branch, target);
+                    branch.Operand = AddDetour(body, branch, target);
                 else
-                    CallBefore(processor, branch, _tick);
+                    body.CallBefore(branch, _tick);
             }
             else if (branch.Operand is Instruction[] cases)
             {
                 for (int j = 0; j < cases.Length; j++)
                 {
                     if (position[cases[j]] <= i)
-                        cases[j] = AddDetour(processor, branch, cases[j]);
+                        cases[j] = AddDetour(body, branch, cases[j]);
                 }
             }
         }
     }
 
     /// <summary>Adds code after a conditional branch that counts a step and jumps to a target, and returns its first instruction.</summary>
-    private Instruction AddDetour(ILProcessor processor, Instruction branch, Instruction target)
+    private Instruction AddDetour(MethodBody body, Instruction branch, Instruction target)
     {
         var skip = Instruction.Create(OpCodes.Br, branch.Next);
         var tick = Instruction.Create(OpCodes.Call, _tick);
-        processor.InsertAfter(branch, skip);
-        processor.InsertAfter(skip, tick);
-        processor.InsertAfter(tick, Instruction.Create(OpCodes.Br, target));
+        body.InsertAfter(branch, [skip, tick, Instruction.Create(OpCodes.Br, target)]);
         return tick;
     }
 
-    private void CheckBeforeJson(ILProcessor processor, Instruction[] original)
+    private void CheckBeforeJson(MethodBody body)
     {
-        foreach (var use in original)
+        foreach (var use in body.Instructions.ToArray())
         {
             if (use.Operand is not MethodReference method
                 || method.DeclaringType.GetElementType().Namespace is not ("System.Text.Json" or "System.Text.Json.Nodes"))
                 continue;
             if (method.Parameters.Any(parameter => parameter.ParameterType.FullName == "System.Type"))
-                CallBefore(processor, use, _refuseJson);
+                body.CallBefore(use, _refuseJson);
             else if (method is GenericInstanceMethod { GenericArguments: [var argument] })
-                CallBefore(processor, use, new GenericInstanceMethod(_checkJson) { GenericArguments = { argument } });
+                body.CallBefore(use, new GenericInstanceMethod(_checkJson) { GenericArguments = { argument } });
         }
     }
 
-    private void CheckBeforeCreating(ILProcessor processor, Instruction[] original)
+    private void CheckBeforeCreating(MethodBody body)
     {
-        foreach (var use in original)
+        foreach (var use in body.Instructions.ToArray())
         {
             if (use.Operand is MethodReference method && CreatedBy(method) is { } type)
-                CallBefore(processor, use, new GenericInstanceMethod(_checkCreated) { GenericArguments = { type } });
+                body.CallBefore(use, new GenericInstanceMethod(_checkCreated) { GenericArguments = { type } });
         }
     }
 
