@@ -29,12 +29,20 @@ internal static class LeafShapes
         internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
-    internal sealed class WideInteger<T> : Shape<T>
-        where T : struct, IBinaryInteger<T>
+    // MessagePack has no number that is as wide as Int128 or as exact as decimal, so the digits are sent.
+    internal sealed class Digits<T> : Shape<T>
+        where T : struct, INumber<T>
     {
-        internal override void Write(ref ContentWriter writer, T value) => WriteDigits(ref writer, value);
+        internal override void Write(ref ContentWriter writer, T value) =>
+            writer.Add(8).Write(value.ToString(null, CultureInfo.InvariantCulture));
 
-        internal override T Read(ref MessagePackReader reader) => ReadDigits<T>(ref reader);
+        internal override T Read(ref MessagePackReader reader)
+        {
+            string? digits = reader.ReadString();
+            return T.TryParse(digits, NumberStyles.Number, CultureInfo.InvariantCulture, out var value)
+                ? value
+                : throw new ContentException($"'{digits}' is not {TypeName.WithArticle(typeof(T))}");
+        }
 
         internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
@@ -55,15 +63,6 @@ internal static class LeafShapes
         internal override T Read(ref MessagePackReader reader) => T.CreateTruncating(reader.ReadDouble());
 
         internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
-    }
-
-    internal sealed class Decimal : Shape<decimal>
-    {
-        internal override void Write(ref ContentWriter writer, decimal value) => WriteDigits(ref writer, value);
-
-        internal override decimal Read(ref MessagePackReader reader) => ReadDigits<decimal>(ref reader);
-
-        internal override void Describe(decimal value, Description text) => text.Append(value.ToString(CultureInfo.InvariantCulture));
     }
 
     internal sealed class Boolean : Shape<bool>
@@ -193,14 +192,4 @@ internal static class LeafShapes
                 text.Append("null");
         }
     }
-
-    // MessagePack has no number that is as wide or as exact, so the digits are sent.
-    private static void WriteDigits<T>(ref ContentWriter writer, T value)
-        where T : INumber<T> => writer.Add(8).Write(value.ToString(null, CultureInfo.InvariantCulture));
-
-    private static T ReadDigits<T>(ref MessagePackReader reader)
-        where T : INumber<T> =>
-        reader.ReadString() is var digits && T.TryParse(digits, NumberStyles.Number, CultureInfo.InvariantCulture, out var value)
-            ? value
-            : throw new ContentException($"'{digits}' is not {TypeName.WithArticle(typeof(T))}");
 }
