@@ -62,7 +62,9 @@ internal sealed partial class DeclaredMoves
     /// <summary>Draws the steps at a point.</summary>
     public void DrawAt(SearchPoint point)
     {
-        if (!point.IsIdle && _strike.Fault is { } fault && _strike.Counts(point) && --_strike.PointsLeft <= 0)
+        if (!point.IsIdle && _strike.Fault is not null && _strike.Counts(point))
+            _strike.PointsLeft--;
+        if (_strike is { PointsLeft: 0, Fault: { } fault })
         {
             _strike = default;
             fault(point);

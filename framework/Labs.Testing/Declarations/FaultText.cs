@@ -14,23 +14,23 @@ internal static class FaultText
     /// <summary>Returns the sentences, each followed by a space.</summary>
     public static string Of(DeclaredSystem system)
     {
-        var sentences = system.Kinds.GroupBy(kind => kind.Faults).SelectMany(kinds =>
-        {
-            string who = List([.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")], "or");
-            string[] own = Allowed(OfNodes), calls = Allowed(OfCalls);
-            return new[]
-            {
-                own.Length == 0 ? "" : $"{char.ToUpperInvariant(who[0])}{who[1..]} can {List(own, "or")}. ",
-                calls.Length == 0 ? "" : $"The messages of {(own.Length == 0 ? $"calls by {who}" : "its calls")} can be {List(calls, "or")}. ",
-            };
-
-            string[] Allowed((Harm Harm, string Text)[] faults) =>
-                [.. faults.Where(one => kinds.Key.HasFlag(one.Harm)).Select(one => one.Text)];
-        });
+        string faults = string.Concat(system.Kinds.GroupBy(kind => kind.Faults).SelectMany(Sentences));
         string rest = system.Recovery is { } time ? $"A server crashes only after {TraceText.Seconds(time)} without any fault. " : "";
-        return string.Concat(sentences) + rest;
+        return faults + rest;
     }
 
-    public static string List(IReadOnlyList<string> items, string word) =>
-        items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {word} {items[^1]}";
+    private static IEnumerable<string> Sentences(IGrouping<Harm, NodeKind> kinds)
+    {
+        string[] names = [.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")];
+        string who = Wording.List(names, "or");
+        string own = Allowed(OfNodes, kinds.Key);
+        string calls = Allowed(OfCalls, kinds.Key);
+        if (own.Length > 0)
+            yield return $"{char.ToUpperInvariant(who[0])}{who[1..]} can {own}. ";
+        if (calls.Length > 0)
+            yield return $"The messages of {(own.Length == 0 ? $"calls by {who}" : "its calls")} can be {calls}. ";
+    }
+
+    private static string Allowed((Harm Harm, string Text)[] faults, Harm allowed) =>
+        Wording.List([.. faults.Where(one => allowed.HasFlag(one.Harm)).Select(one => one.Text)], "or");
 }

@@ -83,8 +83,9 @@ internal sealed class SuiteSession
             UncheckedMax = uncheckedMax,
         };
         var results = batch.Run();
+        var hasFailed = results.ToLookup(result => result.Verdict == Verdict.Failed, result => result.Seed);
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
-            _remembered?.Update(_suite.Lab.Name, scenario.SeedName, SeedsOf(results, passed: false), SeedsOf(results, passed: true));
+            _remembered?.Update(_suite.Lab.Name, scenario.SeedName, [.. hasFailed[true]], [.. hasFailed[false]]);
 
         var notChecked = results.FindAll(result => result.Verdict == Verdict.Inconclusive);
         var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)
@@ -171,7 +172,4 @@ internal sealed class SuiteSession
         return $"{failed} of {results.Count} trials failed" + (inconclusive == 0 ? "" : $", {inconclusive} not checked")
             + (left == 0 ? "" : $" (the other {left:N0} were not run)");
     }
-
-    private static List<ulong> SeedsOf(List<TrialResult> results, bool passed) =>
-        [.. results.Where(result => result.Verdict != Verdict.Failed == passed).Select(result => result.Seed)];
 }

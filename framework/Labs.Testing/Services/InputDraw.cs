@@ -47,8 +47,10 @@ internal sealed class InputDraw
 
     private string Text(int? keysBefore)
     {
-        if (keysBefore is { } keys)
-            return keys == 0 ? _texts.NextKey(_isWrite) : _dice.Chance(DeclaredOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey();
+        if (keysBefore == 0)
+            return _texts.NextKey(_isWrite);
+        if (keysBefore > 0)
+            return _dice.Chance(DeclaredOdds.SameKeyTwice) ? _texts.Key : _texts.OtherKey();
         // A read asks for what was written.
         if (!_isWrite && _values.Count > 0)
             return _dice.Pick(_values);

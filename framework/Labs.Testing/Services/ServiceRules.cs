@@ -55,7 +55,7 @@ internal sealed class ServiceRules
         string rest = service.CatchUp is { } catchUp ? $" This holds only if they leave after {TraceText.Seconds(catchUp)} without any fault." : "";
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {FaultText.List(away, "or")} servers stay away, whichever they are.{rest}",
+            $"An operation also returns within {{}} if up to {Wording.List(away, "or")} servers stay away, whichever they are.{rest}",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(

@@ -30,8 +30,8 @@ internal sealed class Wording(StalledRun run)
     }
 
     /// <summary>Joins words, as in <c>a, b and c</c>.</summary>
-    public static string List(IReadOnlyList<string> words) =>
-        words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} and {words[^1]}";
+    public static string List(IReadOnlyList<string> words, string conjunction = "and") =>
+        words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} {conjunction} {words[^1]}";
 
     /// <summary>Formats the message of an event. Long values are cut, so that the fields after them can still be read.</summary>
     public static string Message(TraceEvent happened)
