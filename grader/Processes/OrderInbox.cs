@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace Labs.Grader.Processes;
@@ -7,35 +8,21 @@ namespace Labs.Grader.Processes;
 internal sealed class OrderInbox<TOrder>
     where TOrder : class
 {
-    private readonly Queue<TOrder> _waiting = new();
+    private readonly BlockingCollection<TOrder> _waiting = [];
 
     /// <summary>Starts a thread that reads orders.</summary>
     public OrderInbox(FrameStream incoming) =>
         new Thread(() => Receive(incoming)) { IsBackground = true, Name = "orders" }.Start();
 
     /// <summary>Waits for the next order.</summary>
-    public TOrder Take()
-    {
-        lock (_waiting)
-        {
-            while (_waiting.Count == 0)
-                Monitor.Wait(_waiting);
-            return _waiting.Dequeue();
-        }
-    }
+    public TOrder Take() => _waiting.Take();
 
     private void Receive(FrameStream incoming)
     {
         try
         {
             while (incoming.Read<TOrder>() is { } order)
-            {
-                lock (_waiting)
-                {
-                    _waiting.Enqueue(order);
-                    Monitor.Pulse(_waiting);
-                }
-            }
+                _waiting.Add(order);
         }
         finally
         {
