@@ -19,7 +19,7 @@ internal sealed class ClientSide
 
     // Used only by the clients' common thread.
     private List<Operation> _ended = [];
-    private IWorkload? _load;
+    private bool _isEnding;
     private int _busy;
     private bool _isOver;
 
@@ -66,10 +66,11 @@ internal sealed class ClientSide
             }
             else if (order.Load is { } load)
             {
-                _load = _deployment is ServiceDeployment declared
-                    ? new DeclaredWorkload(declared, load) : new Workload(_deployment.Model, load);
+                Func<Client, Task> send = _deployment is ServiceDeployment declared
+                    ? client => declared.LoadAsync(client.Node, client.DoAsync, load.Prefix, load.Gets, () => _isEnding)
+                    : new Workload(_deployment.Model, load, () => _isEnding).RunAsync;
                 _busy = load.Clients;
-                for (int id = 0; id < load.Clients; id++) Start(id, WorkAsync);
+                for (int id = 0; id < load.Clients; id++) Start(id, client => WorkAsync(client, send));
             }
             else if (order.EndLoad is { } timeout)
             {
@@ -84,15 +85,15 @@ internal sealed class ClientSide
         return true;
     });
 
-    private async Task WorkAsync(Client client)
+    private async Task WorkAsync(Client client, Func<Client, Task> send)
     {
-        await _load!.RunAsync(client);
+        await send(client);
         if (--_busy == 0) EndLoad();
     }
 
     private async Task EndLoadAsync(Client client, TimeSpan timeout)
     {
-        _load!.End();
+        _isEnding = true;
         await client.Node.Delay(timeout);
         if (_busy > 0) EndLoad();
     }

@@ -8,7 +8,8 @@ namespace Labs.Grader.Running;
 /// still detects lost values of old keys. All members run on the clients' thread.</remarks>
 /// <param name="model">The service's legal behaviour.</param>
 /// <param name="load">The keys' prefix and the percentage of gets.</param>
-internal sealed class Workload(ServiceModel model, LoadOrder load) : IWorkload
+/// <param name="isEnding">Says whether the load has ended.</param>
+internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> isEnding)
 {
     private const int KeysAtOnce = 5;
     private const int OperationsPerKey = 200;
@@ -18,19 +19,15 @@ internal sealed class Workload(ServiceModel model, LoadOrder load) : IWorkload
     private int _begun;
     private long _written;
     private int _readAgain;
-    private bool _isEnding;
 
     private int NewestKey => _begun / OperationsPerKey;
 
-    /// <inheritdoc/>
-    public void End() => _isEnding = true;
-
-    /// <inheritdoc/>
+    /// <summary>Sends operations from a client until the load ends. Then the clients read each key one last time.</summary>
     public async Task RunAsync(Client client)
     {
         // The last known state of each key.
         var known = new Dictionary<string, Operation>();
-        while (!_isEnding)
+        while (!isEnding())
         {
             var next = Next(client.Node.Random, known);
             if (!IsRead(next.Kind)) _written++;
