@@ -20,7 +20,7 @@ internal static class Refusal
             Submission = submission,
             SubmissionHash = "",
             BaseSeed = baseSeed,
-            Tests = [.. scenarios.Select(Nothing)],
+            Tests = [.. scenarios.Select(scenario => WithoutTrials(scenario, suite.Suite.Lab))],
             HiddenPoints = suite.Suite.HiddenPointsBeside(scenarios),
             WallTime = TimeSpan.Zero,
             Framework = Release.Current,
@@ -29,20 +29,6 @@ internal static class Refusal
             Refusal = reason,
         };
 
-    private static TestResult Nothing(Scenario scenario) => new()
-    {
-        Name = scenario.Name,
-        Part = scenario.Part,
-        IsHidden = scenario.IsHidden,
-        Points = scenario.Points,
-        Score = 0,
-        Verdict = TestVerdict.Failed,
-        Passed = 0,
-        Failed = 0,
-        Inconclusive = 0,
-        Failures = [],
-        VirtualTime = TimeSpan.Zero,
-        Rpcs = 0,
-        Events = 0,
-    };
+    private static TestResult WithoutTrials(Scenario scenario, Lab lab) =>
+        Scoring.Combine(scenario, trials: [], new ReplayLine(lab.Name, null, [])) with { Verdict = TestVerdict.Failed };
 }

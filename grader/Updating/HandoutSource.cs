@@ -60,7 +60,7 @@ internal static partial class HandoutSource
 
     private static NewHandout FromArchive(string path, string name, CancellationToken cancel)
     {
-        using var archive = Open(path, name);
+        using var archive = InputException.OnFileError($"{name} can't be read", () => Open(path));
         if (archive.NameOutside is { } outside)
             throw new InputException($"{name} has the path '{PlainText.Line(outside)}', which leads outside the repository; get another copy of the handout");
         var files = archive.Files.ToLookup(file => file.Path, StringComparer.Ordinal);
@@ -72,18 +72,11 @@ internal static partial class HandoutSource
         return NewHandout.Read(name, inner => files[top + inner].LastOrDefault(), cancel);
     }
 
-    private static Archive Open(string path, string name)
+    private static Archive Open(string path)
     {
-        try
-        {
-            // The length of a link is not that of its file.
-            return Archive.Open(
-                SourceEntry.OnDisk(File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path), Limits);
-        }
-        catch (IOException error)
-        {
-            throw new InputException($"{name} can't be read: {error.Message}");
-        }
+        // The length of a link is not that of its file.
+        string target = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
+        return Archive.Open(SourceEntry.OnDisk(target), Limits);
     }
 
     // Other forms make Git run a program, such as ext::, or look like its options.

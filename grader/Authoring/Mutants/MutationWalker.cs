@@ -151,14 +151,13 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
 
     private void Drop(StatementSyntax node) => Replace(node, "{ }");
 
-    private void Replace(SyntaxNode node, string text) => _found.Add(new Mutation(node.Span, text));
+    private void Replace(SyntaxNodeOrToken node, string text) => _found.Add(new Mutation(node.Span, text));
 
-    private void Replace(SyntaxToken token, string text) => _found.Add(new Mutation(token.Span, text));
-
-    private static string NameOf(InvocationExpressionSyntax call) => call.Expression switch
+    /// <summary>Returns the name of the method that is called.</summary>
+    public static string NameOf(InvocationExpressionSyntax call) => call.Expression switch
     {
         MemberAccessExpressionSyntax access => access.Name.Identifier.Text,
-        IdentifierNameSyntax name => name.Identifier.Text,
+        SimpleNameSyntax name => name.Identifier.Text,
         _ => "",
     };
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -38,7 +37,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     /// <returns>Whether each mutant was found by its rules.</returns>
     public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
     {
-        var below = LoadedSubmission.CompileBelow(suite, catalog);
+        var compiler = new MutantCompiler(suite, catalog, hasRules: false);
         var work = _witnesses.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
             .Where(one => one.Rules.Count > 0).ToList();
@@ -46,7 +45,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
         threads.Run("Mutants", work.Count, index =>
         {
             var (mutant, rules) = work[index];
-            var subject = Subject.Load(LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, below, hasRules: false).Job.Images);
+            var subject = compiler.Load(mutant);
             results[index] = rules.ConvertAll(rule => Find(rule, mutant, subject, trialsMax));
         });
         var lines = results.OrderBy(result => result.Key).SelectMany(result => result.Value).ToList();

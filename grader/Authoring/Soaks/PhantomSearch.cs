@@ -25,7 +25,7 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
     public bool Run(int every, TrialThreads threads)
     {
         Mutant[] mutants = [.. _bank.All().Where((_, index) => index % every == 0)];
-        var reference = _compiler.Load(new Mutant("reference", "", "", [], _bank.Reference));
+        var reference = Subject.Load(_compiler.Reference(_bank).Images);
         try
         {
             threads.Run("Mutants", mutants.Length, index => Check(index, mutants[index].Name, _compiler.Load(mutants[index]), reference));

@@ -66,14 +66,15 @@ internal sealed class CodeChange
     {
         BaseFieldDeclarationSyntax or EnumDeclarationSyntax or AttributeSyntax or ParameterSyntax or ThrowStatementSyntax => true,
         InterpolatedStringExpressionSyntax => true,
-        InvocationExpressionSyntax call => SourceIndex.NameOf(call) is "Log" or "Show" or "Delay",
+        InvocationExpressionSyntax call => MutationWalker.NameOf(call) is "Log" or "Show" or "Delay",
         IfStatementSyntax { Condition: MemberAccessExpressionSyntax { Name.Identifier.Text: "IsLogging" } } => true,
         MemberDeclarationSyntax member when member.ChildNodes().OfType<ExplicitInterfaceSpecifierSyntax>().FirstOrDefault() is { } owner =>
             owner.Name.ToString().EndsWith("Probe", StringComparison.Ordinal),
         TypeDeclarationSyntax { BaseList.Types: [var only] } => only.ToString().EndsWith("Probe", StringComparison.Ordinal),
         _ => false,
     }) || (_node is ExpressionStatementSyntax statement && IsNeeded(statement))
-        || (_node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax removed } && SourceIndex.NameOf(removed) == "Show");
+        || (_node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax removed }
+            && MutationWalker.NameOf(removed) == "Show");
 
     /// <summary>Lists the changes of some files in a random order, in which subtle ones tend to come first.</summary>
     public static IReadOnlyList<CodeChange> Draw(SourceIndex sources, Random random) =>
@@ -100,11 +101,11 @@ internal sealed class CodeChange
     // Without it, the code does not compile, throws at once, or spins.
     private static bool IsNeeded(ExpressionStatementSyntax statement) => statement.Expression switch
     {
-        InvocationExpressionSyntax call => SourceIndex.NameOf(call) == "Handle"
-            || (statement.Parent?.Parent is ConstructorDeclarationSyntax && SourceIndex.NameOf(call) == "Start"),
+        InvocationExpressionSyntax call => MutationWalker.NameOf(call) == "Handle"
+            || (statement.Parent?.Parent is ConstructorDeclarationSyntax && MutationWalker.NameOf(call) == "Start"),
         AssignmentExpressionSyntax { Left: DeclarationExpressionSyntax } => true,
         AssignmentExpressionSyntax { Right: not MemberAccessExpressionSyntax } => statement.Parent?.Parent is ConstructorDeclarationSyntax,
-        AwaitExpressionSyntax { Expression: InvocationExpressionSyntax call } => SourceIndex.NameOf(call) == "Delay",
+        AwaitExpressionSyntax { Expression: InvocationExpressionSyntax call } => MutationWalker.NameOf(call) == "Delay",
         _ => false,
     };
 }

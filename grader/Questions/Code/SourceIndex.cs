@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Authoring;
 using Labs.Simulation;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -27,21 +28,13 @@ internal sealed class SourceIndex
 
     public IReadOnlyList<SyntaxTree> Trees { get; }
 
-    /// <summary>Returns the name of the method that a call names.</summary>
-    public static string NameOf(InvocationExpressionSyntax call) => call.Expression switch
-    {
-        MemberAccessExpressionSyntax access => access.Name.Identifier.Text,
-        SimpleNameSyntax name => name.Identifier.Text,
-        _ => "",
-    };
-
     /// <summary>Whether the files declare a type of this name.</summary>
     public bool Declares(string type) => _types.Contains(type);
 
     /// <summary>Returns the handler of a type of request, and the methods that it calls; empty if the files have none.</summary>
     public IReadOnlyList<CodeLines> HandlerOf(string request)
     {
-        var waiting = new Queue<SyntaxNode>(_calls.Where(call => NameOf(call) == "Handle" && Handles(call, request)));
+        var waiting = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.NameOf(call) == "Handle" && Handles(call, request)));
         var seen = waiting.ToHashSet();
         List<CodeLines> found = [];
         while (found.Sum(part => part.Lines.Count) < LinesWanted && waiting.TryDequeue(out var node))
@@ -56,7 +49,7 @@ internal sealed class SourceIndex
     /// <summary>Returns the lines that load a type of state.</summary>
     public IReadOnlyList<CodeLines> LoadsOf(string state) =>
     [
-        .. _calls.Where(call => NameOf(call) == "Load" && Names(call.Expression, state)).Select(call => CodeLines.Of(call)),
+        .. _calls.Where(call => MutationWalker.NameOf(call) == "Load" && Names(call.Expression, state)).Select(call => CodeLines.Of(call)),
     ];
 
     /// <summary>Returns the method, constructor or property around a line; empty if the files don't have the line.</summary>
