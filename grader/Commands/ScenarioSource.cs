@@ -35,7 +35,8 @@ internal sealed class ScenarioSource(LabCatalog catalog, BuiltSuite suite, Cance
     {
         try
         {
-            return _mine ??= MyTestsBuild.Load(catalog, suite, cancel);
+            using var compiler = Compiler.For(new SubmissionChoice(catalog, null, []));
+            return _mine ??= MyTestsBuild.Load(compiler, catalog, suite, cancel);
         }
         catch (InputException error)
         {

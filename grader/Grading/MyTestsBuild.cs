@@ -13,13 +13,6 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     /// <summary>Returns the folder of a lab's tests.</summary>
     public static string FolderOf(LabCatalog catalog, string lab) => Path.Combine(catalog.DefaultSubmission, lab, MyTests.Folder);
 
-    /// <inheritdoc cref="Load(Compiler, LabCatalog, BuiltSuite, CancellationToken)"/>
-    public static MyTestsBuild Load(LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)
-    {
-        using var compiler = Compiler.For(new SubmissionChoice(catalog, null, []));
-        return Load(compiler, catalog, suite, cancel);
-    }
-
     /// <summary>Reads and compiles the tests. A missing folder has none.</summary>
     /// <exception cref="InputException">They don't compile, use a banned API, or have the wrong form.</exception>
     public static MyTestsBuild Load(Compiler compiler, LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)

@@ -9,13 +9,12 @@ internal static class UnusedProperties
     /// <param name="suite">The lab's suite.</param>
     /// <param name="load">Loads a correct solution. It is called only if the suite has properties.</param>
     /// <param name="cancel">Ends the work.</param>
-    /// <param name="scenarios">The scenarios; by default, all.</param>
-    public static List<string> In(Suite suite, Func<Subject> load, CancellationToken cancel, IEnumerable<Scenario>? scenarios = null)
+    public static List<string> In(Suite suite, Func<Subject> load, CancellationToken cancel)
     {
         List<string> unused = [.. suite.KeptRules.Where(rule => rule.IsProperty).Select(rule => rule.Id)];
         if (unused.Count == 0) return [];
         var subject = load();
-        var trials = (scenarios ?? suite.Scenarios).Where(scenario => scenario.IsSearch)
+        var trials = suite.Scenarios.Where(scenario => scenario.IsSearch)
             .SelectMany(scenario => Enumerable.Range(0, scenario.Trials), (scenario, number) => (Scenario: scenario, Number: number))
             .OrderBy(trial => trial.Number);
         foreach (var (scenario, number) in trials.TakeWhile(_ => unused.Count > 0))

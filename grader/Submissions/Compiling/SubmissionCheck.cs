@@ -10,14 +10,6 @@ internal static class SubmissionCheck
 {
     private static string Api => typeof(INode).Assembly.Location;
 
-    /// <summary>Reads and checks one submission.</summary>
-    /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
-    public static CheckedSubmission Run(CompileOrder order)
-    {
-        var (job, root) = order.Prepare();
-        return Run(job) with { Name = order.Choice.Name, Root = root };
-    }
-
     /// <summary>Checks the sources of a job.</summary>
     /// <exception cref="InputException">They don't compile.</exception>
     public static CheckedSubmission Run(CompileJob job) => job.Kind switch

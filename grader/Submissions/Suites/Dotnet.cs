@@ -8,11 +8,8 @@ internal static class Dotnet
 {
     /// <summary>Runs a command to its end.</summary>
     /// <returns>What went wrong; null if the command has succeeded.</returns>
-    public static string? Run(string folder, params string[] arguments) => Run(folder, arguments, CancellationToken.None);
-
-    /// <inheritdoc cref="Run(string, string[])"/>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
-    public static string? Run(string folder, string[] arguments, CancellationToken cancel)
+    public static string? Run(string folder, string[] arguments, CancellationToken cancel = default)
     {
         var start = new ProcessStartInfo("dotnet", arguments)
         {

@@ -53,7 +53,7 @@ public sealed class BuiltLab
         string framework = new DirectoryInfo(AppContext.BaseDirectory).Name;
         string image = Path.Combine(sources.FullName, "bin", SuiteBuild.Configuration, framework, Catalog.LabOf(lab).Assembly + ".dll");
         if (sources.EnumerateFiles("*.cs").Max(file => file.LastWriteTimeUtc) > File.GetLastWriteTimeUtc(image))
-            Assert.That(Dotnet.Run(sources.FullName, "build", "-c", SuiteBuild.Configuration), Is.Null);
+            Assert.That(Dotnet.Run(sources.FullName, ["build", "-c", SuiteBuild.Configuration]), Is.Null);
         return new SubmissionAssembly(File.ReadAllBytes(image), File.ReadAllBytes(Path.ChangeExtension(image, ".pdb")));
     }
 }

@@ -24,9 +24,10 @@ public sealed class LabRulesTests
     public void A_property_that_applies_in_no_trial_is_reported()
     {
         var lab = BuiltLab.All.Single(one => one.Name == "broadcast");
+        var partA = lab.Suite with { Scenarios = [lab.Suite.Scenarios[0]] };
 
         var ofGrade = UnusedProperties.In(lab.Suite, () => lab.Subject, CancellationToken.None);
-        var ofPartA = UnusedProperties.In(lab.Suite, () => lab.Subject, CancellationToken.None, [lab.Suite.Scenarios[0]]);
+        var ofPartA = UnusedProperties.In(partA, () => lab.Subject, CancellationToken.None);
 
         Assert.That(ofGrade, Is.Empty);
         Assert.That(ofPartA, Has.Some.Contain("causal-order never applied").And.None.Contain("validity"));

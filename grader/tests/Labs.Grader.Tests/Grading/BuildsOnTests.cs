@@ -87,7 +87,7 @@ public sealed class BuildsOnTests
         Directory.CreateDirectory(Path.Combine(root.Path, "solutions-private/echo/src"));
         root.Write("solutions-private/echo/src/Echo.cs", "class Broken {");
         Assert.That(
-            () => SubmissionCheck.Run(order),
+            () => SubmissionCheck.Run(order.Prepare().Job),
             Throws.TypeOf<GraderException>().With.Message.StartsWith("the reference solution of echo can't be used: it does not compile:"));
     }
 

@@ -106,7 +106,7 @@ public sealed class CheckAcceptedTests
         var suite = catalog.Open(lab);
         var choice = new SubmissionChoice(catalog, Path.Combine(Root, folder), suite.Suite.Lab.BuildsOn);
 
-        Assert.That(SubmissionCheck.Run(new CompileOrder(choice, lab, suite.Files.Contracts)).Violations, Is.Empty);
+        Assert.That(SubmissionCheck.Run(new CompileOrder(choice, lab, suite.Files.Contracts).Prepare().Job).Violations, Is.Empty);
     }
 
     [Test]

@@ -88,6 +88,6 @@ public sealed class SubmissionTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         return SubmissionCheck.Run(new CompileOrder(
-            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.Open("echo").Files.Contracts));
+            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.Open("echo").Files.Contracts).Prepare().Job);
     }
 }
