@@ -35,9 +35,9 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>The journal that stores finished trials, so that an interrupted grading can resume; null for none.</summary>
     public TrialJournal? Journal { get; init; }
 
-    /// <summary>Returns the number of a scenario's trials.</summary>
-    public int TrialsOf(Scenario scenario) =>
-        scenario.Plan is not null ? 1 : TrialsByScenario?[scenario.Name] ?? Trials ?? scenario.Trials;
+    /// <inheritdoc/>
+    public override int TrialsOf(Scenario scenario) =>
+        TrialsByScenario is not null && scenario.Plan is null ? TrialsByScenario[scenario.Name] : base.TrialsOf(scenario);
 
     /// <summary>Derives the seed of a trial.</summary>
     public ulong SeedOf(Scenario scenario, int trial) =>

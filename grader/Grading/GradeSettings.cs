@@ -29,4 +29,7 @@ internal abstract record GradeSettings
 
     /// <summary>A hash of the reference solutions that replace the submission's own; empty if there are none.</summary>
     public string ReferenceHash { get; init; } = "";
+
+    /// <summary>Returns the number of a scenario's trials. A plan always has one.</summary>
+    public virtual int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 }

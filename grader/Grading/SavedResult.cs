@@ -62,7 +62,7 @@ internal sealed class SavedResult
     /// <exception cref="InputException">The numbers are neither equal nor those of the lab.</exception>
     public int? Trials(IReadOnlyList<Scenario> scenarios)
     {
-        var complete = Result.Tests.Zip(scenarios).Where(pair => !IsAbandoned(pair.First)).ToList();
+        var complete = Result.Tests.Zip(scenarios).Where(pair => pair.Second.Plan is null && !IsAbandoned(pair.First)).ToList();
         // The file has only the first failures, so a scenario with that many may have been abandoned, too.
         var certain = complete.Where(pair => pair.First.Failures.Count < TestResult.FailuresMax).ToList();
         foreach (var tests in new[] { complete, certain })

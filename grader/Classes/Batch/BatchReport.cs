@@ -40,7 +40,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
             + $"{Count(request.Scenarios.Count, "scenario")}, "
             + $"{(request.Secret is null ? "base seed" : "secret seed set")} {Seeds.Format(request.BaseSeed)}, "
             + $"{Count(request.Jobs, "submission")} at a time.");
-        long trials = request.Share.Count * request.Scenarios.Sum(scenario => (long)(request.Trials ?? scenario.Trials));
+        long trials = request.Share.Count * request.Scenarios.Sum(scenario => (long)request.TrialsOf(scenario));
         var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
         var time = ((trials * trialTime) + (request.Share.Count * StartTime)) / Math.Min(request.Jobs, Environment.ProcessorCount);
         if (time >= TimeSpan.FromMinutes(2))

@@ -98,7 +98,7 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     // A scenario is abandoned after three trials that hang.
     private bool IsComplete(TestResult test, Scenario scenario)
     {
-        int trials = request.Trials ?? scenario.Trials;
+        int trials = request.TrialsOf(scenario);
         return test.Trials == trials || (test.Trials < trials && test.Failed >= 3);
     }
 

@@ -72,6 +72,18 @@ public sealed class TermTests
     }
 
     [Test]
+    public void A_result_with_a_hidden_plan_is_kept_and_verified_whatever_the_number_of_trials()
+    {
+        Run([.. Batch, "--jobs", "1", "--trials", "3"]);
+        var before = Files();
+
+        Run("batch", "out");
+
+        Assert.That(Files(), Is.EqualTo(before));
+        Assert.That(Run("grade", "vault", "--submission", "class/ada", "--verify", "out/ada/result.json"), Does.Contain("Verified"));
+    }
+
+    [Test]
     public void Seeds_and_hidden_scenarios_are_never_revealed_in_silence()
     {
         Grade();
