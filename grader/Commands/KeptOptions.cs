@@ -75,13 +75,20 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     private static string Show(IEnumerable<StoredOption> options) =>
         string.Join(' ', options.Select(option => $"--{option.Name} {ShellWord.Quote(PlainText.Line(option.Value))}"));
 
+    private static IEnumerable<string> WordsOf(SymbolResult result)
+    {
+        // The word 'random' would draw another seed in each run.
+        if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
+        return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
+    }
+
     private bool IsMissing(StoredOption option) => option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);
 
     private IEnumerable<StoredOption> ValuesIn(ParseResult parsed, IEnumerable<Symbol> wanted) =>
         from symbol in wanted
         let result = parsed.GetResult(symbol)
         where result is ArgumentResult or OptionResult { Implicit: false }
-        from value in result.Tokens.Select(token => token.Value).DefaultIfEmpty("true")
+        from value in WordsOf(result)
         let path = context.PathOf(value)
         let isPath = paths.Contains(symbol) || (symbol == TextOrFile && File.Exists(path))
         select new StoredOption(NameOf(symbol), value, isPath ? path : null);

@@ -84,6 +84,14 @@ public sealed class TermTests
     }
 
     [Test]
+    public void A_random_seed_is_drawn_only_once()
+    {
+        Run([.. Batch, "--seed", "random", "--dry-run"]);
+
+        Assert.That(Run("batch", "out", "--dry-run"), Does.StartWith("Kept from the last run: --seed 0x"));
+    }
+
+    [Test]
     public void Seeds_and_hidden_scenarios_are_never_revealed_in_silence()
     {
         Grade();
