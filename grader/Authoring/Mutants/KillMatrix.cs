@@ -19,7 +19,8 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
     /// <summary>Calculates the probability that a grading with the usual trials detects a mutant.</summary>
     /// <remarks>It is based on the lower 95 % bounds of the measured failure rates.</remarks>
     public double ChanceOfDeath(MutantResult result) =>
-        1 - result.Tests.Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(test));
+        1 - result.Tests.ExceptBy(result.ReferenceFailures.Keys, test => test.Name)
+            .Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(test));
 
     /// <summary>Calculates the number of trials that a scenario needs for the mutants that no other scenario detects better.</summary>
     /// <remarks>With this number, it detects each of them with a probability of 0.999, based on the lower 95 % bound of the measured
