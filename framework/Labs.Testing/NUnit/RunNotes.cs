@@ -10,6 +10,7 @@ internal static class RunNotes
     /// output, shows it as plain text, and hides the other streams.</remarks>
     public static TextWriter Writer => HasConsoleLogger ? TestContext.Error : TestContext.Progress;
 
-    // `dotnet test` sets this variable whenever it doesn't use the terminal logger.
-    private static bool HasConsoleLogger => Environment.GetEnvironmentVariable("MSBUILDENSURESTDOUTFORTASKPROCESSES") == "1";
+    /// <summary>Whether notes are shown after the failures. The terminal logger shows them before.</summary>
+    /// <remarks><c>dotnet test</c> sets this variable whenever it doesn't use the terminal logger.</remarks>
+    public static bool HasConsoleLogger => Environment.GetEnvironmentVariable("MSBUILDENSURESTDOUTFORTASKPROCESSES") == "1";
 }

@@ -11,6 +11,8 @@ namespace Labs.Testing;
 /// <summary>A suite and the submission that it tests, during one <c>dotnet test</c>.</summary>
 internal sealed class SuiteSession
 {
+    private const int LinesOfReminder = 3;
+
     private static readonly ConcurrentDictionary<Assembly, Lazy<SuiteSession>> Sessions = new();
 
     private readonly Suite _suite;
@@ -114,7 +116,17 @@ internal sealed class SuiteSession
         _shown?.StartWith(_trials[new FailureOverview(_failures).First.Scenario]);
         if (report.Picture is { } picture)
             TestContext.AddTestAttachment(Path.Combine(_place.Root!, picture), "The run as a picture");
-        test.SetResult(isKnown ? ResultState.Ignored : ResultState.Failure, report.ToString(), StackTraceOf(report));
+        test.SetResult(isKnown ? ResultState.Ignored : ResultState.Failure, MessageOf(report), StackTraceOf(report));
+    }
+
+    // In a terminal, a run ends with its last failure, and not with the overview. So each later failure leads back to the first.
+    private string MessageOf(FailureReport report)
+    {
+        var first = new FailureOverview(_failures).First;
+        if (RunNotes.HasConsoleLogger || first == report)
+            return report.ToString();
+        var lines = first.Lines().Take(LinesOfReminder);
+        return $"{report}\n\nFix an earlier failure first; its whole report is above.\nStart here: {string.Join('\n', lines)}";
     }
 
     private TrialResult RunTrial(Scenario scenario, ulong seed)
@@ -125,9 +137,12 @@ internal sealed class SuiteSession
     }
 
     // Editors jump to the frames of this text. Without an exception, the last line of a stall's chain is all that is known.
-    private static string? StackTraceOf(FailureReport report) => CodePlace.In(report.Details) is not null
-        ? string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has))
-        : report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : null;
+    private static string? StackTraceOf(FailureReport report)
+    {
+        if (CodePlace.In(report.Details) is not null)
+            return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
+        return report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : null;
+    }
 
     private static void LeaveOut(Scenario scenario, TestResult test) =>
         test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and not written yet.");
