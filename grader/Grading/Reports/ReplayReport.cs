@@ -94,7 +94,7 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
         var (verdict, failure) = (result.Verdict, result.Run.Failure);
         if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.";
         string reason = PlainText.Line(failure?.Reason ?? result.Run.Inconclusive ?? "");
-        if (failure is null) return $"Not checked, after {TraceText.Time(result.Run.VirtualTime)} of virtual time: {reason}";
+        if (failure is null) return $"Inconclusive after {TraceText.Time(result.Run.VirtualTime)} of virtual time: {reason}";
         string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return $"Failed ({FailureReport.Word(failure.Kind)}){when}: {reason}";
     }

@@ -79,11 +79,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
     public void ShowQuickPass() => Show(["One trial of each scenario passes. Now all trials of a grade are run ..."], "");
 
-    /// <summary>Shows that all trials passed.</summary>
+    /// <summary>Shows that all scenarios passed.</summary>
     /// <param name="leftOut">The optional parts that are not written yet.</param>
-    public void ShowAllPassed(IEnumerable<string> leftOut) => Show(
+    /// <param name="notChecked">The number of trials that were not checked.</param>
+    public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked) => Show(
         [
-            "Each scenario passes, with as many trials as in a grade.",
+            "Each scenario passes, with as many trials as in a grade." + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),
             .. leftOut.Select(part => $"Part {part} is optional, and not written yet."),
             $"  next     {ShellWord.Launcher} grade {lab}",
         ],

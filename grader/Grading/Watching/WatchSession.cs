@@ -104,7 +104,7 @@ internal sealed class WatchSession : IDisposable
         if (RunAndNote(submission, written, isQuick: false, cancel) is { } rare)
             _report.ShowFailure(submission, rare.Scenario, rare.Result);
         else if (!_files.HaveChanged)
-            _report.ShowAllPassed(_leftOut);
+            _report.ShowAllPassed(_leftOut, _labTrials.NotChecked);
     }
 
     private (Scenario Scenario, TrialResult Result)? RunQuickly(

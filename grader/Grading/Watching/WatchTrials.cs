@@ -12,6 +12,10 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(100);
 
     private (string Scenario, ulong Seed)? _last;
+    private UncheckedTrials _unchecked = new();
+
+    /// <summary>The number of trials of the last run that were not checked.</summary>
+    public int NotChecked => _unchecked.Count;
 
     /// <summary>Whether to ignore a trial that didn't pass, because its scenario is left out.</summary>
     public required Func<Scenario, TrialResult, bool> IsLeftOut { get; init; }
@@ -37,13 +41,13 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, string lab)
     private (Scenario Scenario, TrialResult Result)? Run(
         WorkerJob job, IEnumerable<(Scenario Scenario, ulong Seed)> trials, CancellationToken cancel)
     {
-        var notChecked = new UncheckedTrials();
+        _unchecked = new UncheckedTrials();
         var sinceCheck = Stopwatch.StartNew();
         var results = pool.RunInOrder(job, trials.Select(trial => new TrialOrder(trial.Scenario.Name, 0, trial.Seed)), cancel);
         foreach (var ((scenario, _), result) in trials.Zip(results))
         {
-            notChecked.Add(scenario, result);
-            if (!notChecked.MayGoOn(scenario, result) && !IsLeftOut(scenario, result))
+            _unchecked.Add(scenario, result);
+            if (!_unchecked.MayGoOn(scenario, result) && !IsLeftOut(scenario, result))
                 return (scenario, Trace(job, scenario, result, cancel));
             if (sinceCheck.Elapsed < CheckPeriod) continue;
             if (files.HaveChanged) return null;
