@@ -48,7 +48,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
     public void CheckBudgetsPerRequest()
     {
         foreach (var budget in _properties.Budgets.Where(budget => !budget.IsPerSecond && protocol.RequestCount > 0))
-            Check(budget, budget.Total() / protocol.RequestCount, "per request");
+            Check(budget, (long)Math.Ceiling((decimal)budget.Total() / protocol.RequestCount), "per request");
     }
 
     private void Check(Budget budget, long used, string per)
