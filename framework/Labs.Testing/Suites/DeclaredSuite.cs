@@ -87,7 +87,7 @@ internal sealed record OwnScenarios(
             .Where(one => lab.Parts.Any(part => part.Name == one.Attribute.Part) && !lab.Scenarios.Any(listed => listed.Name == one.Name))
             .Select(one => $"\n    {{ \"name\": \"{one.Name}\", \"points\": 5, \"trials\": {one.Attribute.Trials}, \"tolerance\": \"0/100\" }},").ToList();
         bool hasNone = !lab.Scenarios.Any(listed => Scenarios.Any(one => one.Name == listed.Name && !Scenario.NamesSearch(one.Name)));
-        string fix = hasNone ? "put these lines in place of those of an earlier declaration" : "add these lines";
+        string fix = hasNone ? "keep the search, put these lines in place of the other scenarios of an earlier declaration" : "add these lines";
         if (missing.Count > 0)
             throw new LabException($"{path}: 'scenarios' lacks what the declaration needs; {fix}, and set their points:{string.Concat(missing)}");
     }
