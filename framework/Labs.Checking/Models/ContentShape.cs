@@ -88,6 +88,7 @@ internal sealed class ContentShape
 
     private ContentKind FindKind()
     {
+        if (Type.IsArray) return ContentKind.List;
         if (Find(typeof(string), typeof(bool), typeof(Enum)) is not null) return ContentKind.Simple;
         if (IsLibrary(Type) && Find(typeof(IFormattable)) is not null) return ContentKind.Simple;
         if (IsLibrary(Type) && Name is nameof(ValueTuple) or nameof(Tuple)) return ContentKind.Tuple;
