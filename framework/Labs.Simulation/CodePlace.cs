@@ -22,7 +22,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     {
         ArgumentNullException.ThrowIfNull(stackTrace);
         return stackTrace.Split('\n').Where(StudentFrames.Has).Select(line => Frame().Match(line)).Where(match => match.Success)
-            .Select(Of).Where(place => !ContractFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line)).Take(FramesMax);
+            .Select(Of).Where(place => !LabFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line)).Take(FramesMax);
     }
 
     /// <summary>Formats the place as <c>FILE:LINE in METHOD</c>.</summary>
@@ -44,8 +44,9 @@ public sealed partial record CodePlace(string File, int Line, string Method)
         return $"{names[generated - 1]}.{owner}";
     }
 
-    [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\]api[/\\][^/\\]+\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex ContractFile();
+    // A file of a lab's contract or suite.
+    [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex LabFile();
 
     [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).* in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
