@@ -46,7 +46,7 @@ public static class SourceMarks
     public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line));
 
     /// <summary>Marks a line that continues after an await.</summary>
-    public static void Resumes(string file, int line) => Kernel?.Waits!.Code.Resume(new SourceLine(file, line));
+    public static void Resumes(string file, int line) => Kernel?.Waits!.Code.Resume(file, line);
 
     /// <summary>Marks a line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
     public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Code.Promise(task, new SourceLine(file, line));

@@ -9,6 +9,7 @@ internal sealed class CodeWaits(Kernel kernel)
     private static readonly Awaited Unknown = new(EventVariant.None, "a task");
     private static readonly Awaited Channel = new(EventVariant.ForChannel, "a channel");
 
+    private readonly HashSet<int> _waitingLines = [];
     private readonly ConditionalWeakTable<Task, Awaited> _names = [];
     private readonly ConditionalWeakTable<AsyncLock, Queue<(Task Turn, TraceEvent Asked)>> _locks = [];
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
@@ -65,6 +66,7 @@ internal sealed class CodeWaits(Kernel kernel)
     /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
     public void Await(Task? task, SourceLine line)
     {
+        _waitingLines.Add(line.Line);
         _unawaited = null;
         if (Running is not { } node)
             return;
@@ -83,8 +85,12 @@ internal sealed class CodeWaits(Kernel kernel)
     }
 
     /// <summary>Records that the running node continues after an await.</summary>
-    public void Resume(SourceLine line)
+    public void Resume(string file, int number)
     {
+        // An endless loop may await a completed task millions of times.
+        if (!_waitingLines.Contains(number))
+            return;
+        var line = new SourceLine(file, number);
         if (Running is not { } node || !_open.TryGetValue((node, Trace.Activity, line), out var waits)
             || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
             return;
