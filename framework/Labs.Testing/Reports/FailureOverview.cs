@@ -74,8 +74,16 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         return
         [
             $"  {failure.Part}  {failure.Title}{(alike.Length > 1 ? $" (and {alike.Length - 1} more)" : "")}",
-            what + (reason.Length <= room ? reason : $"{reason[..room]} ..."),
+            what + Cut(reason, room),
         ];
+    }
+
+    private static string Cut(string reason, int room)
+    {
+        if (reason.Length <= room)
+            return reason;
+        int endOfWord = reason.LastIndexOf(' ', room);
+        return $"{reason[..(endOfWord > room / 2 ? endOfWord : room)]} ...";
     }
 
     private static FailureReport Clearest(FailureReport[] ordered)
