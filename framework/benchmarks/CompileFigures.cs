@@ -40,7 +40,7 @@ internal static partial class CompileFigures
     private static (TimeSpan Wall, TimeSpan Processor) Time(CompileOrder order)
     {
         var (start, used) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
-        var submission = SubmissionCheck.Run(order);
+        var submission = SubmissionCheck.Run(order.Prepare().Job);
         var time = (Stopwatch.GetElapsedTime(start), Environment.CpuUsage.TotalTime - used);
         return submission.Violations.Count == 0 ? time : throw new InvalidOperationException($"{submission.Violations[0]}");
     }

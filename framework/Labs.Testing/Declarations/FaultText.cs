@@ -22,7 +22,7 @@ internal static class FaultText
     private static IEnumerable<string> Sentences(IGrouping<Harm, NodeKind> kinds)
     {
         string[] names = [.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")];
-        string who = Wording.List(names, "or");
+        string who = TraceText.List(names, "or");
         string own = Allowed(OfNodes, kinds.Key);
         string calls = Allowed(OfCalls, kinds.Key);
         if (own.Length > 0)
@@ -32,5 +32,5 @@ internal static class FaultText
     }
 
     private static string Allowed((Harm Harm, string Text)[] faults, Harm allowed) =>
-        Wording.List([.. faults.Where(one => allowed.HasFlag(one.Harm)).Select(one => one.Text)], "or");
+        TraceText.List([.. faults.Where(one => allowed.HasFlag(one.Harm)).Select(one => one.Text)], "or");
 }

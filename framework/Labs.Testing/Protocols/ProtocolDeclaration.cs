@@ -112,10 +112,10 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     private Rule FaultRule()
     {
         int[] sizes = [.. GroupSizes.Distinct().Order()];
-        string text = $"A group has {Wording.List([.. sizes.Select(size => $"{size}")], "or")} servers. {FaultText.Of(this)}";
+        string text = $"A group has {TraceText.List([.. sizes.Select(size => $"{size}")], "or")} servers. {FaultText.Of(this)}";
         if (HasFifoLinks)
             text += "Over the FIFO links, faults of the network only delay a message. ";
-        string stops = Wording.List([.. sizes.Where(size => StopsOf(size) > 0).Select(size => $"{StopsOf(size)} of {size}")], "or");
+        string stops = TraceText.List([.. sizes.Where(size => StopsOf(size) > 0).Select(size => $"{StopsOf(size)} of {size}")], "or");
         if (Faults.HasFlag(Harm.Stop))
             text += $"Up to {stops} servers can stop for good, and their last messages can be lost. The others are *correct*. ";
         const string Table = ProtocolProperties.CommonTable;

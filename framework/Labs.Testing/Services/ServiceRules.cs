@@ -49,13 +49,14 @@ internal sealed class ServiceRules
             "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
             + "A text can be any string of up to 100,000 letters, and a trial can have thousands of operations.",
             limit);
-        AfterFaults = Within("after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
+        AfterFaults = Within(
+            "after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
         var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{service.MayBeAway(size)} of {size}").ToList();
         string rest = service.CatchUp is { } catchUp ? $" This holds only if they leave after {TraceText.Seconds(catchUp)} without any fault." : "";
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {Wording.List(away, "or")} servers stay away, whichever they are.{rest}",
+            $"An operation also returns within {{}} if up to {TraceText.List(away, "or")} servers stay away, whichever they are.{rest}",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(

@@ -25,7 +25,7 @@ internal sealed partial class WaitChain
         TracedCall[][] types = [.. all.Where(type => type.Length >= RoundsMin && type[^1].Send.At > half).TakeLast(TypesMax)];
         if (types.Length == 0)
             types = [all.MaxBy(type => type[^1].Send.Id)!];
-        string sent = List([.. types.Select(type => Sent(type, isAlone: types.Length == 1))]);
+        string sent = TraceText.List([.. types.Select(type => Sent(type, isAlone: types.Length == 1))]);
         string leftOut = types.Select(LeftOut).FirstOrDefault(text => text.Length > 0, "");
         var last = types[0][^1];
         var clue = new StallClue($"{who} {(_run.IsRecent(last.Send) ? "has sent" : "sent")} {sent}{leftOut}", last.Send);

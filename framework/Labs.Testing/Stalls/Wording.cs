@@ -29,10 +29,6 @@ internal sealed class Wording(StalledRun run)
         return $"{place}, called from {(caller.File == line.File ? "line " : $"{pathFor(caller.File)}:")}{caller.Line}";
     }
 
-    /// <summary>Joins words, as in <c>a, b and c</c>.</summary>
-    public static string List(IReadOnlyList<string> words, string conjunction = "and") =>
-        words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} {conjunction} {words[^1]}";
-
     /// <summary>Formats the message of an event. Long values are cut, so that the fields after them can still be read.</summary>
     public static string Message(TraceEvent happened)
     {
@@ -63,8 +59,8 @@ internal sealed class Wording(StalledRun run)
         string[] names = [.. nodes.Distinct().Order(ByNumber).Select(Name)];
         string[][] words = [.. names.Select(name => name.Split(' '))];
         return names.Length > 1 && words.All(name => name.Length == 2 && name[0] == words[0][0])
-            ? $"{words[0][0]}s {List([.. words.Select(name => name[1])])}"
-            : List(names);
+            ? $"{words[0][0]}s {TraceText.List([.. words.Select(name => name[1])])}"
+            : TraceText.List(names);
     }
 
     /// <summary>Formats a number of rounds.</summary>

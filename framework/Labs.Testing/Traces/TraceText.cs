@@ -84,4 +84,8 @@ public static class TraceText
         char.IsControl(c) && c is not ('\n' or '\r' or '\t') ? $"\\u{{{(int)c:x}}}" : c.ToString()));
 
     private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Joins words, as in <c>a, b and c</c>.</summary>
+    internal static string List(IReadOnlyList<string> words, string conjunction = "and") =>
+        words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} {conjunction} {words[^1]}";
 }
