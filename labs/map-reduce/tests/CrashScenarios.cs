@@ -96,7 +96,12 @@ public sealed class CrashScenarios
         await cluster.FinishAsync(Rules.JobWithFaults);
         // After ten seconds, an idle worker gets the task, even if the first one is busy with it.
         var (starts, least) = (cluster.Watch.Maps[slow], isRestarted ? 3 : 2);
-        Rules.NextWorker.Check(starts >= least, $"a map that takes longer than ten seconds began only {starts} times, instead of {least}");
+        if (starts < least)
+        {
+            var seen = Rules.NextWorker.Describe($"a map that takes longer than ten seconds began only {starts} times, instead of {least}");
+            throw new FailureException(FailureKind.Liveness, seen) { DependsOnEarlierFaults = true };
+        }
+
         // Every ten seconds, one more worker can get the task. To write and report it takes less than a second.
         long workers = (isRestarted ? 2 : 1) + ((lost + needed + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
         Rules.OneWorker.Times(workers).Check(
