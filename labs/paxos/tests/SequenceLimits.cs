@@ -19,7 +19,7 @@ internal static class SequenceLimits
 
         await cluster.PassAsync(100.Milliseconds());
         Rules.SingleProposerCalls.Times(20 * servers).Check(
-            cluster.World, cluster.Network.Calls - before, "calls for twenty instances, one after the other");
+            cluster.World, cluster.Network.Calls - before, "calls for twenty instances in a row, with ten calls of Start for each");
 
         before = cluster.Network.Calls;
         foreach (var decided in sequences)
