@@ -114,7 +114,8 @@ internal sealed class CodeWaits(Kernel kernel)
         const int AlikeMax = 8, Shortest = 50;
         var all = _open.Where(place => place.Key.Node.IsAlive).SelectMany(place => place.Value)
             // A run can end in the instant in which a delay is over, but before its code has gone on.
-            .Where(wait => wait.Task?.IsCompleted != true || wait.For.Variant == EventVariant.ForDelay).OrderBy(wait => wait.Begin.Id).ToList();
+            .Where(wait => wait.Task?.IsCompleted != true || wait.For.Variant == EventVariant.ForDelay)
+            .OrderBy(wait => wait.Begin.Id).ToList();
         var needed = all.Select(wait => wait.For.Holder?.Activity ?? 0).Concat(activities).ToHashSet();
         var open = all
             .GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, Own: needed.Contains(wait.Begin.Activity) ? wait.Begin.Activity : 0))

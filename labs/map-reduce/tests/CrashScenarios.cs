@@ -98,8 +98,8 @@ public sealed class CrashScenarios
         var (starts, least) = (cluster.Watch.Maps[slow], isRestarted ? 3 : 2);
         if (starts < least)
         {
-            var seen = Rules.NextWorker.Describe($"a map that takes longer than ten seconds began only {starts} times, instead of {least}");
-            throw new FailureException(FailureKind.Liveness, seen) { DependsOnEarlierFaults = true };
+            string seen = $"a map that takes longer than ten seconds began only {starts} times, instead of {least}";
+            throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
         // Every ten seconds, one more worker can get the task. To write and report it takes less than a second.
