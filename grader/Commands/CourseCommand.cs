@@ -80,7 +80,7 @@ internal sealed class CourseCommand(CommandContext context)
         }
     }
 
-    // This is no error, because a suite also changes with a comment, or with a new release after the lab's deadline.
+    // This is not an error, because a suite also changes with a comment, or with a new release after the lab's deadline.
     private void WarnOfChangedSuite(ResultsFolder results)
     {
         string lab = results.Batches[0].Lab;

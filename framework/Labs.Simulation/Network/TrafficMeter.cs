@@ -58,7 +58,7 @@ internal sealed class TrafficMeter(Kernel kernel)
                 latest.Add(new Measurement(counter, readings.FindLast(reading => reading.Event < end.Event), end));
         }
 
-        // The amount is no plain difference, but for example a sum or a rate of the counters that were just read.
+        // The amount is not a plain difference. It may be a sum or a rate of the counters that were just read.
         return latest;
     }
 

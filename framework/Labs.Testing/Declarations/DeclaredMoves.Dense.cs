@@ -21,7 +21,7 @@ internal sealed partial class DeclaredMoves
     // Returns null for a trial with the usual rounds.
     private Action? DrawDenseStyle()
     {
-        // Servers that call nobody have no roles that could change, so the order of the clients' messages matters most.
+        // If no server makes calls, there is no leader that could change. Then the order of the clients' messages matters most.
         bool haveRoles = _search.Messages.All.Any(message => !message.Caller.IsClient);
         bool canFailOver = HasClients && _servers.Count > 1;
         (bool IsAllowed, Action Draw, int Weight)[] all =

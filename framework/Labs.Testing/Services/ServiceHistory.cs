@@ -115,7 +115,7 @@ internal sealed class ServiceHistory
         (call.Answer, _isChecked) = (answer, false);
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
         _open.Remove(call);
-        // The lab's function may throw, and nobody may be waiting for this task.
+        // The lab's function may throw, and this task may never be awaited.
         _world.RunAsTester(() => Known.Learn(call.Client.Id, call.Operation, call.Input, answer));
         call.Returned = Note(call, EventKind.Return);
     }

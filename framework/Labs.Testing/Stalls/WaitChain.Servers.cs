@@ -111,7 +111,7 @@ internal sealed partial class WaitChain
         {
             var thrown = Thrown(_run.Events.Where(happened => late.Contains(happened.Node) && _run.IsCurrent(happened))) ?? [];
             var none = new StallClue($"No request has been sent{others.TrimEnd(',')}", _run.Expected!);
-            // A single server has nobody to call.
+            // A single server has no peer to call.
             return _run.Index.Nodes.Count == 1 ? thrown : [none, .. thrown];
         }
 

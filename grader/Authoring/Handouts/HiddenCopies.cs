@@ -20,7 +20,7 @@ internal static class HiddenCopies
     {
         if (hidden.Count == 0) return [];
         var texts = files.ToDictionary(file => file, file => Squeeze(TextDecoder.Decode(file.Content).Text));
-        // A hidden scenario often begins as a copy of a visible one. What they share is no secret.
+        // A hidden scenario often begins as a copy of a visible one. What they share is not a secret.
         string visible = string.Concat(files.Where(IsSuiteCode).Select(file => texts[file]));
         List<string> warnings = [];
         foreach (var (source, passage) in hidden.SelectMany(PassagesOf, (file, passage) => (file, passage)))
