@@ -42,14 +42,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     public static IReadOnlyList<MyPlan> ReadPlans(string folder, string lab) => [.. FilesIn(folder, PlanFile.Extension).Select(file =>
     {
         string path = $"labs/{lab}/{Folder}/{file}";
-        try
-        {
-            return new MyPlan(path, LabFile.ReadText(Path.Combine(folder, file), "a plan"));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new LabException($"{path} can't be read: {error.Message}");
-        }
+        return new MyPlan(path, LabFile.ReadText(Path.Combine(folder, file), "a plan", shownPath: path));
     })];
 
     /// <summary>Loads the tests, with the step budget, so that an endless loop in a scenario is a failure.</summary>

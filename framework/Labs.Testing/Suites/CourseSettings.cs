@@ -24,13 +24,6 @@ public sealed record CourseSettings
     public static CourseSettings Load(string root)
     {
         string path = Path.Combine(root, FilePath);
-        try
-        {
-            return File.Exists(path) ? LabFile.ReadCourse(path) : new CourseSettings();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new LabException($"{path} can't be read: {error.Message}");
-        }
+        return File.Exists(path) ? LabFile.ReadCourse(path) : new CourseSettings();
     }
 }

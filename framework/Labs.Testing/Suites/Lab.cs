@@ -59,14 +59,7 @@ public sealed record Lab(
     public static Lab Load(string path)
     {
         ArgumentNullException.ThrowIfNull(path);
-        try
-        {
-            return Parse(LabFile.ReadText(path), path);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new LabException($"{path} can't be read: {error.Message}");
-        }
+        return Parse(LabFile.ReadText(path, "a lab.json"), path);
     }
 
     /// <summary>Reads the text of a <c>lab.json</c>.</summary>

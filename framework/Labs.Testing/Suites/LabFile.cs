@@ -23,13 +23,21 @@ internal sealed partial class LabFile
     private LabFile(string path, JsonSource source) => (_path, _source) = (path, source);
 
     /// <summary>Reads the file's text. Without a byte order mark it is UTF-8 or, if that is invalid, Windows-1252.</summary>
-    public static string ReadText(string path, string kind = "a lab.json")
+    /// <exception cref="LabException">The file is too large, or can't be read.</exception>
+    public static string ReadText(string path, string kind, string? shownPath = null)
     {
-        using var file = File.OpenRead(path);
-        return ReadText(file, path, kind);
+        try
+        {
+            using var file = File.OpenRead(path);
+            return ReadText(file, path, kind);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new LabException($"{shownPath ?? path} can't be read: {error.Message}");
+        }
     }
 
-    /// <inheritdoc cref="ReadText(string, string)"/>
+    /// <inheritdoc cref="ReadText(string, string, string)"/>
     public static string ReadText(Stream file, string path, string kind)
     {
         byte[] bytes = new byte[file.CanSeek && file.Length < BytesMax ? file.Length + 1 : BytesMax + 1];
