@@ -79,11 +79,7 @@ internal sealed class SuiteSession
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
         int uncheckedMax = scenario.UncheckedMax(seeds.Count);
-        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed))
-        {
-            HangLimit = _settings.TimeLimit,
-            UncheckedMax = uncheckedMax,
-        };
+        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed), _settings.TimeLimit, uncheckedMax);
         var results = batch.Run();
         var hasFailed = results.ToLookup(result => result.Verdict == Verdict.Failed, result => result.Seed);
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))

@@ -5,24 +5,16 @@ using NUnit.Framework;
 namespace Labs.Testing;
 
 /// <summary>The settings for a suite under <c>dotnet test</c>, from environment variables.</summary>
-internal sealed record SuiteSettings
+/// <param name="Trials">The number of trials for each scenario; null for the number in lab.json.</param>
+/// <param name="Seed">The base seed; null for the lab's default.</param>
+/// <param name="TimeLimit">The wall-clock time after which a trial is abandoned.</param>
+internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimit)
 {
-    /// <summary>The number of trials for each scenario; null for the number in lab.json.</summary>
-    public int? Trials { get; init; }
-
-    /// <summary>The base seed; null for the lab's default.</summary>
-    public ulong? Seed { get; init; }
-
-    /// <summary>The wall-clock time after which a trial is abandoned.</summary>
-    public TimeSpan TimeLimit { get; init; } = TimeLimits.TrialInTests;
-
     /// <exception cref="FormatException">A variable has an invalid value.</exception>
-    public static SuiteSettings FromEnvironment() => new()
-    {
-        Trials = ReadCount("LABS_TRIALS") ?? (TestContext.Parameters.Get("Trials", 0) is > 0 and var trials ? trials : null),
-        Seed = Read("LABS_SEED") is { } seed ? Seeds.Parse(seed) : null,
-        TimeLimit = ReadCount("LABS_TIME_LIMIT") is { } seconds ? TimeSpan.FromSeconds(seconds) : TimeLimits.TrialInTests,
-    };
+    public static SuiteSettings FromEnvironment() => new(
+        Trials: ReadCount("LABS_TRIALS") ?? (TestContext.Parameters.Get("Trials", 0) is > 0 and var trials ? trials : null),
+        Seed: Read("LABS_SEED") is { } seed ? Seeds.Parse(seed) : null,
+        TimeLimit: ReadCount("LABS_TIME_LIMIT") is { } seconds ? TimeSpan.FromSeconds(seconds) : TimeLimits.TrialInTests);
 
     private static string? Read(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? text : null;
 

@@ -8,8 +8,13 @@ namespace Labs.Testing;
 /// run, and later ones are ignored.</remarks>
 /// <param name="seeds">The seeds of the trials.</param>
 /// <param name="run">Runs the trial with a seed.</param>
-internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialResult> run)
+/// <param name="hangLimit">The wall-clock time after which a trial is abandoned.</param>
+/// <param name="uncheckedMax">The number of unchecked trials that don't count towards <see cref="BadMax"/>.</param>
+internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialResult> run, TimeSpan hangLimit, int uncheckedMax)
 {
+    /// <summary>The number of trials that did not pass after which the remaining ones are skipped.</summary>
+    private const int BadMax = 3;
+
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly object _gate = new();
@@ -20,25 +25,13 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private int _failed;
     private int _unchecked;
 
-    /// <summary>The number of trials that did not pass after which the remaining ones are skipped.</summary>
-    public int BadMax { get; init; } = 3;
-
-    /// <summary>The number of unchecked trials that don't count towards <see cref="BadMax"/>.</summary>
-    public int UncheckedMax { get; init; }
-
-    /// <summary>The number of trials that run at the same time.</summary>
-    public int Threads { get; init; } = Environment.ProcessorCount;
-
-    /// <summary>The wall-clock time after which a trial is abandoned; null for no limit.</summary>
-    public TimeSpan? HangLimit { get; init; } = TimeLimits.TrialInTests;
-
     /// <summary>Runs the trials.</summary>
     /// <returns>The results in order, up to the last trial that was needed.</returns>
     public List<TrialResult> Run()
     {
         lock (_gate)
         {
-            for (int i = 0; i < Math.Min(Threads, seeds.Count); i++)
+            for (int i = 0; i < Math.Min(Environment.ProcessorCount, seeds.Count); i++)
                 StartWorker();
             while (_workers.Count > 0)
             {
@@ -46,7 +39,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
                     continue;
                 // A clock would also count the time in which the process was stopped, or the computer slept.
                 _workers.ForEach(worker => worker.Age += WatchInterval);
-                foreach (var overdue in _workers.FindAll(worker => worker.Trial >= 0 && worker.Age > HangLimit))
+                foreach (var overdue in _workers.FindAll(worker => worker.Trial >= 0 && worker.Age > hangLimit))
                     Abandon(overdue);
             }
         }
@@ -65,7 +58,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         return results;
     }
 
-    private bool HasEnough() => _failed + Math.Max(0, _unchecked - UncheckedMax) >= BadMax;
+    private bool HasEnough() => _failed + Math.Max(0, _unchecked - uncheckedMax) >= BadMax;
 
     private void Count(TrialResult? result)
     {
@@ -140,7 +133,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         var failure = new Failure(
             FailureKind.Hang,
-            $"was still running after {TraceText.Seconds(HangLimit!.Value)} of real time: it blocks its thread, or a call of the base library "
+            $"was still running after {TraceText.Seconds(hangLimit)} of real time: it blocks its thread, or a call of the base library "
                 + "doesn't return; run only this trial in a debugger",
             TimeSpan.Zero);
         return TrialResult.WithoutRun(seed, failure);
