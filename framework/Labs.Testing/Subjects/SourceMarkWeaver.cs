@@ -9,23 +9,17 @@ namespace Labs.Testing;
 /// <summary>Adds calls of <see cref="SourceMarks"/> to a submission, so that its events know their lines.</summary>
 internal sealed class SourceMarkWeaver
 {
+    private const string Tasks = "System.Threading.Tasks";
+
     private static readonly string[] Acting =
         [typeof(IPeer).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
 
     private readonly ModuleDefinition _module;
-    private readonly MethodReference _acts;
-    private readonly MethodReference _calls;
-    private readonly MethodReference _makes;
-    private readonly AwaitMarks _awaits;
     private readonly HashSet<string> _replies;
 
     private SourceMarkWeaver(ModuleDefinition module, IEnumerable<Site> sites)
     {
         _module = module;
-        _acts = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Acts));
-        _calls = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Calls));
-        _makes = module.ImportMethod(typeof(SourceMarks), nameof(SourceMarks.Makes));
-        _awaits = new AwaitMarks(module);
         _replies =
         [
             .. sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().Where(IsHandle)
@@ -46,7 +40,7 @@ internal sealed class SourceMarkWeaver
         var weaver = new SourceMarkWeaver(module, sites);
         var marked = sites.Where(site => weaver.Acts(site) || weaver.MakesReply(site)).Select(site => site.Owner).ToHashSet();
         // A mark changes its instruction, so all waits are found first.
-        var waits = sites.Select((site, i) => (site, Marks: weaver._awaits.Around(site, i > 0 ? sites[i - 1] : null)))
+        var waits = sites.Select((site, i) => (site, Marks: weaver.WaitMarks(site, i > 0 ? sites[i - 1] : null)))
             .Where(wait => wait.Marks is not ([], [])).ToDictionary();
         var candidates = sites.Where(site => marked.Contains(site.Owner) || marked.Contains(CalleeOf(site)) || waits.ContainsKey(site));
         foreach (var ofMethod in candidates.GroupBy(site => site.Body))
@@ -68,11 +62,11 @@ internal sealed class SourceMarkWeaver
     {
         string callee = CalleeOf(site);
         if (MakesReply(site))
-            site.Body.InsertAfter(site.Instruction, [Instruction.Create(OpCodes.Dup), .. Call(_makes, site, site.Owner)]);
+            site.Body.InsertAfter(site.Instruction, [Dup(), .. Line(nameof(SourceMarks.Makes), site, site.Owner)]);
         else if (Acts(site))
-            site.Body.InsertBefore(site.Instruction, Call(_acts, site, site.Owner));
+            site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Acts), site, site.Owner));
         else if (marked.Contains(callee))
-            site.Body.InsertBefore(site.Instruction, Call(_calls, site, callee));
+            site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Calls), site, callee));
     }
 
     private static void Surround(Site site, Instruction[] before, Instruction[] after)
@@ -134,58 +128,51 @@ internal sealed class SourceMarkWeaver
     private static string NameOf(MethodReference method) =>
         $"{method.DeclaringType.GetElementType().FullName}.{method.Name}/{method.Parameters.Count}";
 
-    private static Instruction[] Call(MethodReference mark, Site site, string? method) =>
+    private Instruction[] Line(string mark, Site site, string? method = null) =>
     [
         Instruction.Create(OpCodes.Ldstr, site.Point.Document.Url),
         Instruction.Create(OpCodes.Ldc_I4, site.Point.StartLine),
         .. method is null ? Array.Empty<Instruction>() : [Instruction.Create(OpCodes.Ldstr, method)],
-        Instruction.Create(OpCodes.Call, mark),
+        Call(mark),
     ];
 
-    /// <summary>Finds the instructions at which code waits or continues, and those that make the things for which it waits.</summary>
-    private sealed class AwaitMarks(ModuleDefinition module)
+    /// <summary>Returns the marks before and after an instruction at which code waits or continues, or that makes a thing for which it
+    /// waits; none for any other instruction.</summary>
+    private (Instruction[] Before, Instruction[] After) WaitMarks(Site site, Site? previous)
     {
-        private const string Tasks = "System.Threading.Tasks";
-
-        /// <summary>Returns the marks before and after an instruction; none if it has nothing to do with a wait.</summary>
-        public (Instruction[] Before, Instruction[] After) Around(Site site, Site? previous)
+        if (site.Instruction.Operand is not MethodReference method)
+            return ([], []);
+        // A constrained call has an address on the stack instead of the task.
+        bool isPlain = site.Instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
+        var type = method.DeclaringType.GetElementType();
+        return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
         {
-            if (site.Instruction.Operand is not MethodReference method)
-                return ([], []);
-            // A constrained call has an address on the stack instead of the task.
-            bool isPlain = site.Instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
-            var type = method.DeclaringType.GetElementType();
-            return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
-            {
-                (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when isPlain => ([Dup(), .. Line(nameof(SourceMarks.Awaits), site)], []),
-                (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when IsOfChannel(previous) =>
-                    (Line(nameof(SourceMarks.AwaitsChannel), site), []),
-                ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
-                    (Line(nameof(SourceMarks.Resumes), site), []),
-                (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) => ([], Combines(method.Name == nameof(Task.WhenAll))),
-                (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. Line(nameof(SourceMarks.Promises), site)]),
-                (_, _, nameof(AsyncLock.EnterAsync)) when isPlain && type.FullName == typeof(AsyncLock).FullName =>
-                    ([Dup()], Line(nameof(SourceMarks.Enters), site)),
-                _ => ([], []),
-            };
-        }
-
-        private static Instruction Dup() => Instruction.Create(OpCodes.Dup);
-
-        private static bool IsOfChannel(Site? site) =>
-            site?.Instruction.Operand is MethodReference { DeclaringType.Namespace: "System.Threading.Channels" };
-
-        private Instruction[] Combines(bool isAll) =>
-        [
-            Dup(),
-            Instruction.Create(OpCodes.Ldc_I4, isAll ? 1 : 0),
-            Instruction.Create(OpCodes.Call, Import(nameof(SourceMarks.Combines))),
-        ];
-
-        private Instruction[] Line(string mark, Site site) => Call(Import(mark), site, method: null);
-
-        private MethodReference Import(string mark) => module.ImportMethod(typeof(SourceMarks), mark);
+            (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when isPlain => ([Dup(), .. Line(nameof(SourceMarks.Awaits), site)], []),
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when IsOfChannel(previous) =>
+                (Line(nameof(SourceMarks.AwaitsChannel), site), []),
+            ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
+                (Line(nameof(SourceMarks.Resumes), site), []),
+            (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) => ([], Combines(method.Name == nameof(Task.WhenAll))),
+            (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. Line(nameof(SourceMarks.Promises), site)]),
+            (_, _, nameof(AsyncLock.EnterAsync)) when isPlain && type.FullName == typeof(AsyncLock).FullName =>
+                ([Dup()], Line(nameof(SourceMarks.Enters), site)),
+            _ => ([], []),
+        };
     }
+
+    private static Instruction Dup() => Instruction.Create(OpCodes.Dup);
+
+    private static bool IsOfChannel(Site? site) =>
+        site?.Instruction.Operand is MethodReference { DeclaringType.Namespace: "System.Threading.Channels" };
+
+    private Instruction[] Combines(bool isAll) =>
+    [
+        Dup(),
+        Instruction.Create(OpCodes.Ldc_I4, isAll ? 1 : 0),
+        Call(nameof(SourceMarks.Combines)),
+    ];
+
+    private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, _module.ImportMethod(typeof(SourceMarks), mark));
 
     /// <summary>An instruction that may be marked.</summary>
     /// <param name="Body">The body that contains it.</param>
