@@ -240,14 +240,5 @@ public sealed class SearchFaults
         node.JumpClock(TimeSpan.FromSeconds(seconds));
     }
 
-    private sealed class Ongoing(Harm harm, SimulatedNode node, TimeSpan duration, Action end)
-    {
-        public Harm Harm => harm;
-
-        public SimulatedNode Node => node;
-
-        public TimeSpan Duration => duration;
-
-        public Action End => end;
-    }
+    private sealed record Ongoing(Harm Harm, SimulatedNode Node, TimeSpan Duration, Action End);
 }
