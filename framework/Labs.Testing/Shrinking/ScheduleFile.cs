@@ -1,6 +1,5 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -14,7 +13,7 @@ namespace Labs.Testing;
 /// <param name="TraceHash">The hash of the run's trace.</param>
 /// <param name="Deviations">The key and the description of each deviation.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ScheduleFile(
+public sealed record ScheduleFile(
     string Lab,
     string Scenario,
     Attempt Attempt,
@@ -139,13 +138,13 @@ public sealed partial record ScheduleFile(
     }
 
     /// <summary>Reads values, with error messages that name a line.</summary>
-    private sealed partial class Source(JsonSource json)
+    private sealed class Source(JsonSource json)
     {
         public string Text(JsonElement item, string name) =>
             Member(item, name, JsonValueKind.String, "a string").GetString() is { Length: > 0 } value
                 ? value : throw Wrong(item.GetProperty(name), $"{name} is empty; it must be a string");
 
-        public ulong Hex(JsonElement item, string name) => Hexadecimal().IsMatch(Text(item, name))
+        public ulong Hex(JsonElement item, string name) => Seeds.Hexadecimal().IsMatch(Text(item, name))
             ? Seeds.Parse(Text(item, name))
             : throw Wrong(item, name, "0x and up to 16 hexadecimal digits");
 
@@ -177,8 +176,5 @@ public sealed partial record ScheduleFile(
 
         private static string? TextOf(JsonElement item, string name) =>
             item.TryGetProperty(name, out var member) && member.ValueKind == JsonValueKind.String ? member.GetString() : null;
-
-        [GeneratedRegex(@"\A0[xX][0-9a-fA-F]{1,16}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-        private static partial Regex Hexadecimal();
     }
 }

@@ -80,14 +80,7 @@ public sealed class RememberedSeeds(string root)
         {
             if (text.Split(' ') is not [var lab, var scenario, ['0', 'x', ..] seed])
                 return null;
-            try
-            {
-                return new Line(lab, scenario, Seeds.Parse(seed));
-            }
-            catch (FormatException)
-            {
-                return null;
-            }
+            return Seeds.Read(seed) is { } number ? new Line(lab, scenario, number) : null;
         }
     }
 }

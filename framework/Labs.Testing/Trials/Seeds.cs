@@ -1,16 +1,15 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Labs.Simulation;
 
 namespace Labs.Testing;
 
 /// <summary>Seeds are 64-bit numbers that determine a run, written as <c>0x</c> and 16 hexadecimal digits.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class Seeds
+public static partial class Seeds
 {
-    private const ulong Golden = 0x9E3779B97F4A7C15UL;
-
     /// <summary>Returns the default base seed of a lab. It is constant, so that a failed test fails again.</summary>
     /// <param name="lab">The lab's name.</param>
     public static ulong OfLab(string lab)
@@ -35,7 +34,7 @@ public static class Seeds
         if (trial == 0)
             return baseSeed;
         ulong first = baseSeed + DeterministicRandom.Mix(Fnv1A(scenario));
-        return DeterministicRandom.Mix(first + ((ulong)trial * Golden));
+        return DeterministicRandom.Mix(first + ((ulong)trial * KeyedRandom.Golden));
     }
 
     /// <summary>Formats a seed as <c>0x</c> and 16 lowercase digits.</summary>
@@ -48,14 +47,17 @@ public static class Seeds
         ArgumentNullException.ThrowIfNull(text);
         if (text == "random")
             return BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        if (text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
-            && ulong.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong seed))
-        {
-            return seed;
-        }
-
-        throw new FormatException($"'{text}' is not a seed; write 0x and up to 16 hexadecimal digits, or 'random'.");
+        return Read(text)
+            ?? throw new FormatException($"'{text}' is not a seed; write 0x and up to 16 hexadecimal digits, or 'random'.");
     }
+
+    /// <summary>Reads <c>0x</c> and a hexadecimal number; returns null for any other text.</summary>
+    internal static ulong? Read(string text) => text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
+        && ulong.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong seed) ? seed : null;
+
+    /// <summary>Matches a seed or a hash in a plan or a schedule.</summary>
+    [GeneratedRegex(@"\A0[xX][0-9a-fA-F]{1,16}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    internal static partial Regex Hexadecimal();
 
     private static ulong Fnv1A(string text)
     {

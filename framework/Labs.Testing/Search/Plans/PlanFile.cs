@@ -63,7 +63,7 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
             [.. steps.Select(step => step.Step.Key), .. header[Also].Select(key => key.Text)],
             header.Contains("variation") ? Number("variation", 0, int.MaxValue) : 0);
         ulong seed = Seeds.Parse(
-            Value("seed", "0x and up to 16 hexadecimal digits", digits => Hexadecimal().IsMatch(digits) ? digits : null));
+            Value("seed", "0x and up to 16 hexadecimal digits", digits => Seeds.Hexadecimal().IsMatch(digits) ? digits : null));
         var attempt = new Attempt(seed, Number("servers", 1, ServersMax), schedule);
         return new PlanFile(Value("lab", "the lab's name"), Value("scenario", "the scenario's name"), attempt)
         {
@@ -130,7 +130,4 @@ public sealed partial record PlanFile(string Lab, string Scenario, Attempt Attem
 
     [GeneratedRegex(@"\A(?:(?<number>[1-9][0-9]{0,6})\.\s+)?(?<text>.*)\z", RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex StepLine();
-
-    [GeneratedRegex(@"\A0[xX][0-9a-fA-F]{1,16}\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Hexadecimal();
 }
