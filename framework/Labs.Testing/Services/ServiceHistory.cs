@@ -13,7 +13,6 @@ internal sealed class ServiceHistory
     private readonly World _world;
     private readonly List<ServiceCall> _calls = [];
     private readonly List<ServiceCall> _open = [];
-    private bool _isChecked;
 
     public ServiceHistory(Declaration service)
     {
@@ -62,13 +61,8 @@ internal sealed class ServiceHistory
     }
 
     /// <summary>Fails the run if the operations are not linearizable.</summary>
-    public void Check()
-    {
-        if (_isChecked)
-            return;
-        _isChecked = true;
+    private void Check() =>
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
-    }
 
     /// <summary>Whether the service may be in a state in which the model lets none of the waiting calls return.</summary>
     /// <param name="more">A further call that is about to begin, if any.</param>
@@ -112,7 +106,7 @@ internal sealed class ServiceHistory
             return;
         }
 
-        (call.Answer, _isChecked) = (answer, false);
+        call.Answer = answer;
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
         _open.Remove(call);
         // The lab's function may throw, and this task may never be awaited.
