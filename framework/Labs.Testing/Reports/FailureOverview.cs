@@ -45,15 +45,8 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     public IEnumerable<string> Lines(FailureReport? report = null)
     {
         var (first, others) = ((report ?? First).Lines(), Others());
-        yield return $"Start here: {first[0]}";
-        foreach (string line in first.Skip(1))
-            yield return line;
-        if (others.Count == 0)
-            yield break;
-        yield return "";
-        yield return "Then:";
-        foreach (string line in others)
-            yield return line;
+        string[] after = others.Count == 0 ? [] : ["", "Then:", .. others];
+        return [$"Start here: {first[0]}", .. first.Skip(1), .. after];
     }
 
     /// <summary>Returns the same in the order for the end of a long output, where the last lines are seen first.</summary>
