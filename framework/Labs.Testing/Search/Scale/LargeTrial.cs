@@ -5,7 +5,7 @@ using static Labs.Testing.LargeSteps;
 namespace Labs.Testing;
 
 /// <summary>Draws the large steps of one trial, and puts them between the steps that the lab draws.</summary>
-internal sealed class LargeTrial
+internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
 {
     private const int LossPercentAtMessage = 8;
     private const int AllSleepPercent = 55;
@@ -23,24 +23,11 @@ internal sealed class LargeTrial
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
 
-    private readonly SearchParts _search;
-    private readonly LargeSteps _steps;
-    private readonly Dice _dice;
-    private readonly Dimensions _dimension;
-    private readonly int _percentAtStep;
-    private readonly int _letters;
-    private readonly bool _isEachTextLong;
-    private readonly int _repetitionsMax;
-    private int _left;
+    private readonly int _percentAtStep = dice.OneOf(5, 15, 50);
+    private readonly int _letters = CheapSize(dice, 100, LettersMax);
+    private readonly bool _isEachTextLong = dice.Chance(EachTextPercent);
+    private int _left = dimension == Dimensions.Lengths ? 3 : 1;
     private bool _isLosing;
-
-    public LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
-    {
-        (_search, _steps, _dice, _dimension, _repetitionsMax) = (search, steps, dice, dimension, repetitionsMax);
-        (_percentAtStep, _letters) = (dice.OneOf(5, 15, 50), CheapSize(dice, 100, LettersMax));
-        _isEachTextLong = dice.Chance(EachTextPercent);
-        _left = dimension == Dimensions.Lengths ? 3 : 1;
-    }
 
     /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that.</summary>
     public static int DrawSize(Dice dice, int most) => CheapSize(dice, Math.Max(1, most / 100), Math.Max(4, most));
@@ -53,49 +40,49 @@ internal sealed class LargeTrial
     {
         // Steps with texts are the clients' operations, and those with a key and a value write. These are worth enlarging most.
         bool isChosen = IsChosen(call.Texts switch { 0 => 1, 1 => 4, _ => 12 });
-        if (isChosen && _dimension == Dimensions.Lengths && call.HasTexts)
+        if (isChosen && dimension == Dimensions.Lengths && call.HasTexts)
         {
             _left--;
-            _steps.Lengthen(_isEachTextLong, _letters);
+            steps.Lengthen(_isEachTextLong, _letters);
         }
 
         perform();
         if (_isLosing)
-            _steps.AwaitLosses();
+            steps.AwaitLosses();
         _isLosing = false;
-        if (_dimension == Dimensions.Durations ? IsChosen(_search.Pending() > 0 ? 6 : 2) : isChosen)
+        if (dimension == Dimensions.Durations ? IsChosen(search.Pending() > 0 ? 6 : 2) : isChosen)
             Enlarge();
     }
 
     /// <summary>Draws whether the losses begin at a point.</summary>
     public void At(SearchPoint point)
     {
-        if (_dimension != Dimensions.Losses || _left == 0 || point.Message is not { IsTaken: false } || !_dice.Chance(LossPercentAtMessage))
+        if (dimension != Dimensions.Losses || _left == 0 || point.Message is not { IsTaken: false } || !dice.Chance(LossPercentAtMessage))
             return;
         (_left, _isLosing) = (0, true);
-        _steps.Lose(_dice.Magnitude(4, LossesMax));
+        steps.Lose(dice.Magnitude(4, LossesMax));
     }
 
     /// <summary>Draws the repetition or the long time now, unless the trial has had it.</summary>
     public void Enlarge()
     {
-        if (_left == 0 || _dimension is not (Dimensions.Repetitions or Dimensions.Durations))
+        if (_left == 0 || dimension is not (Dimensions.Repetitions or Dimensions.Durations))
             return;
         _left--;
-        if (_dimension == Dimensions.Durations)
+        if (dimension == Dimensions.Durations)
         {
             Linger();
             return;
         }
 
-        var change = _dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        _steps.Repeat(_dice.OneOf(1, 1, 1, 2, 3), _dice.Magnitude(6, _repetitionsMax), change);
+        var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
+        steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(6, repetitionsMax), change);
     }
 
     /// <summary>Draws the repetition or the long time now, even if the trial has had one.</summary>
     public void EnlargeAgain()
     {
-        if (_dimension is Dimensions.Repetitions or Dimensions.Durations)
+        if (dimension is Dimensions.Repetitions or Dimensions.Durations)
             _left = 1;
         Enlarge();
     }
@@ -103,23 +90,23 @@ internal sealed class LargeTrial
     private static int CheapSize(Dice dice, int min, int max) =>
         dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
-    private bool IsChosen(int quarters) => _left > 0 && _dice.Chance(quarters * _percentAtStep / 4);
+    private bool IsChosen(int quarters) => _left > 0 && dice.Chance(quarters * _percentAtStep / 4);
 
     private void Linger()
     {
-        var (nodes, areStopped) = (_search.World.Nodes, _search.Time.AreClocksStopped);
-        if (areStopped && _dice.Chance(StoppedClocksRunPercent))
+        var (nodes, areStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
+        if (areStopped && dice.Chance(StoppedClocksRunPercent))
         {
-            _steps.Run!(_dice.SomeOf(nodes), _dice.Magnitude(5, SecondsAwakeMax).Seconds());
+            steps.Run!(dice.SomeOf(nodes), dice.Magnitude(5, SecondsAwakeMax).Seconds());
             return;
         }
 
-        IReadOnlyList<SimulatedNode> sleepers = !areStopped && _search.Pending() > 0 && _dice.Chance(NobodySleepsWhileWaitingPercent) ? []
-            : _dice.Chance(AllSleepPercent) ? nodes
-            : areStopped || _dice.Chance(OneSleepsPercent) ? [_dice.Pick(nodes)]
+        IReadOnlyList<SimulatedNode> sleepers = !areStopped && search.Pending() > 0 && dice.Chance(NobodySleepsWhileWaitingPercent) ? []
+            : dice.Chance(AllSleepPercent) ? nodes
+            : areStopped || dice.Chance(OneSleepsPercent) ? [dice.Pick(nodes)]
             : [];
         bool isCheap = areStopped
-            || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && _search.Faults.Allows(Harm.Pause, node)));
-        _steps.Linger((isCheap ? CheapSize(_dice, 5, SecondsAsleepMax) : _dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
+            || nodes.All(node => !node.IsUp || node.IsPaused || (sleepers.Contains(node) && search.Faults.Allows(Harm.Pause, node)));
+        steps.Linger((isCheap ? CheapSize(dice, 5, SecondsAsleepMax) : dice.Magnitude(5, SecondsAwakeMax)).Seconds(), [.. sleepers]);
     }
 }
