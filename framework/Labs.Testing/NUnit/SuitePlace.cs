@@ -10,7 +10,7 @@ namespace Labs.Testing;
 internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, string Submission, string? Root)
 {
     /// <summary>The lower labs that the suite's models replace. The build has left them out of <see cref="Below"/>.</summary>
-    public IReadOnlyList<string> Models { get; private init; } = [];
+    public IReadOnlyList<string> Models => [.. ModelOptions.Except([Lab.NoModel])];
 
     /// <summary>The value of <c>--with-model</c> that a command needs to run the same trials; empty if it needs none.</summary>
     private IReadOnlyList<string> ModelOptions { get; init; } = [];
@@ -24,11 +24,7 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         string[] subjects = Metadata(suite, "Subject").Split(';');
         string submission = Relative(root, Metadata(suite, "Submission"));
         string[] options = FindMetadata(suite, "WithModel")?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        return new SuitePlace(subjects[0], subjects[1..], submission, root)
-        {
-            Models = [.. options.Except([Lab.NoModel])],
-            ModelOptions = options,
-        };
+        return new SuitePlace(subjects[0], subjects[1..], submission, root) { ModelOptions = options };
     }
 
     /// <summary>Loads the submission.</summary>
