@@ -71,7 +71,6 @@ public static class Story
     private static int WrongAnswer(RunResult run) => run.Failure?.Violation.Topic == ViolationTopic.Order
         && RunIndex.Of(run).Last(EventKind.Conflict) is { Cause: > 0 and int answer } ? answer : int.MaxValue;
 
-    // Returns the name of the only group of servers; null if there are several.
     // Deviations are in the order of the trace, which contains them, too. The beginning of a long trace may be missing.
     private static IEnumerable<StorySentence> SentencesBeforeEnd(RunResult run)
     {
