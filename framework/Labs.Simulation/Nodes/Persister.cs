@@ -9,26 +9,14 @@ namespace Labs.Simulation;
 /// saved.</remarks>
 internal sealed class Persister(Incarnation owner) : IPersister
 {
-    private Disk? _ghostDisk;
+    private Disk _disk = owner.Node.Disk;
 
-    public ReadOnlyMemory<byte> Snapshot => (byte[])Disk.Snapshot.Clone();
+    public ReadOnlyMemory<byte> Snapshot => (byte[])_disk.Snapshot.Clone();
 
-    public long Size => Disk.State?.Size ?? 0;
-
-    private Disk Disk
-    {
-        get => owner.IsAlive ? owner.Node.Disk : _ghostDisk ??= owner.DiskAtDeath;
-        set
-        {
-            if (owner.IsAlive)
-                owner.Node.Disk = value;
-            else
-                _ghostDisk = value;
-        }
-    }
+    public long Size => _disk.State?.Size ?? 0;
 
     public T? Load<T>()
-        where T : class => SavedState.Load<T>(Disk.State);
+        where T : class => SavedState.Load<T>(_disk.State);
 
     public void Save<T>(T state)
         where T : class => Save(state, null);
@@ -40,15 +28,13 @@ internal sealed class Persister(Incarnation owner) : IPersister
         where T : class
     {
         var encoded = SavedState.Of(state);
-        var saved = new Disk(encoded, snapshot ?? Disk.Snapshot);
-        if (!owner.BeginEffect(EffectKind.Save))
-        {
-            // If the incarnation has just crashed, this changes only the ghost's copy of the disk.
-            Disk = saved;
+        var saved = new Disk(encoded, snapshot ?? _disk.Snapshot);
+        bool happens = owner.BeginEffect(EffectKind.Save);
+        // If the incarnation has just crashed, this changes only the ghost's copy of the disk.
+        _disk = saved;
+        if (!happens)
             return;
-        }
-
-        Disk = saved;
+        owner.Node.Disk = saved;
         owner.Node.Saves++;
         var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
         owner.Kernel.Trace.Add(TraceKind.Save, owner.Node.Index, content);
