@@ -384,21 +384,24 @@ public sealed partial class World
     /// <remarks>Its exceptions must not pass through the student's code, which could catch them.</remarks>
     internal void RunAsTester(Action run)
     {
+        var outer = Kernel.Enter(_tester.Live!, new TurnContext(_tester.Live!));
         try
         {
-            Kernel.RunAs(_tester.Live!, run);
+            run();
         }
         catch (Exception error)
         {
             EndBy(error);
+        }
+        finally
+        {
+            Kernel.Leave(outer);
         }
     }
 
     /// <summary>Completes a task that the tester awaits, as a separate event.</summary>
     internal void CompleteForTester(Action complete) =>
         _tester.Live!.ScheduleCompletion(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
-
-    internal void CompleteForTester(TaskCompletionSource source) => CompleteForTester(() => source.TrySetResult());
 
     internal void TraceFault(SimulatedNode? node, EventKind kind, string text, EventVariant variant = default)
     {

@@ -238,20 +238,6 @@ internal sealed partial class Kernel
         }
     }
 
-    /// <summary>Runs code of another owner inside the current event, and then returns to the current owner.</summary>
-    public void RunAs(Incarnation owner, Action run)
-    {
-        var outer = Enter(owner, new TurnContext(owner));
-        try
-        {
-            run();
-        }
-        finally
-        {
-            Leave(outer);
-        }
-    }
-
     /// <summary>Marks the code that runs next as that of another node.</summary>
     /// <returns>The previous owner, for <see cref="Leave"/>.</returns>
     public (Incarnation? Owner, SynchronizationContext? Context) Enter(Incarnation owner, TurnContext context)

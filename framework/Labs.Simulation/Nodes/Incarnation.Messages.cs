@@ -94,7 +94,7 @@ internal sealed partial class Incarnation
         }
     }
 
-    private void AddHandler(Type request, Handler handler)
+    private void AddHandler(Type request, Action<Envelope> handler)
     {
         if (IsAlive && IsOnThread() && !_handlers.TryAdd(request, handler))
             throw new InvalidOperationException($"{request.Name} already has a handler; call node.Handle only once for each type of request.");
@@ -127,6 +127,4 @@ internal sealed partial class Incarnation
             Escaped(error, $"its handler of {envelope.Type.Request.Name}");
         }
     }
-
-    private delegate void Handler(Envelope envelope);
 }

@@ -155,7 +155,7 @@ public sealed partial class SimulatedNode
     private void EndPlan()
     {
         if (_plannedCrash is { } plan)
-            World.CompleteForTester(plan.Happened);
+            World.CompleteForTester(() => plan.Happened.TrySetResult());
         CancelPlannedCrash();
     }
 
