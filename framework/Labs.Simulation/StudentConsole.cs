@@ -12,10 +12,6 @@ public static class StudentConsole
     [field: ThreadStatic]
     public static TextWriter? Current { get; set; }
 
-    /// <summary>The writer that adds the output to the trace of the calling thread's run; null if the run keeps no events.</summary>
-    [field: ThreadStatic]
-    internal static PrintedLines? Lines { get; set; }
-
     /// <summary>The output of the running trial.</summary>
     public static TextWriter Out => Charged() ?? Console.Out;
 
@@ -146,6 +142,6 @@ public static class StudentConsole
         if (Current is not { } writer)
             return null;
         StepBudget.Charge(Steps);
-        return Lines?.Before(writer) ?? writer;
+        return SourceMarks.Kernel?.Printed?.Before(writer) ?? writer;
     }
 }

@@ -22,7 +22,6 @@ internal sealed partial class Kernel
     private readonly EventQueue _queue = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<Fault> _faults = [];
-    private readonly PrintedLines? _printed;
     private StopPoint? _stop;
     private long _logLines;
     private SimulatedNode? _activeNode;
@@ -42,7 +41,7 @@ internal sealed partial class Kernel
         States = new StateWatch(Trace);
         Trail = options.KeepTrace ? new SourceTrail() : null;
         Waits = options.KeepTrace ? new OpenWaits(this) : null;
-        _printed = options.KeepTrace ? new PrintedLines(this, options.LogLineLimit) : null;
+        Printed = options.KeepTrace ? new PrintedLines(this, options.LogLineLimit) : null;
         Deviations = options.Schedule is null ? null : new Deviations(options.Schedule, this);
     }
 
@@ -67,6 +66,9 @@ internal sealed partial class Kernel
 
     /// <summary>The waits that have not ended; null if no events are kept.</summary>
     public OpenWaits? Waits { get; }
+
+    /// <summary>Adds the submission's console output to the trace; null if no events are kept.</summary>
+    public PrintedLines? Printed { get; }
 
     /// <summary>The deviations of the run; null if all are allowed and none is recorded.</summary>
     public Deviations? Deviations { get; }
@@ -292,7 +294,6 @@ internal sealed partial class Kernel
     private void RunThread(TextWriter? console)
     {
         StudentConsole.Current = console;
-        StudentConsole.Lines = _printed;
         SourceMarks.Kernel = Trace.IsKept ? this : null;
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
@@ -350,7 +351,7 @@ internal sealed partial class Kernel
             Trace.BeginTurn(work.Turn);
         Trail?.BeginTurn();
         Execute(work.Owner, work.Run, work.State, work.IsCode);
-        _printed?.EndLine();
+        Printed?.EndLine();
         if (Trace.IsKept && _activeNode is not null)
             Checks.RecordState(_activeNode);
         CheckAfterEvent(work, _activeNode);

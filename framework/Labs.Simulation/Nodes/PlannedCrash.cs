@@ -4,7 +4,6 @@ namespace Labs.Simulation;
 internal sealed class PlannedCrash(EffectKind? kind, int ordinal, Boundary boundary)
 {
     private int _left = ordinal;
-    private bool _isReached;
 
     public TaskCompletionSource Happened { get; } = new();
 
@@ -22,7 +21,7 @@ internal sealed class PlannedCrash(EffectKind? kind, int ordinal, Boundary bound
         if (kind is { } wanted && wanted != effect)
             return false;
         if (side == Boundary.Before)
-            _isReached = --_left == 0;
-        return _isReached && side == boundary;
+            _left--;
+        return _left == 0 && side == boundary;
     }
 }
