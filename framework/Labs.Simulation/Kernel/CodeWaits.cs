@@ -155,14 +155,8 @@ internal sealed class CodeWaits(Kernel kernel)
         public TraceEvent? Holder => Queue?.LastOrDefault(entry => entry.Turn.IsCompleted).Asked;
     }
 
-    private sealed class Wait(Task? task, Awaited awaited, int turn)
+    private sealed record Wait(Task? Task, Awaited For, int Turn)
     {
-        public Task? Task => task;
-
-        public Awaited For => awaited;
-
-        public int Turn => turn;
-
         public required TraceEvent Begin { get; set; }
 
         /// <summary>The event that had taken the awaited lock when the wait began.</summary>
