@@ -24,17 +24,18 @@ internal sealed class KvAutomaton : Automaton
         int[] gets = [.. Enumerable.Range(0, operations.Count).Where(i => operations[i].IsRead)];
         string[] values = Array.ConvertAll(gets, i => operations[i].Value!);
         Sort(values, gets);
-        _values = Distinct(values);
+        var distinct = new List<string>();
+        ClassOf = new int[operations.Count];
+        for (int i = 0; i < gets.Length; i++)
+        {
+            if (i == 0 || values[i] != values[i - 1]) distinct.Add(values[i]);
+            ClassOf[gets[i]] = distinct.Count - 1;
+        }
+
+        _values = [.. distinct];
         _states = [default, .. Exact(_values)];
         Initial = After(All, "");
         Bottom = Elsewhere;
-        ClassOf = new int[operations.Count];
-        for (int i = 0, value = -1; i < gets.Length; i++)
-        {
-            if (i == 0 || values[i] != values[i - 1]) value++;
-            ClassOf[gets[i]] = value;
-        }
-
         for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOf(value)));
         for (int i = 0; i < operations.Count; i++)
         {
@@ -93,23 +94,6 @@ internal sealed class KvAutomaton : Automaton
             Array.Sort(values, gets, StringComparer.Ordinal);
             return;
         }
-    }
-
-    private static string[] Distinct(string[] sorted)
-    {
-        int count = 0;
-        for (int i = 0; i < sorted.Length; i++)
-        {
-            if (i == 0 || sorted[i] != sorted[i - 1]) count++;
-        }
-
-        string[] distinct = new string[count];
-        for (int i = sorted.Length - 1; i >= 0; i--)
-        {
-            if (i == 0 || sorted[i] != sorted[i - 1]) distinct[--count] = sorted[i];
-        }
-
-        return distinct;
     }
 
     /// <summary>Returns the state of each value: the range of the value and the following ones that begin with it.</summary>
