@@ -40,15 +40,6 @@ internal sealed class ModelAutomaton : Automaton
     public IEnumerable<object?> StatesOf(int set) => _sets[set].Select(state => _states[state]);
 
     /// <inheritdoc/>
-    public override bool CanLeadTo(int state, int demand) => true;
-
-    /// <inheritdoc/>
-    protected override int Demand(int kind) => -1;
-
-    /// <inheritdoc/>
-    protected override ArraySegment<int> Sources(int kind) => [];
-
-    /// <inheritdoc/>
     protected override int Compute(int state, int detail)
     {
         var (call, wanted) = (_kinds[detail].Meaning!, ResultOf(_kinds[detail]));

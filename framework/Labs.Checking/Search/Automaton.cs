@@ -47,7 +47,7 @@ internal abstract class Automaton
     public virtual bool IsJunk(int kind) => Bottom >= 0 && _classes[kind].Rule == StepRule.Always && _classes[kind].Next == Bottom;
 
     /// <summary>Whether a state may lead to a demand without any of its sources.</summary>
-    public abstract bool CanLeadTo(int state, int demand);
+    public virtual bool CanLeadTo(int state, int demand) => true;
 
     /// <summary>Performs a step whose rule is <see cref="StepRule.Computed"/>.</summary>
     /// <returns>The next state; -1 if the step is not legal.</returns>
@@ -61,10 +61,10 @@ internal abstract class Automaton
     }
 
     /// <summary>Returns the demand of a class's operations; -1 for none.</summary>
-    protected abstract int Demand(int kind);
+    protected virtual int Demand(int kind) => -1;
 
     /// <summary>Returns the demands that may be met after an operation of a class.</summary>
-    protected abstract ArraySegment<int> Sources(int kind);
+    protected virtual ArraySegment<int> Sources(int kind) => [];
 
     /// <summary>Computes a step.</summary>
     protected virtual int Compute(int state, int detail) => throw new InvalidOperationException("this model computes no steps");

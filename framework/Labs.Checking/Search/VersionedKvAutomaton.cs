@@ -40,9 +40,6 @@ internal sealed class VersionedKvAutomaton : Automaton
     protected override int Demand(int kind) => _demandOf[kind];
 
     /// <inheritdoc/>
-    protected override ArraySegment<int> Sources(int kind) => [];
-
-    /// <inheritdoc/>
     protected override int Compute(int state, int detail)
     {
         var put = _puts[detail];
