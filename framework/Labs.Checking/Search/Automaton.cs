@@ -13,8 +13,6 @@ internal abstract class Automaton
     private readonly List<StepClass> _classes = [];
     private readonly Dictionary<long, int> _computed = [];
     private int[] _table = [];
-    private int[]? _demands;
-    private ArraySegment<int>[]? _sources;
 
     /// <summary>The state before any operation.</summary>
     public int Initial { get; protected init; }
@@ -38,10 +36,10 @@ internal abstract class Automaton
     public int Demands { get; protected init; }
 
     /// <summary>The demand of each class's operations; -1 for none.</summary>
-    public int[] DemandOf => _demands ??= Demands == 0 ? Filled(-1) : Make(Demand);
+    public int[] DemandOf => field ??= Demands == 0 ? Make(_ => -1) : Make(Demand);
 
     /// <summary>For each class, the demands that may be met after one of its operations, from any state.</summary>
-    public ArraySegment<int>[] SourcesOf => _sources ??= Demands == 0 ? new ArraySegment<int>[_classes.Count] : Make(Sources);
+    public ArraySegment<int>[] SourcesOf => field ??= Demands == 0 ? new ArraySegment<int>[_classes.Count] : Make(Sources);
 
     /// <summary>Whether the operations of a class lead to <see cref="Bottom"/> from every state.</summary>
     public virtual bool IsJunk(int kind) => Bottom >= 0 && _classes[kind].Rule == StepRule.Always && _classes[kind].Next == Bottom;
@@ -85,19 +83,7 @@ internal abstract class Automaton
         return next;
     }
 
-    private T[] Make<T>(Func<int, T> make)
-    {
-        var made = new T[_classes.Count];
-        for (int kind = 0; kind < made.Length; kind++) made[kind] = make(kind);
-        return made;
-    }
-
-    private int[] Filled(int value)
-    {
-        int[] filled = new int[_classes.Count];
-        Array.Fill(filled, value);
-        return filled;
-    }
+    private T[] Make<T>(Func<int, T> make) => [.. Enumerable.Range(0, _classes.Count).Select(make)];
 
     /// <summary>Returns the number of a class, and adds the class if it is new.</summary>
     protected int Number(StepClass kind)

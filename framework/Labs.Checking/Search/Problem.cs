@@ -22,7 +22,7 @@ internal sealed class Problem
         IsOptional = new bool[Count];
         for (int i = 0; i < Count; i++)
             (Call[i], Return[i], IsOptional[i]) = (Operations[i].Call, Operations[i].Return ?? Never, Operations[i].IsUncertain);
-        ByReturn = InOrder(Return, Array.FindAll(Numbers(Count), i => Operations[i].Return is not null));
+        ByReturn = InOrder(Return, [.. Enumerable.Range(0, Count).Where(i => Operations[i].Return is not null)]);
         Slot = Slots(out int slots);
         Words = Math.Max(1, (slots + 63) / 64);
         Twin = Twins();
@@ -93,13 +93,6 @@ internal sealed class Problem
         }
 
         return true;
-    }
-
-    private static int[] Numbers(int count)
-    {
-        int[] numbers = new int[count];
-        for (int i = 0; i < count; i++) numbers[i] = i;
-        return numbers;
     }
 
     // If two operations returned at the same time, the one that was called first comes first.
