@@ -25,13 +25,37 @@ internal sealed class OrderGraph
         for (int i = 0; i < cycle.Count; i++)
         {
             int next = (i + 1) % cycle.Count;
-            var reason = new OrderReason(cycle[i], cycle[next].From);
-            reasons.Add($"T{i + 1} comes before T{next + 1}: {reason.Describe($"T{i + 1}", $"T{next + 1}")}.");
+            string reason = Reason(cycle[i], cycle[next].From, $"T{i + 1}", $"T{next + 1}");
+            reasons.Add($"T{i + 1} comes before T{next + 1}: {reason}.");
         }
 
         string summary = $"{cycle.Count} transactions have no order: each must come before the next one, and the last before T1";
         return new TransactionAnomaly(summary, [.. cycle.Select(edge => _lists.Transactions[edge.From])], reasons);
     }
+
+    /// <summary>Says why one transaction comes before another, in a sentence without a full stop.</summary>
+    /// <param name="edge">The edge that leaves the first one.</param>
+    /// <param name="to">The second one.</param>
+    /// <param name="first">The name of the first transaction.</param>
+    /// <param name="second">The name of the second transaction.</param>
+    private static string Reason(Edge edge, int to, string first, string second)
+    {
+        if (edge.Key is not { } key) return $"it returned before {second} was called";
+        string name = OperationText.Quote(key.Name);
+        var (from, after) = (Access(key, edge.From), Access(key, to));
+        switch (edge.Kind)
+        {
+            case OrderKind.Read:
+                return $"{second} reads the {after.List![after.Foreign - 1]} that {first} appended to {name}";
+            case OrderKind.NotRead:
+                return $"it reads {name} without the {after.Appended.First(value => key.Position(value) >= from.Foreign)} that {second} appended";
+            default:
+                long later = after.Appended[^1];
+                return $"its {from.Appended.Last(value => key.Position(value) < key.Position(later))} is in {name} before the {later} of {second}";
+        }
+    }
+
+    private static KeyAccess Access(KeyList key, int transaction) => key.Accesses.First(access => access.Transaction == transaction);
 
     private int AddPoint()
     {
