@@ -7,7 +7,8 @@ namespace Labs.Runtime;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RealNode : INode
 {
-    private readonly Outbox _outbox = new();
+    // Effects that others could observe, each with the number of the last save before it.
+    private readonly Queue<(long Save, Action Effect)> _outbox = new();
     private readonly Persister _persister;
 
     internal RealNode(NodeHost host, string address, string? directory)
@@ -136,14 +137,19 @@ public sealed partial class RealNode : INode
     internal CancelableEvent PostAfter(TimeSpan time, SendOrPostCallback run) => Host.Loop.PostAfter(time, new Work(this, run, null));
 
     /// <summary>Runs an effect that others can observe, as soon as all earlier saves are on the disk.</summary>
-    internal void Release(Action effect) => _outbox.Add(_persister.LastSave, effect);
+    internal void Release(Action effect) => _outbox.Enqueue((_persister.LastSave, effect));
 
     /// <summary>Starts to write the latest save, and runs the effects that waited for confirmed saves.</summary>
     /// <remarks>Called after each round of turns.</remarks>
     internal void EndRound()
     {
         _persister.Write();
-        _outbox.Release(_persister.LastConfirmed);
+        long confirmed = _persister.LastConfirmed;
+        while (_outbox.Count > 0 && _outbox.Peek().Save <= confirmed)
+        {
+            var next = _outbox.Dequeue();
+            next.Effect();
+        }
     }
 
     internal void Close() => _persister.Close();
