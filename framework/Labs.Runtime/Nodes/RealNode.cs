@@ -75,15 +75,11 @@ public sealed partial class RealNode : INode
             registration.Dispose();
             done.TrySetResult();
         });
-        if (cancel.CanBeCanceled)
+        registration = cancel.Register(() =>
         {
-            registration = cancel.Register(() =>
-            {
-                alarm.Cancel();
-                done.TrySetCanceled(cancel);
-            });
-        }
-
+            alarm.Cancel();
+            done.TrySetCanceled(cancel);
+        });
         return done.Task;
     }
 
