@@ -28,7 +28,8 @@ internal sealed class RecordShape<T> : Shape<T>
 
         CheckType(value);
         if (writer.Depth++ == ContentWriter.DepthMax)
-            throw ContentException.TooDeep();
+            throw new ContentException(
+                $"nests more than {ContentWriter.DepthMax} records inside each other, so it can't be serialized; check whether it contains itself.");
         var members = _members;
         writer.Add(0).WriteArrayHeader(members.Length);
         int i = 0;

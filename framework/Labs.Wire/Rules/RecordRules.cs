@@ -17,7 +17,10 @@ internal sealed class RecordRules
         bool isCreatable = ChooseConstructor();
         var parameters = Constructor?.Parameters ?? [];
         foreach (var parameter in parameters)
-            CheckParameter(parameter, properties);
+        {
+            if (ProblemOf(parameter, properties.FindAll(p => parameter.Matches(p) && p.IsReadable)) is { } problem)
+                _report(problem, parameter.Source);
+        }
 
         // Without a constructor, it isn't known which properties need a setter.
         Members = properties.FindAll(p => p.IsReadable && (p.IsWritable || !isCreatable || parameters.Any(one => one.Matches(p))));
@@ -64,12 +67,6 @@ internal sealed class RecordRules
                 $"{_record} has {constructors.Count} public constructors, so the receiver can't know which one to call; keep one, and make the others static methods.",
                 _record.Source);
         return Constructor is not null;
-    }
-
-    private void CheckParameter(ParameterView parameter, List<PropertyView> properties)
-    {
-        if (ProblemOf(parameter, properties.FindAll(p => parameter.Matches(p) && p.IsReadable)) is { } problem)
-            _report(problem, parameter.Source);
     }
 
     private string? ProblemOf(ParameterView parameter, List<PropertyView> matches)
