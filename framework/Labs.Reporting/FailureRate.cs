@@ -21,7 +21,7 @@ public static class FailureRate
         for (int step = 0; step < 60; step++)
         {
             double rate = (low + high) / 2;
-            if (AtMost(failures, trials, rate) > 1 - Confidence) low = rate;
+            if (ChanceOfAtMost(failures, trials, rate) > 1 - Confidence) low = rate;
             else high = rate;
         }
 
@@ -60,11 +60,7 @@ public static class FailureRate
     public static double ChanceOfAtMost(int failures, int trials, double rate)
     {
         if (failures >= trials || rate <= 0) return 1;
-        return rate >= 1 ? 0 : AtMost(failures, trials, rate);
-    }
-
-    private static double AtMost(int failures, int trials, double rate)
-    {
+        if (rate >= 1) return 0;
         double sum = 0;
         double choose = 0;
         for (int k = 0; k <= failures; k++)
