@@ -11,10 +11,10 @@ public static class ResultShards
     {
         if (shards.Count == 0) throw new FormatException("there is nothing to merge");
         var first = shards[0];
-        var placed = new LabResult?[CountOf(first)];
+        var placed = new LabResult?[Split(first).Count];
         foreach (var shard in shards)
         {
-            int number = NumberOf(shard);
+            var (number, count) = Split(shard);
             if (shard.Framework != first.Framework)
             {
                 throw new FormatException(
@@ -24,7 +24,7 @@ public static class ResultShards
 
             if (!Identity(shard).SequenceEqual(Identity(first)))
                 throw new FormatException($"shares {shard.Shard} and {first.Shard} belong to different gradings: {Difference(shard, first)} differs");
-            if (CountOf(shard) != placed.Length)
+            if (count != placed.Length)
                 throw new FormatException($"shares {shard.Shard} and {first.Shard} have different totals");
             if (placed[number - 1] is not null) throw new FormatException($"share {shard.Shard} was given twice");
             placed[number - 1] = shard;
@@ -68,10 +68,6 @@ public static class ResultShards
         ("the selection of scenarios or trials", result.ShardOf),
         ("the reason why it was not run", result.Refusal),
     ];
-
-    private static int NumberOf(LabResult shard) => Split(shard).Number;
-
-    private static int CountOf(LabResult shard) => Split(shard).Count;
 
     private static (int Number, int Count) Split(LabResult shard) =>
         shard.Shard?.Split('/') is [var number, var count]
