@@ -48,10 +48,10 @@ internal sealed class TimeBudget(TimeSpan total)
         Interlocked.Exchange(ref _spentByLargeTrials, 0);
     }
 
-    /// <summary>Creates the report for a trial that can't run anymore.</summary>
-    public TrialReport Refuse(TrialOrder order) => HostEnded.Report(order.Seed, new HostEnded(
+    /// <summary>Creates the result of a trial that can't run anymore.</summary>
+    public TrialResult Refuse(TrialOrder order) => TrialResult.WithoutRun(order.Seed, new Failure(
         FailureKind.Hang,
         $"not run: earlier trials used up the {total.TotalSeconds:0} s for all trials together; "
             + "to run only one scenario, add --scenario NAME",
-        ""));
+        TimeSpan.Zero));
 }

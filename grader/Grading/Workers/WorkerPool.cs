@@ -107,7 +107,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
 
     private TrialResult RunOnce(int place, WorkerJob job, TrialOrder order, CancellationToken cancel)
     {
-        if (_budget.IsSpent) return Result(_budget.Refuse(order));
+        if (_budget.IsSpent) return _budget.Refuse(order);
         var worker = _workers[place] ??= new WorkerProcess(job, limits.Memory, _former, isLong: trials / size >= LongRun);
         try
         {
@@ -136,7 +136,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
 
     private TrialResult RunAlone(WorkerJob job, TrialOrder order, WorkerLimits within, CancellationToken cancel)
     {
-        if (_budget.IsSpent) return Result(_budget.Refuse(order));
+        if (_budget.IsSpent) return _budget.Refuse(order);
         return DespiteCrashes(order, () =>
         {
             using var worker = new WorkerProcess(job, within.Memory, _former);
@@ -165,11 +165,6 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
         var report = worker.Run(job, order with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
         _budget.Charge(worker.Cost, isLarge: report.Result?.Run.Search?.IsLarge == true);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _sandbox, (int)sandbox);
-        return Result(report);
-    }
-
-    private static TrialResult Result(TrialReport report)
-    {
         if (report.Rejected is { } rejected) throw new InputException(rejected);
         return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
     }

@@ -114,7 +114,8 @@ internal sealed class WorkerProcess : IDisposable
 
         IsSpent = true;
         Cost = hung is null ? watch.Elapsed : limit;
-        return HostEnded.Report(order.Seed, hung is null ? Died() : new HostEnded(FailureKind.Hang, hung, ""));
+        var failure = hung is null ? Died() : new Failure(FailureKind.Hang, hung, TimeSpan.Zero);
+        return new TrialReport(TrialResult.WithoutRun(order.Seed, failure));
     }
 
     /// <summary>Kills the process with all its children, or keeps it for the next command.</summary>
@@ -173,15 +174,16 @@ internal sealed class WorkerProcess : IDisposable
         return null;
     }
 
-    private HostEnded Died()
+    private Failure Died()
     {
         var death = _process.Death();
         return death switch
         {
-            { IsKilled: true } => new(FailureKind.Worker, HostEnded.Killed, ""),
+            { IsKilled: true } => new(FailureKind.Worker, HostEnded.Killed, TimeSpan.Zero),
             { IsOfSubmission: false } => throw new WorkerFaultException(death),
-            { Status: ChildExit.Memory } => new(FailureKind.Memory, $"the trial used more than {_memory / (1024 * 1024)} MB of memory", ""),
-            _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", death.Output),
+            { Status: ChildExit.Memory } =>
+                new(FailureKind.Memory, $"the trial used more than {_memory / (1024 * 1024)} MB of memory", TimeSpan.Zero),
+            _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),
         };
     }
 }
