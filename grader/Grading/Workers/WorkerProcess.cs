@@ -81,7 +81,15 @@ internal sealed class WorkerProcess : IDisposable
     /// <exception cref="WorkerFaultException">The machine has ended the process; the worker can't be used afterwards.</exception>
     public TrialReport Run(WorkerJob job, TrialOrder order, TimeSpan limit, CancellationToken cancel)
     {
-        if (_unsent is { } first) Begin(first, cancel);
+        // The worker stays spent unless it answers.
+        IsSpent = true;
+        if (_unsent is { } first)
+        {
+            _process.AwaitStart(cancel);
+            _process.Send(first);
+            _unsent = null;
+        }
+
         var before = _process.ProcessorTime;
         var watch = Stopwatch.StartNew();
         order = order with
@@ -93,18 +101,7 @@ internal sealed class WorkerProcess : IDisposable
         _process.Send(order);
         (_loaded, _myTests) = (job.Images, job.MyTests ?? _myTests);
         if (order.Images is not null || order.MyTests is not null) _submissions++;
-        TrialReport? report;
-        string? hung;
-        try
-        {
-            hung = Await(out report, before, limit, cancel);
-        }
-        catch (OperationCanceledException)
-        {
-            IsSpent = true;
-            throw;
-        }
-
+        string? hung = Await(out var report, before, limit, cancel);
         if (report is not null)
         {
             Remember(report.Result?.Run.Failure?.Kind);
@@ -112,7 +109,6 @@ internal sealed class WorkerProcess : IDisposable
             return report;
         }
 
-        IsSpent = true;
         Cost = hung is null ? watch.Elapsed : limit;
         var failure = hung is null ? Died() : new Failure(FailureKind.Hang, hung, TimeSpan.Zero);
         return new TrialReport(TrialResult.WithoutRun(order.Seed, failure));
@@ -131,20 +127,11 @@ internal sealed class WorkerProcess : IDisposable
         KeptProcesses.Release(_process, _key);
     }
 
-    private void Begin(WorkerJob job, CancellationToken cancel)
-    {
-        // The worker stays spent if the wait throws.
-        IsSpent = true;
-        _process.AwaitStart(cancel);
-        _process.Send(job);
-        (_unsent, IsSpent) = (null, false);
-    }
-
     // A busy loop never releases its thread and memory, and work on the thread pool may run forever.
     private void Remember(FailureKind? kind)
     {
         if (kind is FailureKind.BusyLoop or FailureKind.LeftSimulation) _leftovers++;
-        IsSpent |= _leftovers == LeftoversMax || _submissions >= SubmissionsMax;
+        IsSpent = _leftovers == LeftoversMax || _submissions >= SubmissionsMax;
     }
 
     // Waits for the report. A busy machine must not end a trial, so only processor time and idle time count.
