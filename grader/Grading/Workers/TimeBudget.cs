@@ -41,13 +41,6 @@ internal sealed class TimeBudget(TimeSpan total)
     /// <summary>Subtracts the cost of a trial.</summary>
     public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _spentByLargeTrials : ref _spent, time.Ticks);
 
-    /// <summary>Makes the whole time available again.</summary>
-    public void Renew()
-    {
-        Interlocked.Exchange(ref _spent, 0);
-        Interlocked.Exchange(ref _spentByLargeTrials, 0);
-    }
-
     /// <summary>Creates the result of a trial that can't run anymore.</summary>
     public TrialResult Refuse(TrialOrder order) => TrialResult.WithoutRun(order.Seed, new Failure(
         FailureKind.Hang,

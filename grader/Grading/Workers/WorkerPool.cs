@@ -28,7 +28,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
 
     private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former = [];
-    private readonly TimeBudget _budget = new(limits.TotalTime);
+    private TimeBudget _budget = new(limits.TotalTime);
     private int _sandbox = Unknown;
 
     /// <summary>The sandbox features that all workers had so far.</summary>
@@ -84,7 +84,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
         Retry(RunAlone(job, order, limits, cancel), job, order, cancel);
 
     /// <summary>Gives the next trials the whole time limit for all trials again.</summary>
-    public void RenewBudget() => _budget.Renew();
+    public void RenewBudget() => _budget = new TimeBudget(limits.TotalTime);
 
     /// <summary>Ends all workers, or keeps them for the next command.</summary>
     /// <remarks>Other ones start when needed.</remarks>
