@@ -5,7 +5,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The trials of a grading with their results, shared by several workers.</summary>
 /// <remarks>A scenario is abandoned after three costly trials. Later trials don't count, even if another worker has already run them, so
-/// the result doesn't depend on the number of workers.</remarks>
+/// the result doesn't depend on the number of workers. While workers run, only <see cref="Next"/> and <see cref="Finish"/> may be
+/// called.</remarks>
 internal sealed class TrialQueue
 {
     /// <summary>The number of costly trials after which a scenario is abandoned.</summary>
@@ -56,14 +57,7 @@ internal sealed class TrialQueue
     public TrialResult?[] Results { get; }
 
     /// <summary>Whether there are trials to run.</summary>
-    public bool IsWaiting
-    {
-        get
-        {
-            lock (_lock)
-                return _waiting.Count > 0;
-        }
-    }
+    public bool IsWaiting => _waiting.Count > 0;
 
     /// <summary>Whether a trial is costly, because it had a busy loop or the host had to end it.</summary>
     public static bool IsCostly(TrialResult result) => HostEnded.Is(result) || result.Run.Failure?.Kind == FailureKind.BusyLoop;
@@ -101,23 +95,12 @@ internal sealed class TrialQueue
         }
     }
 
-    /// <summary>Takes the first trial that the host ended, with its result.</summary>
-    public (int Index, TrialResult Result)? NextEnded()
+    /// <summary>Runs the trials that the host ended again, in order, and records their final results.</summary>
+    /// <param name="retry">Gets a trial with its first result, and returns the final one.</param>
+    public void RetryEnded(Func<TrialOrder, TrialResult, TrialResult> retry)
     {
-        lock (_lock)
-        {
-            if (_ended.Count == 0) return null;
-            var (index, result) = _ended.First();
-            _ended.Remove(index);
-            return (index, result);
-        }
-    }
-
-    /// <summary>Records the final result of a trial that the host ended.</summary>
-    public void Settle(int index, TrialResult result)
-    {
-        lock (_lock)
-            Note(index, result);
+        foreach (var (index, first) in _ended) Note(index, retry(Orders[index], first));
+        _ended.Clear();
     }
 
     /// <summary>Resumes held-back scenarios whose costly trials passed on their second run, and abandons the others.</summary>
@@ -125,15 +108,12 @@ internal sealed class TrialQueue
     /// <returns>Whether there are more trials to run.</returns>
     public bool ResumeHeldBack()
     {
-        lock (_lock)
-        {
-            foreach (int index in _heldBack.Where(index => Costly(index).Count() < CostlyMax)) _waiting.AddLast(index);
-            _heldBack.Clear();
-            if (_waiting.Count > 0) return true;
-            for (int index = 0; index < Results.Length; index++)
-                if (Costly(index).Skip(CostlyMax - 1).Take(1).Any(last => last < index)) Results[index] = null;
-            return false;
-        }
+        foreach (int index in _heldBack.Where(index => Costly(index).Count() < CostlyMax)) _waiting.AddLast(index);
+        _heldBack.Clear();
+        if (_waiting.Count > 0) return true;
+        for (int index = 0; index < Results.Length; index++)
+            if (Costly(index).Skip(CostlyMax - 1).Take(1).Any(last => last < index)) Results[index] = null;
+        return false;
     }
 
     private bool TryTake(WorkerProcess? worker, out int index)

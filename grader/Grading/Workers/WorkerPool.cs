@@ -46,8 +46,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
             using var mayStart = new ManualResetEventSlim(queue.Orders.Count > FewTrials);
             Threads.Run(size, (place, stop) => Work(queue, place, mayStart, stop), cancel);
             // Runs after all others, because the trial may have been slow only because the machine was busy.
-            while (queue.NextEnded() is { } ended)
-                queue.Settle(ended.Index, Retry(ended.Result, queue.Job, queue.Orders[ended.Index], cancel));
+            queue.RetryEnded((order, first) => Retry(first, queue.Job, order, cancel));
             // The current workers must not run the remaining trials, so new ones replace them.
             if (queue.IsWaiting) Dispose();
         }
