@@ -73,13 +73,7 @@ internal sealed class GradingRun : IDisposable
         _pool.Run(_queue, cancel);
         new RepeatCheck(_pool, cancel).Run(_queue, FinishAgain, order => _request.Journal?.Find(order, isAgain: true));
         ExactLines.Correct(_queue, _pool, cancel);
-        if (choose?.Invoke(Result) is { } order)
-        {
-            var shown = new TrialQueue(_queue.Job, [order], (_, _) => { });
-            _pool.Run(shown, cancel);
-            Traced = shown.Results[0];
-        }
-
+        if (choose?.Invoke(Result) is { } order) Traced = _pool.RunWithRetry(place: 0, _queue.Job, order, cancel);
         _watch.Stop();
     }
 
