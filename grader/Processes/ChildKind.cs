@@ -8,14 +8,8 @@ namespace Labs.Grader.Processes;
 /// second.</param>
 internal sealed record ChildKind(string Verb, JsonSerializerContext Json)
 {
-    /// <summary>The runtime features to disable, as environment variables that are set to 0.</summary>
-    public IReadOnlyList<string> SwitchedOff { get; init; } = [];
-
-    /// <summary>The runtime's settings of sizes in bytes, by the names of their environment variables.</summary>
-    public IReadOnlyList<(string Name, long Bytes)> Sizes { get; init; } = [];
-
-    /// <summary>The number of calls after which the runtime optimizes a method; null for its default.</summary>
-    public int? CallsBeforeOptimizing { get; init; }
+    /// <summary>The runtime's settings, by the names of their environment variables. A size is in bytes, and 0 means off.</summary>
+    public IReadOnlyList<(string Name, long Value)> Settings { get; init; } = [];
 
     /// <summary>The access that the process keeps in its sandbox.</summary>
     public SandboxAccess Access { get; init; } = SandboxAccess.Reading();

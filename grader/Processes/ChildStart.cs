@@ -94,12 +94,10 @@ internal static class ChildStart
         // Git Bash writes SYSTEMROOT in capitals. Without this variable, Windows opens no socket.
         foreach (string name in command.Environment.Keys.Except(InheritedVariables, StringComparer.OrdinalIgnoreCase).ToList())
             command.Environment.Remove(name);
-        foreach (string name in SwitchedOff.Concat(kind.SwitchedOff))
+        foreach (string name in SwitchedOff)
             command.Environment[name] = "0";
-        foreach (var (name, bytes) in kind.Sizes.Append(("DOTNET_GCHeapHardLimit", memory)))
-            command.Environment[name] = bytes.ToString("x", CultureInfo.InvariantCulture);
-        if (kind.CallsBeforeOptimizing is { } calls)
-            command.Environment["DOTNET_TC_CallCountThreshold"] = calls.ToString("x", CultureInfo.InvariantCulture);
+        foreach (var (name, value) in kind.Settings.Append(("DOTNET_GCHeapHardLimit", memory)))
+            command.Environment[name] = value.ToString("x", CultureInfo.InvariantCulture);
         kind.Access.WriteTo(command.Environment);
         return command;
     }

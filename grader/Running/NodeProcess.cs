@@ -15,7 +15,8 @@ internal sealed class NodeProcess : IDisposable
     private const long Memory = 1024L * 1024 * 1024;
 
     // Idle threads normally spin for a while before they sleep. With several processes per core, that only takes time from the others.
-    private static readonly ChildKind Kind = new(NodeSide.Verb, NodeJson.Default) { SwitchedOff = ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] };
+    private static readonly ChildKind Kind =
+        new(NodeSide.Verb, NodeJson.Default) { Settings = [("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", 0)] };
 
     private readonly ChildProcess<NodeReport> _process;
 

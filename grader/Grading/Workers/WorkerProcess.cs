@@ -27,13 +27,12 @@ internal sealed class WorkerProcess : IDisposable
     // behave differently in a process that has run longer.
     private static readonly ChildKind Short = new(Verb, WorkerJson.Default)
     {
-        SwitchedOff = ["DOTNET_TieredCompilation"],
         // Most objects die with their trial. A saved state would often count as a large object, which only a full collection frees.
-        Sizes = [("DOTNET_GCgen0size", 32 << 20), ("DOTNET_GCLOHThreshold", 1 << 20)],
+        Settings = [("DOTNET_TieredCompilation", 0), ("DOTNET_GCgen0size", 32 << 20), ("DOTNET_GCLOHThreshold", 1 << 20)],
     };
 
     // Without the precompiled code of the base library, all code is compiled for this processor. That makes trials a sixth faster.
-    private static readonly ChildKind Long = Short with { SwitchedOff = [.. Short.SwitchedOff, "DOTNET_ReadyToRun"] };
+    private static readonly ChildKind Long = Short with { Settings = [.. Short.Settings, ("DOTNET_ReadyToRun", 0)] };
 
     private readonly ChildProcess<TrialReport> _process;
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former;

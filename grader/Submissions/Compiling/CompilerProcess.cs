@@ -11,7 +11,8 @@ internal sealed class CompilerProcess(CompilerLimits limits) : IDisposable
 {
     // By default, the runtime would optimize thousands of Roslyn's methods during the first compilations, which takes much longer than
     // these do.
-    private static readonly ChildKind Kind = new(Compiler.Verb, CompilerJson.Default) { CallsBeforeOptimizing = 10_000 };
+    private static readonly ChildKind Kind =
+        new(Compiler.Verb, CompilerJson.Default) { Settings = [("DOTNET_TC_CallCountThreshold", 10_000)] };
 
     // The interval at which the processor time is checked.
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
