@@ -126,16 +126,17 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         string lab = suite.Suite.Lab.Name;
         var order = new CompileOrder(choice.ToAbsolute(), lab, suite.Files.Contracts) { IsSimulated = isSimulated };
         var models = choice.ModelsOf(suite.Suite.Lab);
-        var checkedOne = compiler.Check(order, cancel);
+        var (job, root) = order.Prepare();
+        var checkedOne = compiler.Check(job, cancel);
         var submission = new LoadedSubmission(
-            checkedOne.Name,
+            choice.Name,
             checkedOne.Files,
             checkedOne.SourceHash,
             new WorkerJob(suite.Files, checkedOne.Images) { Models = models },
             new ReplayLine(lab, choice.Given?.Shown, choice.WithReference) { Plans = suite.Plans }.On(suite.Suite.Lab, models))
         {
-            Root = checkedOne.Root,
-            FromHere = new SourcePaths(choice, checkedOne.Root).FromHere,
+            Root = root,
+            FromHere = new SourcePaths(choice, root).FromHere,
             Sources = new SourceLines([.. checkedOne.Sources.SelectMany(files => files)]),
             Warnings = checkedOne.Warnings,
             FormerHashes = checkedOne.FormerHashes,

@@ -24,8 +24,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
             var entries = MyTests.FilesIn(folder, ".cs")
                 .Select(file => SourceEntry.OnDisk(Path.Combine(folder, file)) with { Path = $"{lab}/{MyTests.Folder}/{file}" });
             var sources = new MyTestsSources(suite.Files, new SubmissionSources(MyTests.Folder, entries).Files);
-            var compiled = sources.Files.Count == 0 ? null
-                : compiler.Check(new CompileOrder(choice, lab, []) { MyTests = sources }, cancel);
+            var compiled = sources.Files.Count == 0 ? null : compiler.Check(sources.ToJob(), cancel);
             if (compiled is { Violations.Count: > 0 }) throw BrokenRules.Refusal(compiled.Violations, MyTests.Folder);
             var content = new MyTests(compiled?.Images[0], MyTests.ReadPlans(folder, lab));
             return new MyTestsBuild(content, content.Load(suite.Suite), compiled?.Warnings ?? []);

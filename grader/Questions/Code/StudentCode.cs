@@ -8,7 +8,7 @@ namespace Labs.Grader.Questions;
 internal sealed class StudentCode
 {
     private readonly Compiler _compiler;
-    private readonly CompileOrder _order;
+    private readonly CompileJob _original;
     private readonly CheckedSubmission _checked;
 
     /// <summary>Reads and compiles a submission.</summary>
@@ -16,8 +16,8 @@ internal sealed class StudentCode
     public StudentCode(Compiler compiler, BuiltSuite suite, SubmissionChoice choice, SandboxFeatures sandbox, CancellationToken cancel)
     {
         (_compiler, Suite, WithReference) = (compiler, suite, choice.WithReference);
-        _order = new CompileOrder(choice.ToAbsolute(), suite.Suite.Lab.Name, suite.Files.Contracts);
-        _checked = compiler.Check(_order, cancel);
+        _original = new CompileOrder(choice.ToAbsolute(), suite.Suite.Lab.Name, suite.Files.Contracts).Prepare().Job;
+        _checked = compiler.Check(_original, cancel);
         if (_checked.Violations.Count > 0) throw BrokenRules.Refusal(_checked.Violations);
         Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox, Models = choice.ModelsOf(suite.Suite.Lab) };
         Own = new SourceIndex(_checked.Sources[0]);
@@ -46,7 +46,8 @@ internal sealed class StudentCode
     {
         try
         {
-            var copy = _compiler.Check(_order with { Changed = change.Apply(_checked.Sources[0]) }, cancel);
+            var changed = new LabSources(Suite.Suite.Lab.Name, Suite.Suite.Lab.Assembly, change.Apply(_checked.Sources[0]));
+            var copy = _compiler.Check(new CompileJob(CompileKind.ChangedCopy, [changed], _original.Libraries), cancel);
             return copy.Violations.Count > 0 ? null : Job with { Images = [copy.Images[0], .. Job.Images.Skip(1)] };
         }
         catch (InputException)

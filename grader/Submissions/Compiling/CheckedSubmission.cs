@@ -11,12 +11,6 @@ namespace Labs.Grader.Submissions;
 internal sealed record CheckedSubmission(
     int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<SourceProblem> Violations)
 {
-    /// <summary>The name of its folder.</summary>
-    public string Name { get; init; } = "";
-
-    /// <summary>The folder to which the paths of violations are relative; null if the files are in an archive.</summary>
-    public string? Root { get; init; }
-
     /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 

@@ -1,6 +1,6 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>Reads submissions, and has them compiled in a separate process, which can't read any of them itself.</summary>
+/// <summary>Has submissions compiled in a separate process, which can't read any of them itself.</summary>
 /// <param name="limits">The limits for one submission.</param>
 /// <param name="cache">The answers of earlier commands; null to compile each time.</param>
 /// <param name="server">The socket of the <see cref="CompilerServer"/> to use; null for a process that ends with this object.</param>
@@ -19,13 +19,12 @@ internal sealed class Compiler(CompilerLimits limits, CheckCache? cache = null, 
         return new Compiler(CompilerLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
     }
 
-    /// <summary>Reads, compiles and verifies a submission.</summary>
-    /// <exception cref="InputException">The submission is missing, invalid, or does not compile.</exception>
-    public CheckedSubmission Check(CompileOrder order, CancellationToken cancel)
+    /// <summary>Compiles and verifies the sources of a job.</summary>
+    /// <exception cref="InputException">They don't compile.</exception>
+    public CheckedSubmission Check(CompileJob job, CancellationToken cancel)
     {
-        var (job, root) = order.Prepare();
         var report = cache?.Find(job) ?? Compile(job, cancel);
-        return (report.Submission ?? throw ErrorOf(report)) with { Name = order.Choice.Name, Root = root };
+        return report.Submission ?? throw ErrorOf(report);
     }
 
     /// <inheritdoc/>
