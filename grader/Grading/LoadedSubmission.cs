@@ -124,7 +124,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         Compiler compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
         string lab = suite.Suite.Lab.Name;
-        var order = new CompileOrder(choice.ToAbsolute(), lab, suite.Files.Contracts) { IsSimulated = isSimulated };
+        var order = new CompileOrder(choice, lab, suite.Files.Contracts) { IsSimulated = isSimulated };
         var models = choice.ModelsOf(suite.Suite.Lab);
         var (job, root) = order.Prepare();
         var checkedOne = compiler.Check(job, cancel);

@@ -17,9 +17,6 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <summary>The name of the folder, or of the archive without its extension.</summary>
     public string Name => Archive.NameOf(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Folder))));
 
-    /// <summary>Returns the same choice with an absolute path.</summary>
-    public SubmissionChoice ToAbsolute() => this with { Given = Given is null ? null : Path.GetFullPath(Given) };
-
     /// <inheritdoc cref="ModelChoice.Of"/>
     public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Of(lab, WithModel, WithReference);
 

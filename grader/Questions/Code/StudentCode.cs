@@ -16,7 +16,7 @@ internal sealed class StudentCode
     public StudentCode(Compiler compiler, BuiltSuite suite, SubmissionChoice choice, SandboxFeatures sandbox, CancellationToken cancel)
     {
         (_compiler, Suite, WithReference) = (compiler, suite, choice.WithReference);
-        _original = new CompileOrder(choice.ToAbsolute(), suite.Suite.Lab.Name, suite.Files.Contracts).Prepare().Job;
+        _original = new CompileOrder(choice, suite.Suite.Lab.Name, suite.Files.Contracts).Prepare().Job;
         _checked = compiler.Check(_original, cancel);
         if (_checked.Violations.Count > 0) throw BrokenRules.Refusal(_checked.Violations);
         Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox, Models = choice.ModelsOf(suite.Suite.Lab) };

@@ -1,7 +1,7 @@
 namespace Labs.Grader.Submissions;
 
 /// <summary>A request to read, compile and check one submission.</summary>
-/// <param name="Choice">The submission, with an absolute path.</param>
+/// <param name="Choice">The submission.</param>
 /// <param name="Lab">The lab's name.</param>
 /// <param name="Contracts">The assemblies that the lab's suite shares with submissions.</param>
 internal sealed record CompileOrder(SubmissionChoice Choice, string Lab, IReadOnlyList<string> Contracts)
