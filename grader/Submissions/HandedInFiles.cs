@@ -35,17 +35,10 @@ internal sealed class HandedInFiles : IDisposable
         var all = listed.GroupBy(file => file.Path, StringComparer.Ordinal)
             .Select(same => same.Last())
             .OrderBy(file => file.Path, StringComparer.Ordinal)
-            .ToLookup(file => file.IsLink ? Kind.Link : IsSource(file.Path) ? Kind.Source : Kind.Archive);
-        Sources = [.. all[Kind.Source]];
-        Archives = [.. all[Kind.Archive]];
-        Links = [.. all[Kind.Link].Select(link => link.Path)];
-    }
-
-    private enum Kind
-    {
-        Source,
-        Archive,
-        Link,
+            .ToList();
+        Sources = [.. all.Where(file => !file.IsLink && IsSource(file.Path))];
+        Archives = [.. all.Where(file => !file.IsLink && !IsSource(file.Path))];
+        Links = [.. all.Where(file => file.IsLink).Select(link => link.Path)];
     }
 
     /// <summary>The full path of the folder or archive; for an archive inside another, its path there.</summary>
