@@ -20,19 +20,12 @@ internal sealed class ReportOutbox
     }
 
     /// <summary>Queues a report.</summary>
-    public void Send(NodeReport report)
-    {
-        lock (_waiting)
-        {
-            if (!_waiting.IsAddingCompleted) _waiting.Add(report);
-        }
-    }
+    public void Send(NodeReport report) => _waiting.Add(report);
 
     /// <summary>Reports an error, then ends the process.</summary>
     public void End(NodeFailure failure)
     {
         Send(new NodeReport(Failure: failure));
-        lock (_waiting) _waiting.CompleteAdding();
         _writer.Join();
         // Environment.Exit would wait for other threads.
         Process.GetCurrentProcess().Kill();
@@ -40,7 +33,11 @@ internal sealed class ReportOutbox
 
     private void Write(FrameStream outgoing)
     {
-        foreach (var report in _waiting.GetConsumingEnumerable()) outgoing.Write(report);
+        foreach (var report in _waiting.GetConsumingEnumerable())
+        {
+            outgoing.Write(report);
+            if (report.Failure is not null) return;
+        }
     }
 }
 
