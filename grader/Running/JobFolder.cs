@@ -4,20 +4,11 @@ using Labs.Wire;
 namespace Labs.Grader.Running;
 
 /// <summary>The shared folder of a job's workers, with copies of the input files and all files that the workers write.</summary>
-internal sealed class JobFolder : IDisposable
+/// <param name="Path">The folder's path.</param>
+/// <param name="Inputs">The text of the input files, by name.</param>
+/// <param name="Skipped">The names of the user's files, except hidden ones, that a shared folder can't have.</param>
+internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string> Inputs, IReadOnlyList<string> Skipped) : IDisposable
 {
-    private JobFolder(string path, IReadOnlyDictionary<string, string> inputs, IReadOnlyList<string> skipped) =>
-        (Path, Inputs, Skipped) = (path, inputs, skipped);
-
-    /// <summary>The folder's path.</summary>
-    public string Path { get; }
-
-    /// <summary>The text of the input files, by name.</summary>
-    public IReadOnlyDictionary<string, string> Inputs { get; }
-
-    /// <summary>The names of the user's files, except hidden ones, that a shared folder can't have.</summary>
-    public IReadOnlyList<string> Skipped { get; }
-
     /// <summary>Creates a folder with copies of the user's files, without subfolders.</summary>
     /// <param name="given">The user's folder.</param>
     /// <exception cref="InputException">The folder can't be read, or has no file that can be an input.</exception>
