@@ -5,14 +5,14 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>A model to check recorded histories against.</summary>
-internal abstract class HistoryModel
+internal abstract class HistoryModel(string name)
 {
     /// <summary>All models.</summary>
     public static IReadOnlyList<HistoryModel> All { get; } =
         [.. SequentialModel.All.Select(model => new LinearizableHistory(model)), new ListAppendHistory(), new SessionHistory()];
 
     /// <summary>The model's name on the command line.</summary>
-    public abstract string Name { get; }
+    public string Name => name;
 
     /// <summary>Finds the check for a service's model.</summary>
     public static HistoryModel Of(Deployment deployment) => deployment is ServiceDeployment declared

@@ -6,13 +6,10 @@ using Labs.Grader.Terminal;
 namespace Labs.Grader.Running;
 
 /// <summary>Transactions that append to lists and read them, which must be strictly serializable.</summary>
-internal sealed class ListAppendHistory : HistoryModel
+internal sealed class ListAppendHistory() : HistoryModel(ModelName)
 {
     /// <summary>The model's name.</summary>
     public const string ModelName = "list-append";
-
-    /// <inheritdoc/>
-    public override string Name => ModelName;
 
     /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)

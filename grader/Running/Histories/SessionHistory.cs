@@ -6,11 +6,8 @@ using Labs.Grader.Terminal;
 namespace Labs.Grader.Running;
 
 /// <summary>Reads and writes on a replicated store, which must keep the four session guarantees.</summary>
-internal sealed class SessionHistory : HistoryModel
+internal sealed class SessionHistory() : HistoryModel(ServiceModel.Sessions.Name)
 {
-    /// <inheritdoc/>
-    public override string Name => ServiceModel.Sessions.Name;
-
     /// <inheritdoc/>
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
