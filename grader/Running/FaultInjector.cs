@@ -24,7 +24,6 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     private TimeSpan _next;
     private TimeSpan _nextCheck;
     private bool _isAnswered;
-    private bool _isCut;
 
     /// <summary>The servers that have a fault now.</summary>
     public IReadOnlySet<int> Hit => _hit;
@@ -61,8 +60,9 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         var kind = kinds[_random.Next(kinds.Count)];
         int[] working = [.. service.Working.Intersect(service.Members).Except(_hit)];
         int[] leaders = [.. service.Leaders.Intersect(working)];
+        bool isCut = _active.UnorderedItems.Any(active => active.Element.Kind == FaultKind.Cut);
         // This comes first, because a refused fault is drawn again at once. Otherwise each wait would end in a kill of all servers.
-        if (working.Length <= WorkingMin || (kind == FaultKind.Cut && _isCut)) return null;
+        if (working.Length <= WorkingMin || (kind == FaultKind.Cut && isCut)) return null;
         bool isAll = kind == FaultKind.Kill && deployment.Recovery is null && _random.Next(KillsPerKillOfAll) == 0;
         if (isAll) return new InjectedFault(kind, [.. service.Servers.Except(service.Down)], leaders.Length > 0, record.Elapsed);
         int[] from = leaders.Length > 0 && _random.Next(2) == 0 ? leaders : working;
@@ -83,7 +83,6 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         }
 
         _hit.UnionWith(fault.Servers);
-        _isCut |= fault.Kind == FaultKind.Cut;
         _isAnswered = false;
         record.Add(fault with { At = record.Elapsed });
         _active.Enqueue(fault, record.Elapsed + FaultMin + (_random.NextDouble() * (FaultMax - FaultMin)));
@@ -99,7 +98,6 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     private void End(InjectedFault fault)
     {
         _hit.ExceptWith(fault.Servers);
-        _isCut &= fault.Kind != FaultKind.Cut;
         if (fault.Kind == FaultKind.Cut) service.Heal();
         else service.Restore(fault.Servers);
     }
