@@ -172,9 +172,9 @@ internal sealed partial class Prompt : IDisposable
     private void Wait(string[] words)
     {
         string text = One(words, "wait S");
-        if (!double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds) || seconds > 3600)
+        if (!decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal seconds) || seconds > 3600)
             throw new InputException($"'{PlainText.Line(text)}' is not a valid time; write seconds, at most 3600");
-        _cancel.WaitHandle.WaitOne(TimeSpan.FromSeconds(seconds));
+        _cancel.WaitHandle.WaitOne(TimeSpan.FromSeconds((double)seconds));
     }
 
     private List<int> Servers(string[] words, IEnumerable<int> all, FaultKind? fault = null)

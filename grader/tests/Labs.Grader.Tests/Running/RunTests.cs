@@ -20,7 +20,7 @@ public sealed class RunTests
 
         using var first = new PromptProcess(arguments);
         first.Type("put x to be", "\ndone (");
-        int status = first.End("kill 0", "status", "start all", "get x", "pause 1", "pause 1", "cut 0 1", "sart 0", "quit");
+        int status = first.End("kill 0", "status", "start all", "get x", "pause 1", "pause 1", "cut 0 1", "sart 0", "wait NaN", "quit");
         var second = LabsProcess.RunScript(LabsProcess.Root, arguments, "get x");
 
         Assert.That(first.Output, Does.Match(@"\nserver 0 is down\nserver 1 keeps 0 values\nx = to be \([0-9.]+ ms\)\n"));
@@ -29,6 +29,7 @@ public sealed class RunTests
             server 1 is already paused
             echo is not expected to survive 'cut': its servers don't know each other; it survives kill, pause
             unknown command 'sart'; did you mean 'start'?
+            'NaN' is not a valid time; write seconds, at most 3600
 
             """));
         Assert.That(status, Is.EqualTo(2), "a script with a wrong command");
