@@ -134,7 +134,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
             {
                 if (order.Due > now)
                     return (int)Math.Min(int.MaxValue, ((order.Due - now) / (Stopwatch.Frequency / 1000)) + 1);
-                _ready.Enqueue(work);
+                _ready.Enqueue(new Work(work.Owner, static due => ((CancelableEvent)due!).Run(), alarm));
             }
 
             _alarms.Dequeue();
@@ -187,4 +187,7 @@ internal sealed class CancelableEvent(Work work)
     /// <summary>Cancels the work.</summary>
     /// <remarks>The alarm stays in the queue until it is due, but keeps nothing alive.</remarks>
     public void Cancel() => Work = null;
+
+    /// <summary>Runs the work, unless an earlier turn of the same round has cancelled it.</summary>
+    public void Run() => Work?.Run(Work.Value.State);
 }

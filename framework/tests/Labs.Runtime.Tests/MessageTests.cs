@@ -65,6 +65,25 @@ internal sealed class MessageTests
     }
 
     [Test]
+    public async Task A_timer_that_is_disposed_when_it_is_due_does_not_fire()
+    {
+        await using var run = new TestRun("server/0");
+        var server = run.Start("server/0");
+
+        bool hasFired = await server.InvokeAsync(async () =>
+        {
+            bool isCalled = false;
+            ITimer? second = null;
+            using var first = server.Clock.CreateTimer(_ => second?.Dispose(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            second = server.Clock.CreateTimer(_ => isCalled = true, null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            await server.Delay(TimeSpan.FromMilliseconds(1));
+            return isCalled;
+        });
+
+        Assert.That(hasFired, Is.False);
+    }
+
+    [Test]
     public async Task The_error_for_a_message_over_the_limit_has_its_size()
     {
         await using var run = new TestRun("server/0", "client/0");
