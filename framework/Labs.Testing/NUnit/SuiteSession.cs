@@ -81,9 +81,9 @@ internal sealed class SuiteSession
         int uncheckedMax = scenario.UncheckedMax(seeds.Count);
         var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed), _settings.TimeLimit, uncheckedMax);
         var results = batch.Run();
-        var hasFailed = results.ToLookup(result => result.Verdict == Verdict.Failed, result => result.Seed);
+        var seedsOf = results.ToLookup(result => result.Verdict, result => result.Seed);
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
-            _remembered?.Update(_suite.Lab.Name, scenario.SeedName, [.. hasFailed[true]], [.. hasFailed[false]]);
+            _remembered?.Update(_suite.Lab.Name, scenario.SeedName, [.. seedsOf[Verdict.Failed]], [.. seedsOf[Verdict.Passed]]);
 
         var notChecked = results.FindAll(result => result.Verdict == Verdict.Inconclusive);
         var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)

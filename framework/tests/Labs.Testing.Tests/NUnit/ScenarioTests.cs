@@ -171,6 +171,26 @@ public sealed class ScenarioTests
     }
 
     [Test]
+    public void A_seed_that_failed_is_kept_if_its_trial_is_not_checked()
+    {
+        _run.Replace(
+            """
+            public class S
+            {
+                [Scenario(Part = "A")] public Task Open(ToyCluster cluster) => throw new Labs.Simulation.InconclusiveException("who knows");
+            }
+            """,
+            "A Open 1");
+        var remembered = new RememberedSeeds(_run.Root);
+        remembered.Update("toy", "Open", failed: [42], passed: []);
+
+        var result = _run.Run(Submissions.Toy())["Open"];
+
+        Assert.That(result.Message, Does.Contain("who knows").And.Contain("0x000000000000002a"));
+        Assert.That(remembered.Of("toy", "Open"), Is.EqualTo([42UL]));
+    }
+
+    [Test]
     [Category("Thorough")]
     public void A_trial_that_hangs_is_ended_and_does_not_affect_other_scenarios()
     {
