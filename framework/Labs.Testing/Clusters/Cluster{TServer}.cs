@@ -171,7 +171,7 @@ public abstract class Cluster<TServer> : Cluster
         ArgumentNullException.ThrowIfNull(find);
         TServer? found = null;
         await UntilAsync(rule, what, needed, () => (found = find()) is not null);
-        return found!;
+        return found ?? throw new InconclusiveException($"the scenario can't go on without {what}, although that is only advice");
     }
 
     /// <summary>Lists these servers for a message.</summary>
