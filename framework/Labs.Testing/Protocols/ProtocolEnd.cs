@@ -69,6 +69,9 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
             // A check may read more than the logs, so all of them run once more at the end.
             foreach (var goal in _goals.Where(goal => _unmet.Contains(goal) || IsOver()))
                 Check(goal);
+            // The work of servers that keep all goals is not work without an answer.
+            if (_unmet.Count == 0)
+                _world.Kernel.Answers++;
         }
 
         _isWatching = false;

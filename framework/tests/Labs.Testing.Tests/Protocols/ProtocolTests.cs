@@ -55,13 +55,18 @@ public sealed class ProtocolTests
     [TestCase("forgets", "with_crashes", "grows")]
     [TestCase("idle after a restart", "with_crashes", "agreed")]
     [TestCase("falls during a pause", "A_paused_restart", "grows")]
-    public void Servers_that_restart_are_checked(string bug, string? name, string? rule)
-    {
-        string[] rungs = ["concurrent_requests", "crashes", "pauses", "stopped_servers", "all_faults"];
-        string[] listed = ["A_paused_restart", Works + "without_faults", .. rungs.Select(rung => $"{Works}with_{rung}"), Search];
-        var suite = Load(Read("tests/Labs.Testing.Tests/Protocols/Gossip.cs.txt"), bug, listed);
+    public void Servers_that_restart_are_checked(string bug, string? name, string? rule) =>
+        Assert.That(FirstFailure(Gossip(bug)), Is.EqualTo((name, rule)));
 
-        Assert.That(FirstFailure(suite), Is.EqualTo((name, rule)));
+    [Test]
+    public void Servers_that_keep_all_goals_may_be_busy_at_the_end_of_a_large_trial()
+    {
+        var plan = Searching.CounterSearch.Plan("let 200 s pass, in which these nodes sleep: server/0");
+
+        var run = TrialRunner.Run(Gossip("busy").Find(Search)!, Any, seed: 1, new TrialOptions { Schedule = plan }).Run;
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        Assert.That(run.Search!.IsLarge, Is.True);
     }
 
     [Test]
@@ -116,6 +121,13 @@ public sealed class ProtocolTests
         Read("tests/Labs.Testing.Tests/Protocols/Chat.cs.txt").Replace("/* more */", more, StringComparison.Ordinal),
         bug,
         [.. Ladder, Works + "with_concurrent_requests", "A_send"]);
+
+    private static Suite Gossip(string bug)
+    {
+        string[] rungs = ["concurrent_requests", "crashes", "pauses", "stopped_servers", "all_faults"];
+        string[] listed = ["A_paused_restart", Works + "without_faults", .. rungs.Select(rung => $"{Works}with_{rung}"), Search];
+        return Load(Read("tests/Labs.Testing.Tests/Protocols/Gossip.cs.txt"), bug, listed);
+    }
 
     private static Suite Load(string source, string bug, string[] listed)
     {
