@@ -154,8 +154,14 @@ internal sealed partial class Prompt : IDisposable
         new("scenarios", "lists the scenarios that inject these faults in the simulation", _ =>
             Print(SimulatedFaults.Lines(_request, [.. _request.Deployment.Faults.Keys]))),
         new("wait S", "waits for S seconds; for scripts", Wait),
-        new("help", "shows this", _ => Print(_commands.Select(command => $"{command.Usage,-17} {command.Help}"))),
+        new("help", "shows this", _ => Help()),
     ];
+
+    private void Help()
+    {
+        int width = _commands.Max(command => command.Usage.Length);
+        Print(_commands.Select(command => $"{command.Usage.PadRight(width)}  {command.Help}"));
+    }
 
     private void Start(string[] words)
     {

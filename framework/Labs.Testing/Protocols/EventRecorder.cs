@@ -86,8 +86,11 @@ internal sealed class EventRecorder(World world)
             _dueChecks.Dequeue()();
     }
 
-    private static string LastValues<T>(IReadOnlyList<ProtocolEvent<T>> events) =>
-        (events.Count > ShownValuesMax ? "..., " : "") + string.Join(", ", events.TakeLast(ShownValuesMax).Select(one => Show(one.Value)));
+    private static string LastValues<T>(IReadOnlyList<ProtocolEvent<T>> events)
+    {
+        var values = events.TakeLast(ShownValuesMax).Select(one => Show(one.Value)).DefaultIfEmpty("none");
+        return (events.Count > ShownValuesMax ? "..., " : "") + string.Join(", ", values);
+    }
 
     private static void CheckType<T>(string name)
     {

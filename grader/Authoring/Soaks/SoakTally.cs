@@ -85,8 +85,8 @@ internal sealed class SoakTally
 
     private static void Print(TextWriter output, Margin margin)
     {
-        double factor = (double)margin.Limit / Math.Max(1, margin.Used);
-        output.WriteLine($"  worst {Show(margin.Used),12} of {Show(margin.Limit),12} ({factor:N1} x)  {margin.What}");
+        string factor = margin.Used == 0 ? "" : $" ({(double)margin.Limit / margin.Used:N1} x)";
+        output.WriteLine($"  worst {Show(margin.Used),12} of {Show(margin.Limit),12}{factor}  {margin.What}");
 
         string Show(long value) => margin.IsTime ? $"{value / (double)TimeSpan.TicksPerSecond:N3} s" : $"{value:N0}";
     }
