@@ -20,7 +20,14 @@ public sealed class EarlyEndTests
                 if (bug == "a loop that yields") node.Start(async () => { while (true) await Task.Yield(); });
                 if (bug == "an exception") throw new InvalidOperationException();
                 if (bug == "a long turn") for (int step = 0; step < 60_000_000; step++) { }
-                return bug == "an endless recursion" ? Ask(bug) + "!" : "";
+                return bug == "an endless recursion" ? Recurse(0) + "!" : "";
+            }
+
+            // A full stack stays until the process ends. If it has few frames, it doesn't slow down each garbage collection.
+            int Recurse(int depth)
+            {
+                Span<byte> room = stackalloc byte[8192];
+                return Recurse(depth + 1) + room[0];
             }
         }
         """;

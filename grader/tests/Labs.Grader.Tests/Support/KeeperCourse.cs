@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace Labs.Grader.Tests;
 
 /// <summary>A student's repository with the lab <c>keeper</c> and a solution, in a temporary folder.</summary>
@@ -11,20 +9,12 @@ internal sealed class KeeperCourse : IDisposable
     /// <summary>The path of the file that <see cref="WriteMine"/> writes.</summary>
     public const string Mine = "labs/keeper/my-tests/Mine.cs";
 
-    // Workers are kept for one path, so a course that takes the folder of an earlier one also gets its workers.
-    private static readonly ConcurrentStack<ScratchFolder> Unused = [];
+    private static readonly CourseFolders Places = new();
 
-    private readonly ScratchFolder _folder;
-
-    static KeeperCourse() => AppDomain.CurrentDomain.ProcessExit += (_, _) =>
-    {
-        foreach (var folder in Unused) folder.Dispose();
-    };
+    private readonly ScratchFolder _folder = Places.Take();
 
     public KeeperCourse()
     {
-        _folder = Unused.TryPop(out var folder) ? folder : new ScratchFolder();
-        Directory.Delete(Root, recursive: true);
         string lab = Path.Combine(LabsProcess.Root, "labs", "keeper");
         Write("labs/keeper/lab.json", File.ReadAllText(Path.Combine(lab, "lab.json")));
         FixtureLab.Copy("keeper", Root, "api", "tests");
@@ -56,12 +46,5 @@ internal sealed class KeeperCourse : IDisposable
     public LabsProcess.Outcome Grade(params string[] options) => Run(["grade", "keeper", "--jobs", "1", .. options]);
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        // Windows can't empty a folder whose assemblies a kept worker has loaded.
-        if (OperatingSystem.IsWindows())
-            _folder.Dispose();
-        else
-            Unused.Push(_folder);
-    }
+    public void Dispose() => Places.Release(_folder);
 }

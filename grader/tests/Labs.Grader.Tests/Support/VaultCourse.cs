@@ -3,7 +3,9 @@ namespace Labs.Grader.Tests;
 /// <summary>An instructor's repository with the lab <c>vault</c>, which has a hidden scenario and a hidden plan.</summary>
 internal sealed class VaultCourse : IDisposable
 {
-    private readonly ScratchFolder _folder = new();
+    private static readonly CourseFolders Places = new();
+
+    private readonly ScratchFolder _folder = Places.Take();
 
     public VaultCourse()
     {
@@ -41,7 +43,7 @@ internal sealed class VaultCourse : IDisposable
         LabsProcess.RunWith([("LABS_ROOT", _folder.Path)], _folder.Path, arguments);
 
     /// <inheritdoc/>
-    public void Dispose() => _folder.Dispose();
+    public void Dispose() => Places.Release(_folder);
 
     private void Write(string path, string text)
     {
