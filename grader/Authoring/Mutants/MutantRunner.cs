@@ -32,38 +32,34 @@ internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limit
         int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
         using var pool = new WorkerPool(jobs, limits, trials);
         var results = new MutantResult[mutants.Count];
+        var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);
-        return reference is null ? results : CheckKills(results, reference, pool, cancel);
+        return results;
 
         void Work(int number, int place, CancellationToken stop)
         {
             var (mutant, share) = Math.DivRem(number, shares);
             var result = open[mutant].Run(share, (job, order) => pool.RunWithRetry(place, job, order, stop), tried);
             if (result is null) return;
-            results[mutant] = result;
-            finished(mutant, result);
+            results[mutant] = result with { ReferenceFailures = ReferenceFailures(result, place, stop) };
+            finished(mutant, results[mutant]);
+        }
+
+        // Runs the reference on the first failed trial of each scenario that has killed a mutant.
+        Dictionary<string, TrialResult> ReferenceFailures(MutantResult result, int place, CancellationToken stop)
+        {
+            Dictionary<string, TrialResult> failures = [];
+            if (reference is null) return failures;
+            foreach (var test in result.Killers)
+            {
+                var order = new TrialOrder(test.Name, 0, test.Failures[0].Seed);
+                var run = referenceRuns.GetOrAdd((test.Name, order.Seed), _ => pool.RunWithRetry(place, reference, order, stop));
+                if (run.Verdict == Verdict.Failed) failures.Add(test.Name, run);
+            }
+
+            return failures;
         }
     }
-
-    // Runs the reference on the first failed trial of each scenario that has killed a mutant.
-    private MutantResult[] CheckKills(MutantResult[] results, WorkerJob reference, WorkerPool pool, CancellationToken cancel)
-    {
-        var failed = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
-        Threads.ForEach(results.SelectMany(KillsOf).Distinct(), jobs, Work, cancel);
-        return Array.ConvertAll(results, result => result with
-        {
-            ReferenceFailures = KillsOf(result).Where(failed.ContainsKey).ToDictionary(kill => kill.Scenario, kill => failed[kill]),
-        });
-
-        void Work((string Scenario, ulong Seed) kill, int place, CancellationToken stop)
-        {
-            var result = pool.RunWithRetry(place, reference, new TrialOrder(kill.Scenario, 0, kill.Seed), stop);
-            if (result.Verdict == Verdict.Failed) failed[kill] = result;
-        }
-    }
-
-    private static IEnumerable<(string Scenario, ulong Seed)> KillsOf(MutantResult result) =>
-        result.Killers.Select(test => (test.Name, test.Failures[0].Seed));
 }
 
 /// <summary>The trials that each mutant gets.</summary>

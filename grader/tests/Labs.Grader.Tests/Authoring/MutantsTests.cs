@@ -68,10 +68,12 @@ public sealed class MutantsTests
         var mutants = new MutantCompiler(suite, catalog, hasRules: false).All(bank, "mutant", CancellationToken.None);
         var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: 1, StopsAtDeath: false, Best: null);
         var runner = new MutantRunner(plan, jobs: 1, new WorkerLimits(WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory));
+        List<MutantResult> reported = [];
 
         // The first mutant fails one of the two scenarios, and stands for a wrong reference. The second fails both.
-        var results = runner.Run(mutants, mutants[0].Submission.Job, () => { }, (_, _) => { }, CancellationToken.None);
+        var results = runner.Run(mutants, mutants[0].Submission.Job, () => { }, (_, one) => reported.Add(one), CancellationToken.None);
 
+        Assert.That(reported.Select(result => result.IsDead), Is.EqualTo([false, true]));
         Assert.That(results.Select(result => result.IsDead), Is.EqualTo([false, true]));
         Assert.That(results.Select(result => result.ReferenceFailures.Count), Is.All.EqualTo(1));
     }
