@@ -58,8 +58,8 @@ internal sealed partial class Scaffold(LabCatalog catalog)
     private void AddToSolution(string folder, IEnumerable<string> written)
     {
         // Only the students' solution has their own tests.
-        List<string> projects =
-            [.. written.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal) && !path.Split('/').Contains(MyTests.Folder))];
+        var projects = written.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
+            .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains(MyTests.Folder)).ToList();
         if (Dotnet.Run(catalog.Root, ["sln", CourseLayout.Solution, "add", "--solution-folder", folder, .. projects]) is { } error)
             throw new InputException($"{error}; add {string.Join(", ", projects)} to {CourseLayout.Solution} with dotnet sln");
     }
