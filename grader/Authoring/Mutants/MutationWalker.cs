@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Finds possible mutations in a program: operators, bounds, numbers, Booleans, conditions and statements.</summary>
-internal sealed class MutationWalker : CSharpSyntaxWalker
+internal sealed class MutationWalker
 {
     private static readonly Dictionary<SyntaxKind, string[]> Operators = new()
     {
@@ -38,12 +38,49 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
     public static IReadOnlyList<Mutation> Find(SyntaxTree tree)
     {
         var walker = new MutationWalker();
-        walker.Visit(tree.GetRoot());
+        foreach (var node in tree.GetRoot().DescendantNodes(descendIntoChildren: node => !IsLog(node))) walker.Visit(node);
         return [.. walker._found.OrderBy(mutation => mutation.Span.Start).ThenBy(mutation => mutation.Span.End)];
     }
 
-    /// <inheritdoc/>
-    public override void VisitBinaryExpression(BinaryExpressionSyntax node)
+    private void Visit(SyntaxNode node)
+    {
+        switch (node)
+        {
+            case BinaryExpressionSyntax binary:
+                VisitBinary(binary);
+                break;
+            case LiteralExpressionSyntax literal:
+                VisitLiteral(literal);
+                break;
+            case IfStatementSyntax branch when !IsNegatedByOperator(branch.Condition):
+                Negate(branch.Condition);
+                break;
+            case WhileStatementSyntax loop when !loop.Condition.IsKind(SyntaxKind.TrueLiteralExpression):
+                Replace(loop.Condition, "true");
+                Negate(loop.Condition);
+                break;
+            case ConditionalExpressionSyntax choice:
+                Negate(choice.Condition);
+                break;
+            case ExpressionStatementSyntax when !IsLog(node):
+            case ReturnStatementSyntax { Expression: null }:
+            case ContinueStatementSyntax:
+                Replace(node, "{ }");
+                break;
+            case PostfixUnaryExpressionSyntax postfix:
+                Step(postfix.OperatorToken);
+                break;
+            case PrefixUnaryExpressionSyntax prefix:
+                if (prefix.IsKind(SyntaxKind.LogicalNotExpression)) Replace(prefix.OperatorToken, "");
+                else Step(prefix.OperatorToken);
+                break;
+            case InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name: IdentifierNameSyntax name } }:
+                if (Opposites.TryGetValue(name.Identifier.Text, out string? other)) Replace(name.Identifier, other);
+                break;
+        }
+    }
+
+    private void VisitBinary(BinaryExpressionSyntax node)
     {
         foreach (string other in Operators.GetValueOrDefault(node.Kind(), []))
             Replace(node.OperatorToken, other);
@@ -56,12 +93,9 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
         {
             Replace(node, node.Left.ToString());
         }
-
-        base.VisitBinaryExpression(node);
     }
 
-    /// <inheritdoc/>
-    public override void VisitLiteralExpression(LiteralExpressionSyntax node)
+    private void VisitLiteral(LiteralExpressionSyntax node)
     {
         if (node.IsKind(SyntaxKind.TrueLiteralExpression)) Replace(node, "false");
         else if (node.IsKind(SyntaxKind.FalseLiteralExpression)) Replace(node, "true");
@@ -69,79 +103,13 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
             Replace(node, number > 2 ? "0" : (number + 1).ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <inheritdoc/>
-    public override void VisitIfStatement(IfStatementSyntax node)
-    {
-        // A negated comparison would be the same mutation as the opposite operator.
-        if (node.Condition.Kind() is not (SyntaxKind.EqualsExpression or SyntaxKind.NotEqualsExpression or SyntaxKind.LogicalNotExpression))
-            Replace(node.Condition, $"!({node.Condition})");
-        base.VisitIfStatement(node);
-    }
+    // A negated comparison would be the same mutation as the opposite operator.
+    private static bool IsNegatedByOperator(ExpressionSyntax condition) =>
+        condition.Kind() is SyntaxKind.EqualsExpression or SyntaxKind.NotEqualsExpression or SyntaxKind.LogicalNotExpression;
 
-    /// <inheritdoc/>
-    public override void VisitWhileStatement(WhileStatementSyntax node)
-    {
-        if (!node.Condition.IsKind(SyntaxKind.TrueLiteralExpression))
-        {
-            Replace(node.Condition, "true");
-            Replace(node.Condition, $"!({node.Condition})");
-        }
-
-        base.VisitWhileStatement(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitConditionalExpression(ConditionalExpressionSyntax node)
-    {
-        Replace(node.Condition, $"!({node.Condition})");
-        base.VisitConditionalExpression(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitExpressionStatement(ExpressionStatementSyntax node)
-    {
-        // Removing a log line would not change the program's behaviour.
-        if (node.Expression is InvocationExpressionSyntax call && NameOf(call) == "Log") return;
-        Drop(node);
-        base.VisitExpressionStatement(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitReturnStatement(ReturnStatementSyntax node)
-    {
-        if (node.Expression is null) Drop(node);
-        base.VisitReturnStatement(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitContinueStatement(ContinueStatementSyntax node) => Drop(node);
-
-    /// <inheritdoc/>
-    public override void VisitPostfixUnaryExpression(PostfixUnaryExpressionSyntax node)
-    {
-        Step(node.OperatorToken);
-        base.VisitPostfixUnaryExpression(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitPrefixUnaryExpression(PrefixUnaryExpressionSyntax node)
-    {
-        if (node.IsKind(SyntaxKind.LogicalNotExpression)) Replace(node.OperatorToken, "");
-        else Step(node.OperatorToken);
-        base.VisitPrefixUnaryExpression(node);
-    }
-
-    /// <inheritdoc/>
-    public override void VisitIdentifierName(IdentifierNameSyntax node)
-    {
-        if (node.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } access && access.Name == node
-            && Opposites.TryGetValue(node.Identifier.Text, out string? other))
-        {
-            Replace(node.Identifier, other);
-        }
-
-        base.VisitIdentifierName(node);
-    }
+    // Removing a log line would not change the program's behaviour.
+    private static bool IsLog(SyntaxNode node) =>
+        node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax call } && NameOf(call) == "Log";
 
     private void Step(SyntaxToken token)
     {
@@ -149,7 +117,7 @@ internal sealed class MutationWalker : CSharpSyntaxWalker
         else if (token.IsKind(SyntaxKind.MinusMinusToken)) Replace(token, "++");
     }
 
-    private void Drop(StatementSyntax node) => Replace(node, "{ }");
+    private void Negate(ExpressionSyntax condition) => Replace(condition, $"!({condition})");
 
     private void Replace(SyntaxNodeOrToken node, string text) => _found.Add(new Mutation(node.Span, text));
 
