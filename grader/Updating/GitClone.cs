@@ -21,20 +21,16 @@ internal sealed class GitClone : IDisposable
     /// <param name="branch">The branch or tag; null for the default branch.</param>
     /// <param name="context">The command's context.</param>
     /// <exception cref="InputException">Git is not installed, or has failed.</exception>
-    public static GitClone Of(string url, string name, string? branch, CommandContext context)
+    public void Fetch(string url, string name, string? branch, CommandContext context)
     {
-        var clone = new GitClone();
+        context.Error.WriteLine($"Fetching {name} ...");
         try
         {
-            context.Error.WriteLine($"Fetching {name} ...");
-            return clone.Run(url, branch, context) == 0
-                ? clone
-                : throw new InputException($"{name} can't be cloned; Git says why above. You can also download the handout, and name the archive");
+            if (Run(url, branch, context) != 0)
+                throw new InputException($"{name} can't be cloned; Git says why above. You can also download the handout, and name the archive");
         }
-        catch (Exception error)
+        catch (Win32Exception)
         {
-            clone.Dispose();
-            if (error is not Win32Exception) throw;
             throw new InputException("git is not installed, or not in PATH; install it, or download the handout and name the archive");
         }
     }

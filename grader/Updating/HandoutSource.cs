@@ -29,7 +29,8 @@ internal static partial class HandoutSource
         if (!isFolder && !GitUrl().IsMatch(source.Shown))
             throw new InputException($"{name} does not exist; name a folder, an archive, or a Git URL that begins with https://, ssh://, file:// or git@");
         if (!isFolder && Archive.IsArchive(source.Shown)) throw new InputException($"{name} is the URL of an archive; download it, and name the file");
-        using var clone = GitClone.Of(isFolder ? Path.GetFullPath(source) : source.Shown, name, branch, context);
+        using var clone = new GitClone();
+        clone.Fetch(isFolder ? Path.GetFullPath(source) : source.Shown, name, branch, context);
         return FromFolder(clone.Folder, name, cancel);
     }
 
