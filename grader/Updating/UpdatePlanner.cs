@@ -1,3 +1,4 @@
+using Labs.Grader.Submissions;
 using Labs.Testing;
 
 namespace Labs.Grader.Updating;
@@ -139,7 +140,7 @@ internal sealed class UpdatePlanner
 
     private bool IsInBegunLab(string path) => _begun.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer);
 
-    private bool IsBegun(string lab) => _tree.FilesIn($"labs/{lab}", name => name.StartsWith('.') || WorkTree.BuildFolders.Contains(name))
+    private bool IsBegun(string lab) => _tree.FilesIn($"labs/{lab}", name => name.StartsWith('.') || SourceList.BuildOutput.Contains(name))
         .Any(path => !_handedOut.Contains(path)
             || (OwnerOf(path) == Owner.Student && _tree.Find(path) is { } local && !IsAsHandedOut(local)));
 }

@@ -163,7 +163,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         Release(file);
         if (Path.GetExtension(file.Path) == ".csproj")
         {
-            var outputs = WorkTree.BuildFolders.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
+            var outputs = SourceList.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
             foreach (string output in outputs) Folders.Delete(output);
         }
 

@@ -7,9 +7,6 @@ namespace Labs.Grader.Updating;
 /// <param name="root">The repository's folder.</param>
 internal sealed class WorkTree(string root)
 {
-    /// <summary>The folders in which a build puts its output, beside a project.</summary>
-    public static readonly IReadOnlyList<string> BuildFolders = ["bin", "obj", "TestResults"];
-
     private readonly Dictionary<string, ILookup<string, FileSystemInfo>> _folders = new(StringComparer.Ordinal);
     private readonly Dictionary<string, LocalFile?> _found = new(StringComparer.Ordinal);
 
