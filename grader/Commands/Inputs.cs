@@ -50,22 +50,16 @@ internal static partial class Inputs
         Count("--jobs", $"The number of {things} at the same time (default: one for each processor)", 1024);
 
     /// <summary>Creates the option for a seed.</summary>
-    public static Option<ulong?> Seed(string description) => new("--seed")
-    {
-        HelpName = "0x..",
-        Description = description,
-        CustomParser = result => Read<ulong?>(result, text => Seeds.Parse(text)),
-    };
+    public static Option<ulong?> Seed(string description) => Parsed<ulong?>("--seed", "0x..", description, text => Seeds.Parse(text));
 
     /// <summary>Creates the option for the release that recorded a trial.</summary>
-    public static Option<string?> Release() => new("--release")
-    {
-        HelpName = "VERSION",
-        Description = "The release of Labs that recorded the trial, not that of a course; if its trials differ from this release's, the command says so",
-        CustomParser = result => Read<string?>(result, text => Testing.Release.IsVersion(text)
+    public static Option<string?> Release() => Parsed<string?>(
+        "--release",
+        "VERSION",
+        "The release of Labs that recorded the trial, not that of a course; if its trials differ from this release's, the command says so",
+        text => Testing.Release.IsVersion(text)
             ? text
-            : throw new FormatException($"'{text}' is not a release of Labs; write a version such as {Testing.Release.Current}")),
-    };
+            : throw new FormatException($"'{text}' is not a release of Labs; write a version such as {Testing.Release.Current}"));
 
     /// <summary>Creates the option for the file with the secret of a class, from which the seeds are derived.</summary>
     public static Option<string?> SeedSecret() => Value(
@@ -89,15 +83,10 @@ internal static partial class Inputs
     public static Option<string?> ScenarioPattern() => Value("--scenario", "PATTERN", "Only scenarios with this name; * matches any text");
 
     /// <summary>Creates an option for a whole number.</summary>
-    public static Option<int?> Count(string name, string description, int max, int min = 1) => new(name)
-    {
-        HelpName = "N",
-        Description = description,
-        CustomParser = result => Read<int?>(result, text =>
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
-                ? number
-                : throw new FormatException($"'{text}' is not a valid number for {name}; write a whole number from {min} to {max}")),
-    };
+    public static Option<int?> Count(string name, string description, int max, int min = 1) => Parsed<int?>(name, "N", description, text =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
+            ? number
+            : throw new FormatException($"'{text}' is not a valid number for {name}; write a whole number from {min} to {max}"));
 
     /// <summary>Creates the option for the number of trials.</summary>
     public static Option<int?> Trials() =>
@@ -111,35 +100,21 @@ internal static partial class Inputs
     public static Option<bool> Quiet() => Flag("--quiet", "Print only the summary line");
 
     /// <summary>Creates the option for the share of the work to do.</summary>
-    public static Option<Shard?> Shard(string description) => new("--shard")
-    {
-        HelpName = "I/N",
-        Description = description,
-        CustomParser = result => Read<Shard?>(result, Grading.Shard.Parse),
-    };
+    public static Option<Shard?> Shard(string description) => Parsed<Shard?>("--shard", "I/N", description, Grading.Shard.Parse);
 
     /// <summary>Creates the option for a time limit in seconds.</summary>
     public static Option<TimeSpan?> TimeLimit(string description, TimeSpan defaultLimit) =>
         Seconds("--time-limit", $"{description}, in seconds (default: {defaultLimit.TotalSeconds})");
 
     /// <summary>Creates an option for a time in whole seconds.</summary>
-    public static Option<TimeSpan?> Seconds(string name, string description) => new(name)
-    {
-        HelpName = "T",
-        Description = description,
-        CustomParser = result => Read<TimeSpan?>(result, text =>
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 86_400
-                ? TimeSpan.FromSeconds(seconds)
-                : throw new FormatException($"'{text}' is not a valid time limit; write whole seconds from 1 to 86400")),
-    };
+    public static Option<TimeSpan?> Seconds(string name, string description) => Parsed<TimeSpan?>(name, "T", description, text =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 86_400
+            ? TimeSpan.FromSeconds(seconds)
+            : throw new FormatException($"'{text}' is not a valid time limit; write whole seconds from 1 to 86400"));
 
     /// <summary>Creates an option for a duration.</summary>
-    public static Option<TimeSpan?> Duration(string name, string description, int hoursMax = 1) => new(name)
-    {
-        HelpName = "T",
-        Description = description,
-        CustomParser = result => Read<TimeSpan?>(result, text => ReadDuration(name, text, hoursMax)),
-    };
+    public static Option<TimeSpan?> Duration(string name, string description, int hoursMax = 1) =>
+        Parsed<TimeSpan?>(name, "T", description, text => ReadDuration(name, text, hoursMax));
 
     /// <summary>Returns the first of these options that the user has given; null if there is none.</summary>
     public static Option? FirstGiven(ParseResult parsed, params IEnumerable<Option> options) =>
@@ -159,6 +134,9 @@ internal static partial class Inputs
             ? TimeSpan.FromSeconds(value * unit)
             : throw new FormatException($"'{text}' is not a valid time for {name}; write whole seconds or minutes up to {(hoursMax == 1 ? "60m" : $"{hoursMax}h")}, such as 60, 60s or 5m");
     }
+
+    private static Option<T> Parsed<T>(string name, string valueName, string description, Func<string, T> parse) =>
+        new(name) { HelpName = valueName, Description = description, CustomParser = result => Read(result, parse) };
 
     private static T? Read<T>(ArgumentResult result, Func<string, T> parse)
     {
