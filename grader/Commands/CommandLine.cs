@@ -114,7 +114,7 @@ internal static class CommandLine
     private static string ExplainUnknown(Command command, string unknown)
     {
         string help = SeeHelp(command);
-        var options = command.Options.Where(IsShown).Select(option => option.Name);
+        var options = command.Options.Select(option => option.Name);
         if (unknown.StartsWith('-')) return $"unknown option '{unknown}'; {Nearest.Hint(unknown, options, help)}";
         return command is RootCommand
             ? $"unknown command '{unknown}'; {Nearest.Hint(unknown, command.Subcommands.Select(verb => verb.Name), help)}"
@@ -122,6 +122,4 @@ internal static class CommandLine
     }
 
     private static string SeeHelp(Command command) => command is RootCommand ? "see labs --help" : $"see labs {command.Name} --help";
-
-    private static bool IsShown(Option option) => !option.Hidden;
 }

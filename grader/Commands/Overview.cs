@@ -59,6 +59,6 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
     private IEnumerable<string> Table(Audience audience)
     {
         int width = Audience.CommandsOf(audiences).Max(command => command.Name.Length);
-        return audience.Commands.Where(command => !command.Hidden).Select(command => $"  {command.Name.PadRight(width)}  {command.Description}");
+        return audience.Commands.Select(command => $"  {command.Name.PadRight(width)}  {command.Description}");
     }
 }
