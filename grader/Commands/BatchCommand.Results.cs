@@ -40,10 +40,6 @@ internal sealed partial class BatchCommand
 
     private Option[] ResultOptions => [_regrade, _deadline, _attempts, _gradeFile, _gradeColumn, _feedback, _detailedStatus];
 
-    // The platforms' grade files, which also list the students.
-    private IEnumerable<UserPath> GradeFiles(ParseResult parsed) =>
-        PathOf(parsed, _gradeFile) is { } file ? [file] : [];
-
     private CourseRules Rules(ParseResult parsed, Suite suite, IReadOnlyList<Scenario> scenarios, Authorship authorship)
     {
         var folder = PathOf(parsed, _out);

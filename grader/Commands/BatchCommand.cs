@@ -161,7 +161,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         var course = ChoiceOf(parsed);
         // Otherwise, a wrong name would cost all students their points.
         course.CheckReferences(lab);
-        var settings = _classOptions.Read(parsed, Context, GradeFiles(parsed), LabsOf(lab), parsed.GetValue(_gradeColumn))
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), LabsOf(lab), parsed.GetValue(_gradeColumn))
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var import = ClassImport.Read(
             Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });

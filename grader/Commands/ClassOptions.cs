@@ -49,11 +49,10 @@ internal sealed class ClassOptions
     /// <summary>Reads the options, and the roster.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="context">The command's context.</param>
-    /// <param name="gradeFiles">The platforms' grade files, which add ids to the roster, or are the roster if there is no other.</param>
+    /// <param name="gradeFile">A platform's grade file, if any. It adds ids to the roster, or is the roster if there is no other.</param>
     /// <param name="labs">The lab, and the others of the course.</param>
-    /// <param name="gradeColumn">The name or number of the lab's assignment in the grade files; null to look for the lab's name.</param>
-    public ImportSettings Read(
-        ParseResult parsed, CommandContext context, IEnumerable<UserPath> gradeFiles, LabNames labs, string? gradeColumn = null)
+    /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
+    public ImportSettings Read(ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null)
     {
         var options = new RosterOptions
         {
@@ -64,15 +63,15 @@ internal sealed class ClassOptions
             GradeColumn = gradeColumn,
         };
         var file = RosterOf(parsed, context);
-        if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && !gradeFiles.Any())))
+        if (file is null && (options.Sheet is not null || (options.Columns.Count > 0 && gradeFile is null)))
             throw new InputException($"{(options.Sheet is null ? _columns.Name : _sheet.Name)} needs a roster; add --roster FILE");
         // The headings are the roster's. But if that has no extensions, an unknown column of a grade file has none either.
         var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        var others = gradeFiles.Where(other => file is null || Path.GetFullPath(other) != Path.GetFullPath(file)).ToList();
-        var roster = others.Aggregate(
-            file is null ? Roster.None : RosterFile.Read(file, options with { TakesScores = others.Count < gradeFiles.Count() }),
-            (known, other) => known.With(RosterFile.Read(other, options with { Columns = columns, Sheet = null, TakesScores = true })));
+        bool areSame = file is not null && gradeFile is not null && Path.GetFullPath(file) == Path.GetFullPath(gradeFile);
+        var roster = file is null ? Roster.None : RosterFile.Read(file, options with { TakesScores = areSame });
+        if (gradeFile is not null && !areSame)
+            roster = roster.With(RosterFile.Read(gradeFile, options with { Columns = columns, Sheet = null, TakesScores = true }));
         return new ImportSettings
         {
             Roster = roster,

@@ -36,7 +36,7 @@ internal sealed class CopiesCommand(CommandContext context)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var known = Fingerprints.AllOf(skeleton);
-        var settings = _classOptions.Read(parsed, Context, gradeFiles: [], new LabNames(name, Catalog.Labs()))
+        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(name, Catalog.Labs()))
             .For(Catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [

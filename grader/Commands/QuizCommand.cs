@@ -124,8 +124,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
 
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
     {
-        var settings = _classOptions.Read(
-            parsed, Context, PathOf(parsed, _gradeFile) is { } file ? [file] : [], new LabNames(lab.Name, course.Catalog.Labs()));
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), new LabNames(lab.Name, course.Catalog.Labs()));
         string[] replaced = [.. course.WithReference, .. course.ModelsOf(lab)];
         settings = settings.For(course.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
