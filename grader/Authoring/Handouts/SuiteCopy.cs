@@ -4,47 +4,37 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>A lab's built suite in a handout, so that students need no build before their first grade.</summary>
-internal sealed class SuiteCopy
+/// <param name="catalog">The course.</param>
+/// <param name="lab">The lab's name.</param>
+/// <param name="isForStudents">Whether students get the copy. If not, it always has the hidden scenarios.</param>
+/// <exception cref="InputException">The suite can't be built.</exception>
+/// <exception cref="LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>
+internal sealed class SuiteCopy(LabCatalog catalog, string lab, bool isForStudents)
 {
-    private readonly LabCatalog _catalog;
-    private readonly string _lab;
-
-    /// <summary>Loads the course's suite.</summary>
-    /// <param name="catalog">The course.</param>
-    /// <param name="lab">The lab's name.</param>
-    /// <param name="isForStudents">Whether students get the copy. If not, it always has the hidden scenarios.</param>
-    /// <exception cref="InputException">The suite can't be built.</exception>
-    /// <exception cref="LabException">The lab's <c>lab.json</c> doesn't fit its suite.</exception>
-    public SuiteCopy(LabCatalog catalog, string lab, bool isForStudents)
-    {
-        (_catalog, _lab, Built) = (catalog, lab, catalog.Open(lab));
-        HasHidden = !isForStudents || Built.Suite.Lab.HandsOutHidden;
-    }
-
     /// <summary>The course's suite, with its hidden scenarios.</summary>
-    public BuiltSuite Built { get; }
+    public BuiltSuite Built { get; } = catalog.Open(lab);
 
     /// <summary>Whether the copy has the folder of the hidden scenarios, if there is one.</summary>
-    public bool HasHidden { get; }
+    public bool HasHidden => !isForStudents || Built.Suite.Lab.HandsOutHidden;
 
     /// <summary>The scenarios that the copy lacks, because they are hidden.</summary>
     public IReadOnlyList<Scenario> Withheld => [.. Built.Suite.Scenarios.Where(scenario => scenario.IsHidden && !HasHidden)];
 
     /// <summary>The tables of rules in the lab's pages.</summary>
-    public RuleTables Tables => new(Path.Combine(_catalog.LabsFolder, _lab), Built.Suite);
+    public RuleTables Tables => new(Path.Combine(catalog.LabsFolder, lab), Built.Suite);
 
     /// <summary>The build that is copied.</summary>
     /// <exception cref="InputException">The suite can't be built without its hidden scenarios.</exception>
-    public SuiteFiles Build => field ??= SourcesHash == SuiteInputs.HashOf(_catalog.LabsFolder, _lab)
+    public SuiteFiles Build => field ??= SourcesHash == SuiteInputs.HashOf(catalog.LabsFolder, lab)
         ? Built.Files
-        : new SuiteBuild(_catalog, _lab, withHidden: false).Find();
+        : new SuiteBuild(catalog, lab, withHidden: false).Find();
 
-    private string SourcesHash => SuiteInputs.HashOf(_catalog.LabsFolder, _lab, HasHidden);
+    private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, HasHidden);
 
     /// <summary>Lists the assemblies with their symbols, and the hash of their sources.</summary>
     /// <inheritdoc cref="Build"/>
     public IEnumerable<SourceFile> Files() => Build.Binaries()
         .Select(path => new SourceFile(Path.GetFileName(path), File.ReadAllBytes(path)))
         .Append(SourceFile.OfText(CourseLayout.SuiteStamp, SourcesHash))
-        .Select(file => file.In($"{CourseLayout.Suites}/{_lab}"));
+        .Select(file => file.In($"{CourseLayout.Suites}/{lab}"));
 }
