@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Labs.Grader.Submissions;
 using Labs.Testing;
 
@@ -41,14 +40,14 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
         var work = _witnesses.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
             .Where(one => one.Rules.Count > 0).ToList();
-        var results = new ConcurrentDictionary<int, List<(bool IsFound, string Line)>>();
+        var results = new List<(bool IsFound, string Line)>[work.Count];
         threads.Run("Mutants", work.Count, index =>
         {
             var (mutant, rules) = work[index];
             var subject = compiler.Load(mutant);
             results[index] = rules.ConvertAll(rule => Find(rule, mutant, subject, trialsMax));
         });
-        var lines = results.OrderBy(result => result.Key).SelectMany(result => result.Value).ToList();
+        var lines = results.SelectMany(result => result).ToList();
         lines.ForEach(line => threads.Output.WriteLine(line.Line));
         threads.Output.WriteLine($"{suite.Suite.Lab.Name}: {lines.Count(line => line.IsFound)} of {lines.Count} were found by their rule.");
         return lines.TrueForAll(line => line.IsFound);
