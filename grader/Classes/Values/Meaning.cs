@@ -16,7 +16,9 @@ internal static class Meaning
     {
         var found = meanings.Where(one => one.Students.Count > 0).ToList();
         if (found is not [var first, ..]) return [];
-        if (found.Find(one => !one.Students.ToHashSet().SetEquals(first.Students)) is not ({ } what, { } others)) return first.Students;
+        int rival = found.FindIndex(one => !one.Students.ToHashSet().SetEquals(first.Students));
+        if (rival < 0) return first.Students;
+        var (what, others) = found[rival];
         throw new InputException(
             $"{place}: '{PlainText.Line(name)}' is {first.What} {NameList.Of(first.Students.Select(label), " and ")}, but also "
             + $"{what} {NameList.Of(others.Select(label), " and ")}; write the login, address or full name of each student that you mean");
