@@ -134,7 +134,7 @@ internal sealed partial class BatchCommand(CommandContext context)
     {
         if (parsed.GetValue(_preview) is { } trials) return trials;
         bool isLong = request.Share.Count(submission => !results.Of(submission).HasResult) >= PreviewStudentsMin
-            && request.Scenarios.All(scenario => (request.Trials ?? scenario.Trials) >= PreviewTrialsMin);
+            && request.Scenarios.Sum(request.TrialsOf) >= PreviewTrialsMin * request.Scenarios.Count;
         return isLong && request.Shard is null && request.Only is null ? 1 : null;
     }
 

@@ -84,6 +84,16 @@ public sealed class TermTests
     }
 
     [Test]
+    [Category("Thorough")]
+    public void A_large_class_gets_preliminary_results_although_some_scenarios_have_few_trials()
+    {
+        _course.Change("\"points\": 80, \"trials\": 2", "\"points\": 80, \"trials\": 30");
+        for (int student = 0; student < 8; student++) _course.Add($"student{student}", "2 * n");
+
+        Assert.That(Run([.. Batch, "--jobs", "1"]), Does.Contain("has preliminary results after "));
+    }
+
+    [Test]
     public void A_random_seed_is_drawn_only_once()
     {
         Run([.. Batch, "--seed", "random", "--dry-run"]);
