@@ -60,7 +60,7 @@ internal static class KillFile
     private static object Describe(TestResult test, MutantResult result) => new
     {
         test.Name,
-        Killed = test.Verdict == TestVerdict.Failed && !result.ReferenceFailures.ContainsKey(test.Name),
+        Killed = result.Killers.Contains(test),
         test.Trials,
         test.Failed,
         test.Inconclusive,

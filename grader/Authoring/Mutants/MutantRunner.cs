@@ -79,5 +79,5 @@ internal sealed record MutantPlan(IReadOnlyList<Scenario> Scenarios, ulong BaseS
     public int TrialsOfAll => Scenarios.Sum(TrialsOf);
 
     /// <summary>Returns the number of trials of a scenario.</summary>
-    public int TrialsOf(Scenario scenario) => Trials ?? scenario.Trials;
+    public int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 }
