@@ -9,6 +9,9 @@ internal abstract class ShardSteps : PlanSearch
 {
     private const int LastKeysMax = 6;
 
+    // In a correct design, each lock may list all keys of its transaction. Hundreds of keys would use up the work of a large trial.
+    private const int TransactionKeysMax = 50;
+
     // The reference waits 400 ms for a reply.
     private static readonly TimeSpan SlowMessageMax = 150.Milliseconds();
 
@@ -133,7 +136,11 @@ internal abstract class ShardSteps : PlanSearch
             foreach (string key in keys)
                 await WithinAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
             if (client == Clients[0])
-                await WithinAsync($"{client} puts a last value", PutLastAsync(client, keys));
+            {
+                foreach (string[] some in keys.Chunk(Has.Transactions ? TransactionKeysMax : keys.Count))
+                    await WithinAsync($"{client} puts a last value", PutLastAsync(client, some));
+            }
+
             // It is enough if one client uses the many keys of a large trial.
             if (Cluster.Grace > TimeSpan.Zero)
                 keys = [.. keys.Take(LastKeysMax)];
@@ -201,7 +208,7 @@ internal abstract class ShardSteps : PlanSearch
         node == client.Node ? harm != Harm.Lose : GroupOf(node) is not null;
 
     // A late request of a crashed client can still change a key, or lock it.
-    private async Task PutLastAsync(Client client, List<string> keys)
+    private async Task PutLastAsync(Client client, string[] keys)
     {
         while (Has.Transactions
             ? !await _history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "last")), wasHindered: () => true)
