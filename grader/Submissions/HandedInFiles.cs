@@ -62,7 +62,7 @@ internal sealed class HandedInFiles : IDisposable
     /// <summary>Lists the files of a folder or an archive.</summary>
     /// <exception cref="InputException">The archive is damaged, too large, or of an unknown kind.</exception>
     public static HandedInFiles Open(string path, CancellationToken cancel = default) => Directory.Exists(path)
-        ? new(path, ListFolder(path), NewArchives(cancel)) { IsFolder = true, All = ListFolder(path, listsAll: true).Take(FilesMax) }
+        ? new(path, ListFolder(path), NewArchives(cancel)) { IsFolder = true, All = AllIn(path) }
         : Open(SourceEntry.OnDisk(path), cancel);
 
     /// <summary>Lists the files of an archive.</summary>
@@ -112,6 +112,12 @@ internal sealed class HandedInFiles : IDisposable
     private static bool IsSource(ReadOnlySpan<char> name) => name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsSkipped(ReadOnlySpan<char> name) => name.StartsWith('.') || name is "__MACOSX" or "node_modules";
+
+    // A listing opens its folder when it is created, and closes it only after it was read. So it must not be created before it is needed.
+    private static IEnumerable<SourceEntry> AllIn(string folder)
+    {
+        foreach (var file in ListFolder(folder, listsAll: true).Take(FilesMax)) yield return file;
+    }
 
     private static FileSystemEnumerable<SourceEntry> ListFolder(string root, bool listsAll = false) => new(
         root,

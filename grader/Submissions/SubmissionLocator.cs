@@ -102,7 +102,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
                 Links = files.Links,
             }),
         ];
-        if (found.Count == 0) _elsewhere.AddRange(files.Sources.Select(file => within + (Path.GetDirectoryName(file.Path) ?? "")));
+        if (found.Count == 0)
+            _elsewhere.AddRange(files.Sources.Select(file => within + Path.GetDirectoryName(file.Path)?.Replace('\\', '/')));
         if (found.Count == 0) _unread.AddRange(files.All.Select(OtherForms.Describe).OfType<string>().Select(form => within + form));
         _unread.AddRange(files.Links.Select(link => $"{within}{link} is a symbolic link, which is not followed; hand in its target"));
         // Single files could be anything, so archives beside them are searched, too.

@@ -149,6 +149,18 @@ public sealed class SubmissionLocatorTests
         Assert.That(Read("bob").Files.Select(file => file.Path), Is.EqualTo(["echo/src/Theirs.cs"]));
     }
 
+    [Test]
+    [Platform("Linux")]
+    [Category("Thorough")]
+    public void Listing_a_submission_leaves_no_folder_open()
+    {
+        Write("alice/Theirs.cs", "text");
+
+        using var files = HandedInFiles.Open(PathOf("alice"));
+
+        Assert.That(new DirectoryInfo("/proc/self/fd").GetFileSystemInfos().Select(open => open.LinkTarget), Has.No.Member(files.Place));
+    }
+
     [TestCase("report.pdf", Advice, TestName = "A_submission_without_source_files_is_refused")]
     [TestCase("labs/relay/src/Relay.cs", ", only other files in labs/relay/src" + Advice, TestName = "Files_of_another_lab_are_refused")]
     [TestCase("labs/echo/tests/Mine.cs", ", only other files in labs/echo/tests" + Advice, TestName = "Suite_files_are_refused")]
