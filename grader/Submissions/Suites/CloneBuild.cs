@@ -41,7 +41,7 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 
     // The compiler rewrites a reference assembly only if the members of its project change.
     private IEnumerable<string> ReferenceAssemblies() =>
-        from project in Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs.*")
+        from project in Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs*")
         let built = Path.Combine(project, "obj", SuiteBuild.Configuration, new DirectoryInfo(AppContext.BaseDirectory).Name)
         select Path.Combine(built, "ref", Path.GetFileName(project) + ".dll");
 }

@@ -269,7 +269,8 @@ public sealed class HandoutTests
 
         var suite = course.Open("kv-server");
 
-        Assert.That(suite.Files.Assembly, Does.StartWith(Path.Combine(course.Root, "course")));
+        // On Windows, commands load a copy of the handout's build.
+        Assert.That(suite.Files.Assembly, Does.StartWith(Path.Combine(course.Root, OperatingSystem.IsWindows() ? ".labs" : "course")));
         Assert.That(suite.Suite.Scenarios.Select(scenario => scenario.Points), Has.All.AtLeast(10));
         File.WriteAllText(Path.Combine(lab, "tests", "More.cs"), "// more");
         Assert.That(SuiteInputs.HashOf(course.LabsFolder, "kv-server"), Is.Not.EqualTo(stamp));
@@ -437,6 +438,7 @@ public sealed class HandoutTests
     private static string[] Hashes(SortedDictionary<string, byte[]> files) => [.. files.Select(file => $"{file.Key} {Hash(file.Value)}")];
 
     private static IEnumerable<string> Modes(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+        .Where(path => !path.StartsWith(Path.Combine(folder, ".labs", "suites"), StringComparison.Ordinal))
         .Select(path => $"{Path.GetRelativePath(folder, path)} {(OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(path))}")
         .Order(StringComparer.Ordinal);
 }

@@ -107,7 +107,7 @@ internal sealed class ScaffoldTests
 
         var outcome = New(root, Name);
 
-        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((2, "labs: labs/keeper already exists; choose another name, or delete it first\n")));
+        Assert.That((outcome.Status, outcome.Error.WithSlashes()), Is.EqualTo((2, "labs: labs/keeper already exists; choose another name, or delete it first\n")));
         Assert.That(File.ReadAllText(file), Is.EqualTo("mine"));
     }
 

@@ -110,7 +110,7 @@ public sealed class CourseTests
         echo.Grade("out", "--roster", "roster.csv", "--shard", "1/2", "--resume");
         Assert.That(Course(), Does.Contain(": its last batch has not finished; "));
 
-        string Course() => LabsProcess.RunIn(echo.Folder, ["course", "course.csv", "--out", "totals"]).Error;
+        string Course() => LabsProcess.RunIn(echo.Folder, ["course", "course.csv", "--out", "totals"]).Error.WithSlashes();
     }
 
     [TestCase("Ana,1,30,,1\nBen,2,,,", false)]

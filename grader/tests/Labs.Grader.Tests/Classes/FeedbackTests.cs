@@ -18,8 +18,8 @@ public sealed class FeedbackTests
         var outcome = course.Grade("out", "--feedback", "back", "--preview", "2");
 
         Assert.That(outcome.Error, Is.Empty);
-        Assert.That(outcome.Output, Does.Contain("\nout/index.html has preliminary results after "));
-        Assert.That(outcome.Output, Does.Contain("\nReports to hand back in back: 1. back/canvas-comments.zip has those for Canvas: 1.\n"));
+        Assert.That(outcome.Output.WithSlashes(), Does.Contain("\nout/index.html has preliminary results after "));
+        Assert.That(outcome.Output.WithSlashes(), Does.Contain("\nReports to hand back in back: 1. back/canvas-comments.zip has those for Canvas: 1.\n"));
         Assert.That(course.Read("out/index.html"), Does.Not.Contain("Preliminary").And.Contains("No points (1)"));
         Assert.That(course.Read("back/riveraana_11/report.html"), Does.Contain("<a href=\"picture-1.html\">"));
         Assert.That(course.Read("back/riveraana_11/report.md"), Does.Contain("(picture-1.html)"));

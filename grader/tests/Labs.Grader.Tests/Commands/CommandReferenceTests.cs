@@ -62,7 +62,7 @@ public sealed class CommandReferenceTests
     [Test]
     public void The_page_has_every_variable_that_the_product_reads()
     {
-        var read = Directory.EnumerateDirectories(Path.Combine(Root, "framework"), "Labs.*")
+        var read = Directory.EnumerateDirectories(Path.Combine(Root, "framework"), "Labs*")
             .Concat(Directory.EnumerateDirectories(Path.Combine(Root, "grader")).Where(folder => Path.GetFileName(folder) != "tests"))
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
             .SelectMany(file => Regex.Matches(File.ReadAllText(file), "(?<=\")LABS_[A-Z_]+(?=\")"))

@@ -85,7 +85,7 @@ public sealed class PublicSurfaceTests
     {
         var catalog = new LabCatalog(Releases.Root);
         BuiltSuite[] suites = [.. catalog.Labs().Select(catalog.Open)];
-        var libraries = Directory.EnumerateDirectories(Path.Combine(Releases.Root, "framework"), "Labs.*")
+        var libraries = Directory.EnumerateDirectories(Path.Combine(Releases.Root, "framework"), "Labs*")
             .Select(folder => Path.Combine(AppContext.BaseDirectory, Path.GetFileName(folder) + ".dll"));
         var contracts = suites.SelectMany(suite => suite.Files.Contracts).DistinctBy(Path.GetFileName);
         return

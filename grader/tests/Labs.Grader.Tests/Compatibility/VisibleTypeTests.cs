@@ -8,7 +8,7 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks that editors offer the public types for students and lab authors, and not those for the grader.</summary>
 public sealed class VisibleTypeTests
 {
-    private static IEnumerable<Type> PublicTypes => Directory.EnumerateDirectories(Path.Combine(Releases.Root, "framework"), "Labs.*")
+    private static IEnumerable<Type> PublicTypes => Directory.EnumerateDirectories(Path.Combine(Releases.Root, "framework"), "Labs*")
         .SelectMany(folder => Assembly.Load(Path.GetFileName(folder)).GetExportedTypes())
         .Where(type => !type.IsNested);
 

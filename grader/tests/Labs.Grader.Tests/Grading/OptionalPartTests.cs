@@ -79,6 +79,6 @@ public sealed class OptionalPartTests
         using var run = new GradingRun(request, (_, _) => { });
         run.Run(CancellationToken.None);
         report.Print(run.Result, isComplete: true);
-        return (run.Result, screen.ToString());
+        return (run.Result, screen.ToString().ReplaceLineEndings("\n"));
     }
 }

@@ -43,6 +43,7 @@ public sealed class ReportTests
     }
 
     [Test]
+    [Platform(Exclude = "Win", Reason = "Windows doesn't replace an open file.")]
     public void An_output_file_is_replaced_atomically()
     {
         using var folder = new ScratchFolder();

@@ -137,7 +137,7 @@ public sealed class WatchTests
         private string Unread()
         {
             // The synchronized writer uses the same lock.
-            lock (_output) return _screen.ToString()[_read..];
+            lock (_output) return _screen.ToString().ReplaceLineEndings("\n")[_read..];
         }
     }
 }

@@ -17,5 +17,8 @@ internal static class Links
         {
             Assert.Ignore($"This test needs the right to make symbolic links: {error.Message}");
         }
+
+        // Wine reports success, but makes no link.
+        if (new FileInfo(path).LinkTarget is null) Assert.Ignore("This test needs symbolic links.");
     }
 }
