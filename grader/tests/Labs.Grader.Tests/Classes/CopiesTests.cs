@@ -56,7 +56,10 @@ public sealed class CopiesTests
 
         var outcome = LabsProcess.RunIn(course.Folder, "copies", "echo", "class", "--out", "copies", "--sources", "sources");
 
-        Assert.That(outcome.Output.WithSlashes(), Does.StartWith("Submissions compared: 3. Pairs to look at: 1, in copies/index.html.\n"), outcome.Error);
+        Assert.That(
+            outcome.Output.WithSlashes(),
+            Does.StartWith("Submissions compared: 3. Pairs to look at: 1, in copies/index.html.\n"),
+            outcome.Error);
         Assert.That(course.Read("copies/index.html"), Does.Contain(">alice and bob</a>"));
         Assert.That(course.Read("copies/pair-1.html"), Does.Contain("href=\"#b0-").And.Contains("href=\"#a0-"));
         Assert.That(course.Read("sources/submissions/bob/echo/src/Theirs.cs"), Does.Contain("words"));
