@@ -27,6 +27,7 @@ public sealed class ProtocolTests
     [TestCase("never forgives", "with_lost_messages", "exact")]
     [TestCase("flaps", "with_stopped_servers", "exact")]
     [TestCase("awaits the dead", "with_stopped_servers", "exact")]
+    [Category("Thorough")]
     public void The_guides_failure_detector_finds_each_bug_in_the_simplest_scenario(string bug, string? name, string? rule)
     {
         var suite = Load(Example("LAB-AUTHORS.md", "Detector"), bug, Ladder);
@@ -48,6 +49,7 @@ public sealed class ProtocolTests
     [TestCase("hangs", "without_faults", "faults")]
     [TestCase("costly", "without_faults", "cheap")]
     [TestCase("trusts the dead", "with_stopped_servers", "arrives")]
+    [Category("Thorough")]
     public void Requests_and_upcalls_over_FIFO_links_are_checked(string bug, string? name, string? rule) =>
         Assert.That(FirstFailure(Chat(bug)), Is.EqualTo((name, rule)));
 
@@ -55,6 +57,7 @@ public sealed class ProtocolTests
     [TestCase("forgets", "with_crashes", "grows")]
     [TestCase("idle after a restart", "with_crashes", "agreed")]
     [TestCase("falls during a pause", "A_paused_restart", "grows")]
+    [Category("Thorough")]
     public void Servers_that_restart_are_checked(string bug, string? name, string? rule) =>
         Assert.That(FirstFailure(Gossip(bug)), Is.EqualTo((name, rule)));
 

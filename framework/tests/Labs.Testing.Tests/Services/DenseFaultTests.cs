@@ -14,6 +14,7 @@ public sealed class DenseFaultTests
     private static readonly Subject Any = Submissions.Load(Submissions.Toy());
 
     [Test]
+    [Category("Thorough")]
     public void A_correct_solution_passes_and_its_saved_plans_give_the_same_runs()
     {
         ulong[] seeds = [.. Enumerable.Range(0, 10).Select(seed => (ulong)seed)];

@@ -203,6 +203,7 @@ public sealed class EarlyEndTests
 
     // A limit of time or memory reaches a trial only as the moment from which the host says that it is near.
     [Test]
+    [Category("Thorough")]
     public void A_lower_limit_of_the_host_never_turns_a_failure_into_a_pass()
     {
         var random = new Random(70);

@@ -83,6 +83,7 @@ public sealed class SlowCodeTests
     private static readonly Subject Optimized = Load(OptimizationLevel.Release);
 
     [Test]
+    [Category("Thorough")]
     public void The_smaller_trial_is_the_same_in_each_build_and_with_the_log()
     {
         var graded = TrialRunner.Run(Search, Optimized, seed: 1);

@@ -7,6 +7,7 @@ namespace Labs.Grader.Tests;
 
 /// <summary>Checks that an instructor's slip changes no score, and reveals nothing, in silence.</summary>
 /// <remarks>Ada has all points, but is two days late. Bob fails the hidden scenarios.</remarks>
+[Category("Thorough")]
 public sealed class TermTests
 {
     private const string Due = "2026-10-15 23:59 UTC, 10% a day";
@@ -84,7 +85,6 @@ public sealed class TermTests
     }
 
     [Test]
-    [Category("Thorough")]
     public void A_large_class_gets_preliminary_results_although_some_scenarios_have_few_trials()
     {
         _course.Change("\"points\": 80, \"trials\": 2", "\"points\": 80, \"trials\": 30");

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Labs.Grader.Tests;
 
 /// <summary>Checks what Gradescope shows of hidden scenarios before the grades are published.</summary>
+[Category("Thorough")]
 public sealed class WithheldResultTests
 {
     [Test]
