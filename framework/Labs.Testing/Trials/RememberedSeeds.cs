@@ -84,16 +84,3 @@ public sealed class RememberedSeeds(string root)
         }
     }
 }
-
-/// <summary>Writes the files in <c>.labs</c>, which commands and tests of several labs may use at once.</summary>
-internal static class WholeFile
-{
-    /// <summary>Replaces a file, so that readers see the old text or the new one, never a part.</summary>
-    public static void Write(string path, string text)
-    {
-        string part = $"{path}.{Path.GetRandomFileName()}";
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(part, text);
-        File.Move(part, path, overwrite: true);
-    }
-}

@@ -46,12 +46,9 @@ public static class PictureFile
     public static string? Write(string root, string path, RunPage page)
     {
         ArgumentNullException.ThrowIfNull(page);
-        string fullPath = Path.Combine(root, path);
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(fullPath)!);
-            using var file = File.Create(fullPath);
-            (page with { SourceFolder = root }).Write(file);
+            WholeFile.Write(Path.Combine(root, path), (page with { SourceFolder = root }).Write);
             return path;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

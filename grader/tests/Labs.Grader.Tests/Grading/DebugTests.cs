@@ -42,6 +42,22 @@ public sealed class DebugTests
     }
 
     [Test]
+    [Platform(Exclude = "Win", Reason = "Windows doesn't replace an open file.")]
+    public void A_picture_is_replaced_while_another_command_has_it_open()
+    {
+        using var course = Forgetful();
+        const string Picture = ".labs/keeper/Search_in_crashes.html";
+        course.Write(Picture, "old");
+        using var other = File.OpenText(course.PathOf(Picture));
+
+        var outcome = course.Grade("--scenario", "Search*");
+
+        Assert.That(outcome.Output, Does.Contain($"picture  {Picture}"));
+        Assert.That(File.ReadAllText(course.PathOf(Picture)), Does.Contain("Search in crashes"));
+        Assert.That(other.ReadToEnd(), Is.EqualTo("old"));
+    }
+
+    [Test]
     public void An_own_scenario_is_debugged_in_my_tests()
     {
         using var course = new KeeperCourse();
