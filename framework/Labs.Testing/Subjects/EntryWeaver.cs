@@ -12,18 +12,19 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     // The types of the namespace System that can't be boxed, or whose content may be the student's own code.
     private static readonly string[] Opaque = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
 
+    private readonly HashSet<string> _declared =
+        [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
+
     /// <summary>Whether a type is in the contract of a lab.</summary>
     public static bool IsOfContract(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
 
     /// <summary>Adds the marks.</summary>
     public void Weave()
     {
-        var declared = module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf).ToHashSet();
         var methods = module.MethodsWithBody().ToList();
-        var entries = methods.Where(method => method.IsVirtual && !method.IsGetter && declared.Contains(SignatureOf(method))).ToHashSet();
         foreach (var method in methods)
-            MarkOwnCalls(method.Body, entries);
-        foreach (var method in entries)
+            MarkOwnCalls(method.Body);
+        foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
     }
 
@@ -53,19 +54,22 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         return type.Namespace == "System" && !Opaque.Contains(name);
     }
 
-    private static bool CallsContract(Instruction call, HashSet<MethodDefinition> entries)
+    private bool IsEntry(MethodDefinition? method) =>
+        method is { IsVirtual: true, IsGetter: false } && _declared.Contains(SignatureOf(method));
+
+    private bool CallsContract(Instruction call)
     {
         if (call is not { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference { HasThis: true } callee })
             return false;
-        if (callee is MethodDefinition own)
-            return entries.Contains(own);
+        if (callee.DeclaringType.Scope == module && !callee.DeclaringType.IsArray)
+            return IsEntry(callee.Resolve());
         return call.OpCode.Code == Code.Callvirt && IsOfContract(callee.DeclaringType)
             && !callee.Name.StartsWith("get_", StringComparison.Ordinal);
     }
 
-    private void MarkOwnCalls(MethodBody body, HashSet<MethodDefinition> entries)
+    private void MarkOwnCalls(MethodBody body)
     {
-        foreach (var call in body.Instructions.Where(instruction => CallsContract(instruction, entries)).ToList())
+        foreach (var call in body.Instructions.Where(CallsContract).ToList())
         {
             body.SimplifyMacros();
             var name = Instruction.Create(OpCodes.Ldstr, NameOf((MethodReference)call.Operand));

@@ -22,8 +22,11 @@ public sealed class ShownCallTests
                 if (node.Id == 0) node.Every(10.Milliseconds(), () => node.Others[0].CallAsync(new Ping()));
                 if (node.Id == 1) node.Every(300.Milliseconds(), () => node.Others[0].CallAsync(new Load(new string('x', 9000))));
             }
-            public string Ask(string question) => question[0] == 'o' ? "" : Ask("own");
+            public string Ask(string question) => question[0] == 'o' ? "" : Ask("own") + _layer.Ask(1);
+            private readonly ILayer<int> _layer = new Layer();
         }
+        public interface ILayer<T> { string Ask(T number); }
+        public sealed class Layer : ILayer<int> { public string Ask(int number) => ""; }
         """;
 
     private readonly Subject _toy = Submissions.Load(Submissions.Compile(Source));
