@@ -38,7 +38,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         var protocol = Declare(type, subject, node.GroupSize);
         protocol.Recorder.Print = Console.WriteLine;
         object server = protocol.Servers.Start(node);
-        node.Handle((TypedRequest typed) => PerformAsync(protocol, server, typed));
+        node.Handle((TypedRequest typed) => PerformAsync(protocol, server, node.Id, typed));
         return () => new ServerStatus(string.Join(", ", protocol.Recorder.ViewTexts.Select(text => text(server)).DefaultIfEmpty("is up")));
     }
 
@@ -58,15 +58,18 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     private static ProtocolDeclaration Declare(Type type, Subject subject, int servers) =>
         ((IDeclaredProtocol)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
-    private static async Task<CommandReply> PerformAsync(ProtocolDeclaration protocol, object server, TypedRequest typed)
+    private static async Task<CommandReply> PerformAsync(ProtocolDeclaration protocol, object server, int id, TypedRequest typed)
     {
         var request = protocol.Requests.First(one => one.Name == typed.Name);
         object?[] inputs = new object?[request.Words.Length];
         foreach (var (i, text) in typed.Inputs.Index())
         {
             var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? StepWord.Number(1, int.MaxValue) : request.Words[i];
-            if (!word.TryRead(text, out inputs[i]) && !word.TryRead(StepWord.Text.Write(text), out inputs[i]))
+            bool fits = word.TryRead(text, out inputs[i]) || word.TryRead(StepWord.Text.Write(text), out inputs[i]);
+            if (!fits)
                 return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");
+            if (ReferenceEquals(word, protocol.OtherServer) && id.Equals(inputs[i]))
+                return new CommandReply(CommandOutcome.Invalid, $"server {id} can't name itself in {typed.Name}; write another server");
         }
 
         await request.CallAsync(server, request.Join(inputs));

@@ -1,3 +1,5 @@
+using System.Reflection;
+using Labs.Framework;
 using Labs.Simulation;
 using NUnit.Framework;
 
@@ -102,6 +104,37 @@ public sealed class ProtocolTests
             Is.EquivalentTo(["faults", "unique", "fifo", "arrives"]));
     }
 
+    [Test]
+    public void The_prompt_of_a_run_gives_requests_to_servers_with_FIFO_links_and_views()
+    {
+        string source = ChatSource("""View("last", server => server.Last);""");
+        var image = Submissions.CompileSuite("Suite", $$"""{{Head}}{{source}} static class Bug { public static string Name = ""; }""");
+        var deployment = Deployment.Find(Assembly.Load(image.Assembly))!;
+        var subject = Any;
+        var world = new World(new WorldOptions { Seed = 1 });
+        List<string> shown = [];
+
+        var run = world.Run(async () =>
+        {
+            var servers = world.AddGroup("server", 2, (node, _) => deployment.StartServer(subject, node));
+            string[] addresses = ["server/0", "server/1"];
+            var prompt = world.AddGroup("client", 1, (node, _) => deployment.StartCommands(subject, node, addresses, null!))[0];
+            await world.Tester.Delay(1.Seconds());
+            foreach (string[] words in ((string[])["send 0 1 7", "send 1 1 8", "leave 1"]).Select(line => line.Split(' ')))
+            {
+                var call = new CommandCall(words[0], words[1..], Server: null);
+                shown.AddRange((await prompt.InvokeAsync((Func<CommandCall, Task<CommandReply>> perform) => perform(call))).Lines);
+            }
+
+            await world.Tester.Delay(1.Seconds());
+            shown.Add(servers[1].Inspect((Func<ServerStatus> status) => status().Text)!);
+        });
+
+        Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
+        Assert.That(shown[..3], Is.EqualTo(["done", "server 1 can't name itself in send; write another server", "done"]));
+        Assert.That(shown[3], Is.EqualTo("shows left = true, shows last = 7"));
+    }
+
     [TestCase("MayStop = servers => servers;", "leave one server")]
     [TestCase("""View("set", _ => new HashSet<int>());""", "'set' needs a type that a message can contain")]
     [TestCase("""Always("fifo", "Again.", got, _ => { });""", "two rules are named 'fifo'")]
@@ -120,10 +153,11 @@ public sealed class ProtocolTests
             + Read("tests/Labs.Testing.Tests/Protocols/Solutions.cs.txt");
     }
 
-    private static Suite Chat(string bug = "", string more = "") => Load(
-        Read("tests/Labs.Testing.Tests/Protocols/Chat.cs.txt").Replace("/* more */", more, StringComparison.Ordinal),
-        bug,
-        [.. Ladder, Works + "with_concurrent_requests", "A_send"]);
+    private static string ChatSource(string more) =>
+        Read("tests/Labs.Testing.Tests/Protocols/Chat.cs.txt").Replace("/* more */", more, StringComparison.Ordinal);
+
+    private static Suite Chat(string bug = "", string more = "") =>
+        Load(ChatSource(more), bug, [.. Ladder, Works + "with_concurrent_requests", "A_send"]);
 
     private static Suite Gossip(string bug)
     {
