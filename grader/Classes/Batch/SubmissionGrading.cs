@@ -30,10 +30,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             string key = candidate.Hash.Length > 0 ? candidate.Hash : candidate.Label;
             if (graded.TryGetValue(key, out var done)) return done;
             var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
-            var kept = new[] { known, other }
-                .FirstOrDefault(result => request.Only is null && result is not null && _kept.Keeps(result, candidate));
+            var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, candidate));
             done = kept is not null ? new Graded(kept) : Grade(submission, candidate, previewTrials: null, cancel);
-            if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !ReferenceEquals(done.Result, other))
+            if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !IsKept(other, candidate))
                 folder.Write(candidate, done.Result);
             return graded[key] = done;
         }
@@ -66,6 +65,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         HandedInAt = candidate.At is { } at ? at.Zone is { } zone ? at.In(zone) : null : candidate.Git?.Value.At,
         Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
+
+    private bool IsKept(LabResult? result, Candidate candidate) =>
+        request.Only is null && result is not null && _kept.Keeps(result, candidate);
 
     private Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
     {

@@ -272,6 +272,7 @@ public sealed class UnresolvedTests
 
         Assert.That(scores, Is.EqualTo(new[] { "4 unresolved ", "0 graded 5", "1 graded 0" }));
         Assert.That(echo.Read("out/decisions.csv"), Does.Not.Contain("ana"));
+        Assert.That(Directory.GetFiles(echo.PathOf("out/ana"), "candidate*"), Has.Length.EqualTo(2), "no run has replaced a result");
     }
 
     private static string Scores(EchoClass echo) => string.Join(", ", SampleGradebook.Column(echo.Read("out/gradebook.csv"), "state")
