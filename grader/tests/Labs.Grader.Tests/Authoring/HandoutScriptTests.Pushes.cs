@@ -56,6 +56,29 @@ public sealed partial class HandoutScriptTests
         Assert.That(_folder.Read("job-summary").Contains("a short grade of one"), Is.EqualTo(trigger == "push"));
     }
 
+    [TestCase("one", "^\n$")]
+    [TestCase("one two", "^750\n750\n$")]
+    [TestCase("a b c d e", "^4..\n[56]..\n750\n750\n750\n$")]
+    public void The_labs_of_one_job_share_its_time(string labs, string limits)
+    {
+        FakeProgram("dotnet", "if [[ $* == *--total-time-limit* ]]; then echo \"${*: -1}\"; else echo; fi");
+
+        var (_, output, _) = Bash($"repository/.github/grade {labs}", Job());
+
+        Assert.That(output, Does.Match(limits));
+    }
+
+    [Test]
+    public void Long_reports_keep_the_summary_below_the_limit_of_GitHub()
+    {
+        FakeDotnet("{ echo '# 0 points'; seq 120000; } > \"$markdown\"");
+
+        Bash("repository/.github/grade one two", Job());
+
+        Assert.That(_folder.Read("job-summary"), Has.Length.LessThan(1_000_000).And.Contain("\n120000\n"));
+        Assert.That(_folder.Read("job-summary"), Does.Contain("# 0 points\n\nThe report is too long for this page."));
+    }
+
     private void BeginAllLabs()
     {
         FakeProgram("gh", $"run=${{2%/jobs}}; [[ $2 == */jobs ]] || run=all; cat '{At("api")}'/\"${{run##*/}}\"");
