@@ -122,7 +122,7 @@ internal sealed class SuiteSession
         if (RunNotes.HasConsoleLogger || first == report)
             return report.ToString();
         var lines = first.Lines().Take(LinesOfReminder);
-        return $"{report}\n\nFix an earlier failure first; its whole report is above.\nStart here: {string.Join('\n', lines)}";
+        return $"{report}\n\nFix an earlier failure first. Its own test has the whole report.\nStart here: {string.Join('\n', lines)}";
     }
 
     private TrialResult RunTrial(Scenario scenario, ulong seed)

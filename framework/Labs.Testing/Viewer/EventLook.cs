@@ -16,7 +16,7 @@ internal sealed record EventLook(
     public static EventLook Of(EventKind kind) => kind switch
     {
         EventKind.Send => new(Code: "Sent by", Arrow: "\u2192"),
-        EventKind.Reply => new(Code: "Reply made by", Arrow: "\u2192"),
+        EventKind.Reply => new(Code: "Answered by", Arrow: "\u2192"),
         EventKind.Receive or EventKind.Answer or EventKind.Late or EventKind.Timeout => new(Arrow: "\u2190"),
         EventKind.Save => new("square", "Saved by"),
         EventKind.Log => new("dash", "Written by"),
