@@ -48,7 +48,8 @@ internal sealed class SoakCommands(CommandContext context)
             var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
             return Status(() =>
             {
-                if (!soak.Run(scenarios, Threads(parsed))) return false;
+                bool hasPassed = soak.Run(scenarios, Threads(parsed));
+                if (!hasPassed) return false;
                 var unused = UnusedProperties.In(suite, () => soak.Subject, context.Cancel);
                 unused.ForEach(line => context.Print($"WARNING: {line}"));
                 return true;
