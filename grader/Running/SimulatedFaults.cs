@@ -12,7 +12,7 @@ internal static class SimulatedFaults
         if (deployment.Faults.ContainsKey(kind)) return;
         string others = deployment.Faults.Count == 0 ? "" : $"; it survives {string.Join(", ", deployment.Faults.Keys.Select(Name))}";
         if (kind == FaultKind.Members) throw new InputException($"{lab} can't change its members{others}");
-        throw new InputException($"{lab} is not expected to survive '{Name(kind)}': {deployment.Weakness}{others}");
+        throw new InputException($"'{Name(kind)}' is refused, because {lab} need not survive it: {deployment.Weakness}{others}");
     }
 
     /// <summary>Lists the commands that run scenarios with the same kinds of faults.</summary>

@@ -64,7 +64,7 @@ public sealed class CommandLineTests
             "run", "echo", "--scenario", "It_says_back_what_it_hears", "--data", "x"),
         Mistake("unknown fault 'kil'; did you mean 'kill'?", "run", "echo", "--faults", "pause,kil"),
         Mistake(
-            "echo is not expected to survive 'cut': its servers don't know each other; it survives kill, pause",
+            "'cut' is refused, because echo need not survive it: its servers don't know each other; it survives kill, pause",
             "run", "echo", "--faults", "kill,cut"),
         Mistake(
             "'10x' is not a valid time for --duration; write whole seconds or minutes up to 60m, such as 60, 60s or 5m; see labs run --help",

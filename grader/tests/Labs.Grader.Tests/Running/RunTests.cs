@@ -27,7 +27,7 @@ public sealed class RunTests
         Assert.That(first.Output, Does.EndWith("""
 
             server 1 is already paused
-            echo is not expected to survive 'cut': its servers don't know each other; it survives kill, pause
+            'cut' is refused, because echo need not survive it: its servers don't know each other; it survives kill, pause
             unknown command 'sart'; did you mean 'start'?
             'NaN' is not a valid time; write seconds, at most 3600
 
