@@ -10,6 +10,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
     private readonly ProtocolDeclaration _protocol = Declare(type, Subject.None, servers: 3);
+    private readonly HashSet<string> _usedNumbers = [];
 
     public override ServiceModel Model { get; } = new Model<int>("no operations", 0);
 
@@ -51,9 +52,21 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         var (isServer, id) = StepWord.Number(0, servers.Count - 1).Read(call.Arguments[0]);
         if (!isServer)
             return new CommandReply(CommandOutcome.Invalid, $"'{call.Arguments[0]}' is not a server; write 0 to {servers.Count - 1}");
-        var reply = await node.Connect(servers[id]).CallAsync(new TypedRequest(call.Name, [.. call.Arguments.Skip(1)]));
+        var typed = new TypedRequest(call.Name, [.. call.Arguments.Skip(1)]);
+        var numbers = NewNumbersIn(typed);
+        if (numbers.Find(_usedNumbers.Contains) is { } used)
+            return new CommandReply(CommandOutcome.Invalid, $"{used} has already been used, and this lab never repeats a number; write a new one");
+        var reply = await node.Connect(servers[id]).CallAsync(typed);
+        if (reply?.Outcome != CommandOutcome.Invalid)
+            _usedNumbers.UnionWith(numbers);
         return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
     };
+
+    private List<string> NewNumbersIn(TypedRequest typed)
+    {
+        var words = _protocol.Requests.First(one => one.Name == typed.Name).Words;
+        return [.. typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber))];
+    }
 
     private static ProtocolDeclaration Declare(Type type, Subject subject, int servers) =>
         ((IDeclaredProtocol)DeclaredSuite.Create(type, subject, servers)).Declaration;
