@@ -118,6 +118,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         string stops = TraceText.List([.. sizes.Where(size => StopsOf(size) > 0).Select(size => $"{StopsOf(size)} of {size}")], "or");
         if (Faults.HasFlag(Harm.Stop))
             text += $"Up to {stops} servers can stop for good, and their last messages can be lost. The others are *correct*. ";
+        if (Properties.Rules.OfType<TimeRule>().Any())
+            text += $"Each time limit begins after the last fault{(Requests.Count > 0 ? ", and the tests' last request" : "")}. ";
         const string Table = ProtocolProperties.CommonTable;
         var rule = AwaitsRequests
             ? Rule.Within("faults", Table, text + "After the last fault, each request returns within {}.", ProgressLimit, path: Path)

@@ -117,6 +117,6 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
         _world.Kernel.Trace.BeginPart(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds((_world.Now - _start).Ticks / TimeSpan.TicksPerMillisecond));
         string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
-        return goal.Rule.Broken($"server {server.Id} has had {time} without new faults, but {wrong}{ProtocolProperties.Cite(cause)}");
+        return goal.Rule.Broken($"server {server.Id} has had {time} without new faults or requests, but {wrong}{ProtocolProperties.Cite(cause)}");
     }
 }

@@ -87,7 +87,8 @@ public sealed class ProtocolTests
             Is.EqualTo("server 1 reports deliver(7), but it has done so before (at 0.000 s, server 1 reports deliver(7))"));
         Assert.That(
             late.Failure!.Violation.Text,
-            Is.EqualTo("server 1 has had 5 s without new faults, but it lacks 7 (at 0.000 s, server 0 gets the request send(1, 7))"));
+            Is.EqualTo(
+                "server 1 has had 5 s without new faults or requests, but it lacks 7 (at 0.000 s, server 0 gets the request send(1, 7))"));
         Assert.That(Stall.In(late)!.Clues[0].Event, Has.Property("Node").EqualTo("server/0").And.Property("Event").EqualTo(EventKind.Call));
     }
 
@@ -120,7 +121,8 @@ public sealed class ProtocolTests
             string[] addresses = ["server/0", "server/1"];
             var prompt = world.AddGroup("client", 1, (node, _) => deployment.StartCommands(subject, node, addresses, null!))[0];
             await world.Tester.Delay(1.Seconds());
-            foreach (string[] words in ((string[])["send 0 1 7", "send 1 1 8", "leave 1"]).Select(line => line.Split(' ')))
+            string[] lines = ["send 1 1 7", "send 0 1 7", "send 1 0 7", "leave 1"];
+            foreach (string[] words in lines.Select(line => line.Split(' ')))
             {
                 var call = new CommandCall(words[0], words[1..], Server: null);
                 shown.AddRange((await prompt.InvokeAsync((Func<CommandCall, Task<CommandReply>> perform) => perform(call))).Lines);
@@ -131,8 +133,9 @@ public sealed class ProtocolTests
         });
 
         Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
-        Assert.That(shown[..3], Is.EqualTo(["done", "server 1 can't name itself in send; write another server", "done"]));
-        Assert.That(shown[3], Is.EqualTo("shows left = true, shows last = 7"));
+        Assert.That(shown.Select(line => line.Split([';', ','])[0]).SkipLast(1), Is.EqualTo(
+            ["server 1 can't name itself in send", "done", "7 has already been used", "done"]));
+        Assert.That(shown[^1], Is.EqualTo("shows left = true, shows last = 7"));
     }
 
     [TestCase("MayStop = servers => servers;", "leave one server")]
