@@ -2,7 +2,8 @@ namespace Labs.Framework;
 
 /// <summary>The reliable FIFO links from your server to all servers of its group. Only some labs give them to your constructor.</summary>
 /// <remarks>The messages from one server to another arrive exactly once, and in the order in which they were sent, whatever their types.
-/// They can take any time. If the sender stops for good, its last messages on each link may be lost.</remarks>
+/// They can take any time. If the sender stops for good, its last messages on each link may be lost. In a trace, each message
+/// travels in a <c>Packet</c>, which the link sends again until it gets an <c>Ack</c>. Your handler still gets it only once.</remarks>
 public interface IFifoLinks
 {
     /// <summary>Sends a message, and returns at once.</summary>

@@ -11,10 +11,22 @@ public abstract class MessageType
 {
     private static readonly ConcurrentDictionary<Type, MessageType> Known = new();
 
-    private MessageType(Type request) => Request = request;
+    private MessageType(Type request)
+    {
+        bool isPacket = request.IsGenericType && request.GetGenericTypeDefinition() == typeof(Packet<>);
+        Request = request;
+        Name = isPacket ? request.GenericTypeArguments[0].Name : request.Name;
+        HandleMethod = isPacket ? "links.Handle" : "node.Handle";
+    }
 
     /// <summary>The request's type.</summary>
     public Type Request { get; }
+
+    /// <summary>The request's name in reports and plans. A packet of a FIFO link has the name of the message in it.</summary>
+    public string Name { get; }
+
+    /// <summary>The method with which a student registers the handler.</summary>
+    public string HandleMethod { get; }
 
     /// <summary>Finds a kind of request by its type.</summary>
     /// <exception cref="MessageException">The type is not a request, or it or its reply has a member that can't be serialized.</exception>

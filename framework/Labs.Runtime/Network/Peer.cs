@@ -19,7 +19,7 @@ internal sealed class Peer(RealNode owner, string address) : IPeer
         owner.CheckCaller();
         var type = MessageType.Of(request.GetType());
         var payload = type.EncodeRequest(request, out _);
-        Frame.CheckSize(type.Request.Name, payload);
+        Frame.CheckSize(type.Name, payload);
         var call = new Call<TReply>(owner, address, type);
         call.Expiry = owner.PostAfter(timeLimit, _ => call.End(null));
         owner.Release(() => owner.Host.Network.Send(call, type.Request.ToString(), payload));

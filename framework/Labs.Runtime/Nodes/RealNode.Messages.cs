@@ -53,14 +53,14 @@ public sealed partial class RealNode
         CheckCaller();
         if (!_handlers.TryAdd(type.Request.ToString(), handler))
             throw new InvalidOperationException(
-                $"{type.Request.Name} already has a handler; call node.Handle only once for each type of request.");
+                $"{type.Name} already has a handler; call {type.HandleMethod} only once for each type of request.");
     }
 
     private void Reply(Request request, MessageType type, object? reply)
     {
         if (reply is null)
             throw new MessageException(
-                $"The handler of {type.Request.Name} returned null; return a reply. To the caller, null means that no reply came.");
+                $"The handler of {type.Name} returned null; return a reply. To the caller, null means that no reply came.");
         var payload = type.EncodeReply(reply, out _);
         Frame.CheckSize(reply.GetType().Name, payload);
         Release(() => request.Reply(payload));
@@ -74,7 +74,7 @@ public sealed partial class RealNode
         }
         catch (Exception error)
         {
-            Escaped(error, $"its handler of {type.Request.Name}");
+            Escaped(error, $"its handler of {type.Name}");
         }
     }
 }

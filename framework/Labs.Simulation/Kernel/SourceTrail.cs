@@ -38,6 +38,9 @@ internal sealed class SourceTrail
         return acting;
     }
 
+    /// <summary>Lets a line that was taken earlier act again, for a message that the framework sends on its behalf.</summary>
+    public void Restore(Origin? origin) => _acting = origin;
+
     /// <summary>Returns the line that made a reply; null if it is unknown.</summary>
     public Origin? MakerOf(object reply) => _replies.TryGetValue(reply, out var origin) ? origin : null;
 }

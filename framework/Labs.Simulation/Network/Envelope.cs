@@ -34,7 +34,7 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
     public TimeSpan SentAt { get; } = TimeSpan.FromTicks(source.Kernel.Now);
 
     /// <summary>A message about a call without a reply.</summary>
-    public string Unanswered => $"no reply to {type.Request.Name} from {target.Address}, sent at {SentAt.TotalSeconds:0.000} s";
+    public string Unanswered => $"no reply to {type.Name} from {target.Address}, sent at {SentAt.TotalSeconds:0.000} s";
 
     /// <summary>Adds an event about this call to the trace, if events are kept.</summary>
     /// <param name="at">The node at which it happened.</param>
@@ -76,7 +76,7 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
             Call = Sent,
             Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,
             Peer = peer,
-            Type = type.Request.Name,
+            Type = type.Name,
             Size = size,
             Content = content,
             Source = origin?.Line,

@@ -13,7 +13,7 @@ internal sealed partial class Incarnation
         ArgumentNullException.ThrowIfNull(handler);
         var type = MessageType.Of(typeof(TRequest));
         var origin = Kernel.Trail?.Take();
-        AddHandler(typeof(TRequest), envelope => Reply(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
+        AddHandler(type, envelope => Reply(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
     }
 
     public void Handle<TRequest, TReply>(Func<TRequest, Task<TReply>> handler)
@@ -23,7 +23,7 @@ internal sealed partial class Incarnation
         ArgumentNullException.ThrowIfNull(handler);
         var type = MessageType.Of(typeof(TRequest));
         var origin = Kernel.Trail?.Take();
-        AddHandler(typeof(TRequest), envelope => ReplyLater(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
+        AddHandler(type, envelope => ReplyLater(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
     }
 
     /// <summary>Ends a call that got no reply.</summary>
@@ -78,7 +78,7 @@ internal sealed partial class Incarnation
         {
             // A missing handler is reported like a method that is not written yet.
             Escaped(
-                new NotImplementedException($"{Node.Address} has no handler for {envelope.Type.Request.Name}; register one in the constructor with node.Handle."),
+                new NotImplementedException($"{Node.Address} has no handler for {envelope.Type.Name}; register one in the constructor with {envelope.Type.HandleMethod}."),
                 "its handlers");
             return;
         }
@@ -90,22 +90,22 @@ internal sealed partial class Incarnation
         }
         catch (Exception error)
         {
-            Escaped(error, $"its handler of {envelope.Type.Request.Name}");
+            Escaped(error, $"its handler of {envelope.Type.Name}");
         }
     }
 
-    private void AddHandler(Type request, Action<Envelope> handler)
+    private void AddHandler(MessageType type, Action<Envelope> handler)
     {
-        if (IsAlive && IsOnThread() && !_handlers.TryAdd(request, handler))
-            throw new InvalidOperationException($"{request.Name} already has a handler; call node.Handle only once for each type of request.");
+        if (IsAlive && IsOnThread() && !_handlers.TryAdd(type.Request, handler))
+            throw new InvalidOperationException($"{type.Name} already has a handler; call {type.HandleMethod} only once for each type of request.");
         if (IsOnThread())
-            Node.World.Network.Handled.Add(request);
+            Node.World.Network.Handled.Add(type.Name);
     }
 
     // If no line is known to have made the reply, the one that registered the handler stands for it.
     private void Reply(Envelope envelope, object? reply, Origin? registered)
     {
-        var name = envelope.Type.Request.Name;
+        var name = envelope.Type.Name;
         if (reply is null)
             throw new MessageException($"The handler of {name} returned null; return a reply. To the caller, null means that no reply came.");
         if (!BeginEffect(EffectKind.Reply))
@@ -124,7 +124,7 @@ internal sealed partial class Incarnation
         }
         catch (Exception error)
         {
-            Escaped(error, $"its handler of {envelope.Type.Request.Name}");
+            Escaped(error, $"its handler of {envelope.Type.Name}");
         }
     }
 }

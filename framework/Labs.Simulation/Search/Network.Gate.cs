@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 public sealed partial class Network
 {
     /// <summary>The types of request for which any node has had a handler.</summary>
-    internal HashSet<Type> Handled { get; } = [];
+    internal HashSet<string> Handled { get; } = [];
 
     /// <summary>Lets a message arrive now, even if it has arrived before.</summary>
     internal void Deliver(Transit message) => At(Kernel.Now, message.To, message.Key, message.Arrive);

@@ -1,4 +1,5 @@
 using Labs.Framework;
+using Labs.Simulation;
 using Labs.Wire;
 
 namespace Labs.Testing;
@@ -9,7 +10,7 @@ namespace Labs.Testing;
 /// <param name="timeout">The time for which a call waits for its acknowledgement.</param>
 internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
 {
-    private readonly Queue<IRequest<Ack>>?[] _queues = new Queue<IRequest<Ack>>?[node.GroupSize];
+    private readonly Queue<Waiting>?[] _queues = new Queue<Waiting>?[node.GroupSize];
     private readonly int[] _sent = new int[node.GroupSize];
     private readonly int[] _received = new int[node.GroupSize];
 
@@ -21,13 +22,14 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         var copy = MessageCodec.Decode<TMessage>(MessageCodec.Encode(message));
         _sent[receiver]++;
         var queue = _queues[receiver] ??= [];
-        queue.Enqueue(new Of<TMessage>.Packet(node.Id, _sent[receiver], copy));
+        var origin = SourceMarks.Kernel?.Trail?.Take();
+        queue.Enqueue(new Waiting(new Packet<TMessage>(node.Id, _sent[receiver], copy), origin));
         if (queue.Count == 1)
             node.Start(() => TransmitAsync(node.Connect($"server/{receiver}"), queue));
     }
 
     public void Handle<TMessage>(Action<int, TMessage> handler)
-        where TMessage : class => node.Handle((Of<TMessage>.Packet packet) =>
+        where TMessage : class => node.Handle((Packet<TMessage> packet) =>
     {
         if (packet.Number > _received[packet.From])
         {
@@ -38,11 +40,13 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         return new Ack();
     });
 
-    private async Task TransmitAsync(IPeer peer, Queue<IRequest<Ack>> queue)
+    private async Task TransmitAsync(IPeer peer, Queue<Waiting> queue)
     {
         while (queue.Count > 0)
         {
-            var ack = await peer.CallAsync(queue.Peek(), timeout);
+            var next = queue.Peek();
+            SourceMarks.Kernel?.Trail?.Restore(next.Origin);
+            var ack = await peer.CallAsync(next.Packet, timeout);
             if (ack is null)
                 await node.Delay(timeout / 2);
             else
@@ -50,11 +54,6 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         }
     }
 
-    private sealed record Ack;
-
-    // The record is nested, because plans would call a generic one Packet`1.
-    private static class Of<TMessage>
-    {
-        public sealed record Packet(int From, int Number, TMessage Message) : IRequest<Ack>;
-    }
+    // The origin is the student's line that has sent the message, if the run keeps its events.
+    private sealed record Waiting(IRequest<Ack> Packet, Origin? Origin);
 }

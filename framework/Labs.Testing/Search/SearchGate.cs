@@ -38,7 +38,7 @@ internal sealed class SearchGate(World world, PlanRun run) : IGate
     {
         if (!message.To.IsRunning || (message.IsReply && !message.IsAwaited))
             return true;
-        var name = run.Count(new(message.Request.Type.Request.Name, message.To, message.From, message.IsReply));
+        var name = run.Count(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
         var seen = new SearchMessage(message, name, run.Step)
         {
             NameWithoutType = run.Draw is null ? run.Count(name with { What = PointName.AnyType, Ordinal = 0 }) : null,

@@ -46,7 +46,7 @@ public sealed class SearchMessages
                 "MESSAGE", at => $"{at.Name}{PlanStep.Reference}{at.Step}", ReadMessage, () => "a message such as 'the 1st TYPE from NODE to NODE of step 3'")
             {
                 Examples = from node in world.Nodes.Take(1)
-                           from type in world.Network.Handled.Select(type => type.Name).Order(StringComparer.Ordinal).Take(1)
+                           from type in world.Network.Handled.Order(StringComparer.Ordinal).Take(1)
                            select $"{new PointName(type, node, node, IsReply: false, Ordinal: 1)}{PlanStep.Reference}1",
             },
             at => DoDeliver(_all.FindLast(message => message.Step == at.Step && message.IsNamed(at.Name))));

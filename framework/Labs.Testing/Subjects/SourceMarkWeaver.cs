@@ -12,7 +12,7 @@ internal sealed class SourceMarkWeaver
     private const string Tasks = "System.Threading.Tasks";
 
     private static readonly string[] Acting =
-        [typeof(IPeer).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
+        [typeof(IPeer).FullName!, typeof(IFifoLinks).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
 
     private readonly ModuleDefinition _module;
     private readonly HashSet<string> _replies;

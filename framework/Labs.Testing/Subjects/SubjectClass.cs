@@ -1,4 +1,5 @@
 using System.Reflection;
+using Labs.Simulation;
 using Labs.Wire;
 
 namespace Labs.Testing;
@@ -79,6 +80,8 @@ internal static class SubjectClass
         var known = argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly == contract.Assembly)
             ?? argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly != typeof(object).Assembly)
             ?? argument;
+        if (known.Assembly == typeof(Subject).Assembly)
+            throw new SetupException($"Subject.Create has got {TypeName.WithArticle(known)}, which students can't use; for an upcall, pass its Record.");
         // The name of such a type, as in string or Func<int>, can't be the name of a parameter.
         if (known.IsArray || known.IsGenericType || known.Assembly == typeof(object).Assembly)
             return $"{TypeName.Of(known)} argument{number}";

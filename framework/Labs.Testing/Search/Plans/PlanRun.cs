@@ -291,7 +291,7 @@ internal sealed class PlanRun(World world)
         return new Given(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
 
         PointName Known(PointName name) =>
-            name.From is null || world.Network.Handled.Any(type => type.Name == name.What) ? name : name with { What = PointName.AnyType };
+            name.From is null || world.Network.Handled.Contains(name.What) ? name : name with { What = PointName.AnyType };
     }
 
     // A server can register a handler at any time, so the types of messages are known only at the end of the plan. A lab doesn't list the
@@ -301,7 +301,7 @@ internal sealed class PlanRun(World world)
         var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
         foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
         {
-            string[] types = [.. world.Network.Handled.Select(type => type.Name).Distinct().Order(StringComparer.Ordinal)];
+            string[] types = [.. world.Network.Handled.Order(StringComparer.Ordinal)];
             if (_pointKinds.Contains(name.What) || types.Contains(name.What))
                 continue;
             if (name.From is not null)
