@@ -34,7 +34,7 @@ public sealed partial class SimulatedNode
     {
         if (!IsUp)
             return;
-        if (Happens("crash", () => $"{Address} crashes"))
+        if (Happens("crash", () => HasStopped ? $"{Address} stops for good" : $"{Address} crashes"))
             Live!.Die("");
         else
             SuppressCrash();

@@ -78,6 +78,16 @@ public sealed class ProtocolTests
     public void A_crashed_server_makes_no_upcall() => Assert.That(Staged("upcall after send").Verdict, Is.EqualTo(Verdict.Passed));
 
     [Test]
+    public void A_stop_is_not_called_a_crash()
+    {
+        var options = new TrialOptions { KeepTrace = true, Schedule = Schedule.Everything };
+
+        var run = TrialRunner.Run(Chat().Find("A_send")!, Any, seed: 1, options).Run;
+
+        Assert.That(run.Deviations.Select(fault => fault.Text), Has.Some.EqualTo("server/2 stops for good"));
+    }
+
+    [Test]
     public void A_failure_names_the_server_the_value_and_the_event_that_created_the_demand()
     {
         var late = Staged("mute").Run;
