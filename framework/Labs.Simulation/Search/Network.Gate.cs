@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <content>Single messages whose fate a search decides.</content>
 public sealed partial class Network
 {
-    /// <summary>The types of request for which any node has had a handler.</summary>
+    /// <summary>The names of the requests for which any node has had a handler.</summary>
     internal HashSet<string> Handled { get; } = [];
 
     /// <summary>Lets a message arrive now, even if it has arrived before.</summary>

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Labs.Simulation;
 using Labs.Wire;
 
 namespace Labs.Testing;
@@ -81,7 +80,7 @@ internal static class SubjectClass
             ?? argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly != typeof(object).Assembly)
             ?? argument;
         if (known.Assembly == typeof(Subject).Assembly)
-            throw new SetupException($"Subject.Create has got {TypeName.WithArticle(known)}, which students can't use; for an upcall, pass its Record.");
+            throw new SubjectException($"The suite passes {TypeName.WithArticle(known)} to Subject.Create, but students can't use that type; for an upcall, pass its Record.");
         // The name of such a type, as in string or Func<int>, can't be the name of a parameter.
         if (known.IsArray || known.IsGenericType || known.Assembly == typeof(object).Assembly)
             return $"{TypeName.Of(known)} argument{number}";

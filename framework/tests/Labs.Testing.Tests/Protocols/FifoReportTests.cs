@@ -63,7 +63,7 @@ public sealed class FifoReportTests
     [Test]
     public void An_author_who_passes_a_log_instead_of_its_callback_is_told_so() => Assert.That(
         () => Run(Declaration.Replace("got.Record", "got", StringComparison.Ordinal), Source),
-        Throws.InstanceOf<SetupException>().With.Message.Contains("for an upcall, pass its Record"));
+        Throws.TypeOf<SubjectException>().With.Message.Contains("for an upcall, pass its Record"));
 
     private static RunResult Run(string declaration, string source)
     {

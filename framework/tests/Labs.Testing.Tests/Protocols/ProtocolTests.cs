@@ -121,6 +121,7 @@ public sealed class ProtocolTests
         string source = ChatSource("""View("last", server => server.Last);""");
         var image = Submissions.CompileSuite("Suite", $$"""{{Head}}{{source}} static class Bug { public static string Name = ""; }""");
         var deployment = Deployment.Find(Assembly.Load(image.Assembly))!;
+        // The first use of this field compiles a submission, which must not happen in a node.
         var subject = Any;
         var world = new World(new WorldOptions { Seed = 1 });
         List<string> shown = [];
