@@ -53,7 +53,8 @@ public sealed class ModelTests
             .Except(SuiteInputs.FilesOf(labs, "shard-kv"));
         unused.ToList().ForEach(File.Delete);
         Assert.That(SuiteInputs.HashOf(labs, "shard-kv"), Is.EqualTo(hash));
-        Assert.That(Directory.GetFiles(Path.Combine(labs, "raft/tests")).Select(Path.GetFileName).Single(), Is.EqualTo("ShownState.cs"));
+        string[] ofRaft = Directory.GetFiles(Path.Combine(labs, "raft/tests"), "*", SearchOption.AllDirectories);
+        Assert.That(ofRaft.Select(Path.GetFileName).Single(), Is.EqualTo("ShownState.cs"));
 
         void UseModel(string lab)
         {
