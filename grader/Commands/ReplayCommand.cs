@@ -55,14 +55,10 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         ulong seed = attempt?.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
         var submission = scenarios.Load(ChoiceOf(parsed));
 
-        // Runs the trial as it was graded, then in another process with events. The result must be the same.
-        using var pool = new WorkerPool(size: 1, WorkerLimits.Default);
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        var graded = pool.RunAlone(submission.Job, order, Context.Cancel);
+        var withEvents = order with { KeepTrace = true, Schedule = order.Schedule ?? Schedule.Everything };
+        var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
         plan?.Check(graded);
-        order = order with { KeepTrace = true, Schedule = order.Schedule ?? Schedule.Everything };
-        // A trial that the grader had to end has no events.
-        var traced = HostEnded.Is(graded) ? graded : pool.RunAlone(submission.Job, order, Context.Cancel);
 
         var report = new ReplayReport(
             Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere, submission.Sources);

@@ -82,6 +82,18 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     public TrialResult RunAlone(WorkerJob job, TrialOrder order, CancellationToken cancel) =>
         Retry(RunAlone(job, order, limits, cancel), job, order, cancel);
 
+    /// <summary>Returns the final result of a trial. If the host ended its first run, it runs again with twice the limits.</summary>
+    public TrialResult Retry(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
+    {
+        // If there is no time for a second run, the first result says more than an error about the time.
+        var last = HostEnded.Is(first) && !_budget.IsSpent ? RunAlone(job, order, limits.Twice, cancel) : first;
+        if (!HostEnded.IsBySystem(last)) return last;
+        // A small machine doesn't have the memory for the second run, but the first one already used more than it may.
+        return first.Run.Failure?.Kind == FailureKind.Memory
+            ? first
+            : throw new GraderException($"{HostEnded.Killed}, probably because the machine ran out of memory; use fewer --jobs");
+    }
+
     /// <summary>Gives the next trials the whole time limit for all trials again.</summary>
     public void RenewBudget() => _budget = new TimeBudget(limits.TotalTime);
 
@@ -120,17 +132,6 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
                 _workers[place] = null;
             }
         }
-    }
-
-    // If there is no time for a second run, the first result says more than an error about the time.
-    private TrialResult Retry(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
-    {
-        var last = HostEnded.Is(first) && !_budget.IsSpent ? RunAlone(job, order, limits.Twice, cancel) : first;
-        if (!HostEnded.IsBySystem(last)) return last;
-        // A small machine doesn't have the memory for the second run, but the first one already used more than it may.
-        return first.Run.Failure?.Kind == FailureKind.Memory
-            ? first
-            : throw new GraderException($"{HostEnded.Killed}, probably because the machine ran out of memory; use fewer --jobs");
     }
 
     private TrialResult RunAlone(WorkerJob job, TrialOrder order, WorkerLimits within, CancellationToken cancel)

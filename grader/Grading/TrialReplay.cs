@@ -1,0 +1,26 @@
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Runs a trial in two processes: as it was graded, and with its events. The results must be the same.</summary>
+internal static class TrialReplay
+{
+    /// <summary>Runs both orders at the same time.</summary>
+    /// <param name="job">The submission.</param>
+    /// <param name="asGraded">The trial as a grade runs it.</param>
+    /// <param name="withEvents">The same trial, with all that a report needs.</param>
+    /// <param name="cancel">Cancels both runs.</param>
+    /// <returns>The two results. A trial that the host had to end has no events, so then both are that of the first order.</returns>
+    public static (TrialResult Graded, TrialResult Traced) Run(
+        WorkerJob job, TrialOrder asGraded, TrialOrder withEvents, CancellationToken cancel)
+    {
+        using var pool = new WorkerPool(size: 2, WorkerLimits.Default);
+        TrialResult[] first = [.. pool.RunInOrder(job, [asGraded, withEvents], cancel)];
+        cancel.ThrowIfCancellationRequested();
+
+        // A second try may use twice the memory, so these run one after the other.
+        var graded = pool.Retry(first[0], job, asGraded, cancel);
+        var traced = HostEnded.Is(graded) ? graded : pool.Retry(first[1], job, withEvents, cancel);
+        return (graded, traced);
+    }
+}
