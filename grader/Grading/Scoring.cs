@@ -14,9 +14,8 @@ internal static class Scoring
     /// <param name="replay">The writer of commands that repeat a trial.</param>
     public static TestResult Combine(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> trials, ReplayLine replay)
     {
-        TrialResult[] failed = [.. trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Failed)];
-        int inconclusive = trials.Count(trial => trial.Result.Verdict == Verdict.Inconclusive);
-        var verdict = Judge(scenario, failed, inconclusive, trials.Count);
+        var tally = TrialTally.Of(trials.Select(trial => trial.Result));
+        var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] counted = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
         var state = trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Passed)
             .Select(result => result.Run.Explanation?.Violation).OfType<Violation>().FirstOrDefault();
@@ -26,11 +25,11 @@ internal static class Scoring
             Part = scenario.Part,
             IsHidden = scenario.IsHidden,
             Points = scenario.Points,
-            Score = verdict == TestVerdict.Passed ? scenario.Points : 0,
-            Verdict = verdict,
-            Passed = trials.Count - failed.Length - inconclusive,
-            Failed = failed.Length,
-            Inconclusive = inconclusive,
+            Score = verdict == Verdict.Passed ? scenario.Points : 0,
+            Verdict = ForReports(verdict),
+            Passed = (int)tally.Passed,
+            Failed = (int)tally.Failed,
+            Inconclusive = (int)tally.NotChecked,
             Failures =
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
@@ -53,14 +52,12 @@ internal static class Scoring
     public static bool IsRepeatable(TrialResult result) =>
         !HostEnded.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
-    // A single safety failure proves a bug. Failures of liveness and budget are statements about a distribution, so a few are tolerated.
-    private static TestVerdict Judge(Scenario scenario, TrialResult[] failed, int inconclusive, int trials)
+    private static TestVerdict ForReports(Verdict verdict) => verdict switch
     {
-        bool isTolerated = failed.All(result => result.Run.Failure?.Kind is FailureKind.Liveness or FailureKind.Budget)
-            && scenario.Tolerance.Allows(failed.Length, trials);
-        if (failed.Length > 0 && !isTolerated) return TestVerdict.Failed;
-        return inconclusive > scenario.UncheckedMax(trials) || trials == 0 ? TestVerdict.Inconclusive : TestVerdict.Passed;
-    }
+        Verdict.Passed => TestVerdict.Passed,
+        Verdict.Failed => TestVerdict.Failed,
+        _ => TestVerdict.Inconclusive,
+    };
 
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)
     {

@@ -78,18 +78,15 @@ internal sealed class SuiteSession
     {
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
-        int uncheckedMax = scenario.UncheckedMax(seeds.Count);
-        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed), _settings.TimeLimit, uncheckedMax);
+        var rule = VerdictRule.OfDebugging(scenario);
+        var batch = new TrialBatch(seeds, seed => RunTrial(scenario, seed), _settings.TimeLimit, rule);
         var results = batch.Run();
         var seedsOf = results.ToLookup(result => result.Verdict, result => result.Seed);
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
             _remembered?.Update(_suite.Lab.Name, scenario.SeedName, [.. seedsOf[Verdict.Failed]], [.. seedsOf[Verdict.Passed]]);
 
         var notChecked = results.FindAll(result => result.Verdict == Verdict.Inconclusive);
-        var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)
-            ?? results.Find(result => result.Verdict == Verdict.Failed)
-            ?? notChecked.ElementAtOrDefault(uncheckedMax);
-        if (shown is null)
+        if (rule.Judge(TrialTally.Of(results)) == Verdict.Passed)
         {
             if (notChecked.Count > 0)
                 test.OutWriter.WriteLine($"Not checked: {notChecked.Count} of {results.Count} trials; {notChecked[0].Run.Inconclusive}.");
@@ -97,6 +94,9 @@ internal sealed class SuiteSession
             return;
         }
 
+        var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)
+            ?? results.Find(result => result.Verdict == Verdict.Failed)
+            ?? notChecked[0];
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, shown))
         {
             LeaveOut(scenario, test);

@@ -74,6 +74,9 @@ public sealed class Scenario
     /// <remarks>A hidden plan is not a search, because it draws nothing.</remarks>
     public bool IsSearch => _drawsPlans && (Plan is null || IsMine);
 
+    /// <summary>Whether each trial draws its own plan, so that a few may be too large to check.</summary>
+    internal bool HasDrawnTrials => IsSearch && Plan is null;
+
     /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
     public string? DrawnSince { get; internal set; }
 
@@ -91,7 +94,7 @@ public sealed class Scenario
 
     /// <summary>Returns how many of a number of trials may be unchecked before the scenario is inconclusive.</summary>
     /// <remarks>If the scenario draws its plans, that is one in twenty, rounded up, but never all. Otherwise it is none.</remarks>
-    public int UncheckedMax(int trials) => IsSearch && Plan is null && trials > 1 ? (int)Math.Ceiling(trials / 20m) : 0;
+    public int UncheckedMax(int trials) => HasDrawnTrials ? (int)Tolerance.UncheckedMax(trials) : 0;
 
     /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>

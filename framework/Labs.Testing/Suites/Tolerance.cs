@@ -21,6 +21,9 @@ public readonly record struct Tolerance(int Failures, int Trials)
     /// <summary>Returns the largest number of tolerated failures.</summary>
     public long Most(long trials) => trials * Failures / Trials;
 
+    /// <summary>Returns how many trials of a search may stay unchecked: one in twenty, rounded up, but never all.</summary>
+    internal static long UncheckedMax(long trials) => trials > 1 ? (long)Math.Ceiling(trials / 20m) : 0;
+
     /// <summary>Reads a fraction such as <c>1/100</c>, from 0 to less than 1.</summary>
     public static bool TryParse(string text, out Tolerance tolerance)
     {

@@ -9,8 +9,8 @@ namespace Labs.Testing;
 /// <param name="seeds">The seeds of the trials.</param>
 /// <param name="run">Runs the trial with a seed.</param>
 /// <param name="hangLimit">The wall-clock time after which a trial is abandoned.</param>
-/// <param name="uncheckedMax">The number of unchecked trials that don't count towards <see cref="BadMax"/>.</param>
-internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialResult> run, TimeSpan hangLimit, int uncheckedMax)
+/// <param name="rule">The rule for the verdict. No trial is skipped while the scenario can still pass.</param>
+internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialResult> run, TimeSpan hangLimit, VerdictRule rule)
 {
     /// <summary>The number of trials that did not pass after which the remaining ones are skipped.</summary>
     private const int BadMax = 3;
@@ -22,8 +22,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<Worker> _workers = [];
     private Exception? _error;
     private int _next;
-    private int _failed;
-    private int _unchecked;
+    private TrialTally _tally = TrialTally.Empty;
 
     /// <summary>Runs the trials.</summary>
     /// <returns>The results in order, up to the last trial that was needed.</returns>
@@ -47,8 +46,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         if (_error is not null)
             ExceptionDispatchInfo.Throw(_error);
         var results = new List<TrialResult>();
-        _failed = 0;
-        _unchecked = 0;
+        _tally = TrialTally.Empty;
         for (int i = 0; i < seeds.Count && !HasEnough(); i++)
         {
             results.Add(_results[i]!);
@@ -58,14 +56,13 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         return results;
     }
 
-    private bool HasEnough() => _failed + Math.Max(0, _unchecked - uncheckedMax) >= BadMax;
+    private bool HasEnough() =>
+        _tally.Failed + _tally.NotChecked >= BadMax && rule.Judge(_tally, seeds.Count - _tally.Count) != Verdict.Passed;
 
     private void Count(TrialResult? result)
     {
-        if (result?.Verdict == Verdict.Failed)
-            _failed++;
-        else if (result?.Verdict == Verdict.Inconclusive)
-            _unchecked++;
+        if (result is not null)
+            _tally = _tally.Add(result);
     }
 
     private void StartWorker()
@@ -125,7 +122,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         _workers.Remove(worker);
         _results[worker.Trial] = Hung(seeds[worker.Trial]);
-        _failed++;
+        Count(_results[worker.Trial]);
         StartWorker();
     }
 

@@ -20,35 +20,34 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
     /// <remarks>It is based on the lower 95 % bounds of the measured failure rates.</remarks>
     public double ChanceOfDeath(MutantResult result) =>
         1 - result.Tests.ExceptBy(result.ReferenceFailures.Keys, test => test.Name)
-            .Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(test));
+            .Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(result, test));
 
     /// <summary>Calculates the number of trials that a scenario needs for the mutants that no other scenario detects better.</summary>
     /// <remarks>With this number, it detects each of them with a probability of 0.999, based on the lower 95 % bound of the measured
     /// failure rate. The minimum is <see cref="MutantPlan.FirstTrials"/>.</remarks>
     public int TrialsNeeded(Scenario scenario) => Results
-        .Select(result => result.Killers is [var best, ..] && best.Name == scenario.Name ? best : null)
-        .OfType<TestResult>()
-        .Select(best => TrialsFor(scenario, best))
+        .Where(result => result.Killers is [var best, ..] && best.Name == scenario.Name)
+        .Select(result => TrialsFor(scenario, result))
         .Append(MutantPlan.FirstTrials)
         .Max();
 
-    private static int TrialsFor(Scenario scenario, TestResult test)
+    private static int TrialsFor(Scenario scenario, MutantResult result)
     {
+        var test = result.Killers[0];
         double rate = FailureRate.LowerBound(test.Failed, test.Trials);
         int trials = 1;
-        while (trials < TrialsMax && FailureRate.ChanceOfAtMost(Tolerated(scenario, test, trials), trials, rate) > 0.001) trials++;
+        while (trials < TrialsMax && FailureRate.ChanceOfAtMost(Tolerated(scenario, result, trials), trials, rate) > 0.001) trials++;
         return trials;
     }
 
-    // A single safety failure proves a bug. Of the others, some are tolerated.
-    private static int Tolerated(Scenario scenario, TestResult test, int trials) =>
-        test.Failures.All(failure => failure.Kind is not ("liveness" or "budget")) ? 0 : (int)scenario.Tolerance.Most(trials);
+    private static int Tolerated(Scenario scenario, MutantResult result, int trials) =>
+        (int)VerdictRule.OfGrade(scenario).FailuresMax(result.Tallies[scenario.Name], trials);
 
-    private double ChanceOfPoints(TestResult test)
+    private double ChanceOfPoints(MutantResult result, TestResult test)
     {
         if (test.Failed == 0) return 1;
         var scenario = Scenarios.Single(scenario => scenario.Name == test.Name);
-        int tolerated = Tolerated(scenario, test, scenario.Trials);
+        int tolerated = Tolerated(scenario, result, scenario.Trials);
         return FailureRate.ChanceOfAtMost(tolerated, scenario.Trials, FailureRate.LowerBound(test.Failed, test.Trials));
     }
 

@@ -12,6 +12,9 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>The scenarios in which the reference fails the same trial, with the reference's result. They detect nothing.</summary>
     public IReadOnlyDictionary<string, TrialResult> ReferenceFailures { get; init; } = new Dictionary<string, TrialResult>();
 
+    /// <summary>The trials of each scenario, by its name.</summary>
+    public IReadOnlyDictionary<string, TrialTally> Tallies { get; init; } = new Dictionary<string, TrialTally>();
+
     /// <summary>Whether the suite detected the bug, so that the mutant failed a scenario. A missing optional part doesn't count.</summary>
     public bool IsDead => Killers.Count > 0;
 

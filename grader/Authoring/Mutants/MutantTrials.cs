@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Labs.Grader.Grading;
-using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
@@ -13,7 +12,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     private readonly long[] _ticks = new long[plan.Scenarios.Count];
     private readonly bool[] _isDropped = new bool[plan.Scenarios.Count];
-    private readonly int[] _failed = new int[plan.Scenarios.Count];
+    private readonly TrialTally[] _tallies = [.. plan.Scenarios.Select(_ => TrialTally.Empty)];
     private readonly int[] _costly = new int[plan.Scenarios.Count];
     private bool _isNarrowed;
     private int _done;
@@ -50,10 +49,11 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         var result = run(mutant.Submission.Job, new TrialOrder(scenario.Name, trial, seed) { Probing = Probing.Never });
         _ticks[index] += Stopwatch.GetElapsedTime(start).Ticks;
         _results[index].Add((trial, result));
-        if (result.Run.Failure is not { } failure || FailureReport.IsLeftOut(scenario, result)) return;
+        if (FailureReport.IsLeftOut(scenario, result)) return;
         if (TrialQueue.IsCostly(result)) _costly[index]++;
-        bool isTolerated = scenario.Tolerance.Allows(++_failed[index], plan.TrialsOf(scenario));
-        if (!isTolerated || failure.Kind is not (FailureKind.Liveness or FailureKind.Budget)) _isDead = true;
+        _tallies[index] = _tallies[index].Add(result);
+        long trialsLeft = plan.TrialsOf(scenario) - _tallies[index].Count;
+        if (VerdictRule.OfGrade(scenario).Judge(_tallies[index], trialsLeft) == Verdict.Failed) _isDead = true;
     }
 
     private void KeepOnly(int best)
@@ -72,6 +72,9 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private MutantResult Combine()
     {
         var tests = plan.Scenarios.Select((scenario, i) => Scoring.Combine(scenario, _results[i], mutant.Submission.Replay));
-        return new MutantResult(mutant.Mutant, [.. tests], [.. _ticks.Select(TimeSpan.FromTicks)]);
+        return new MutantResult(mutant.Mutant, [.. tests], [.. _ticks.Select(TimeSpan.FromTicks)])
+        {
+            Tallies = plan.Scenarios.Select(scenario => scenario.Name).Zip(_tallies).ToDictionary(),
+        };
     }
 }

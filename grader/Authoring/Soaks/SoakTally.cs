@@ -15,23 +15,22 @@ internal sealed class SoakTally
     private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
     private readonly SortedDictionary<string, (long Trials, ulong Seed)> _advice = new(StringComparer.Ordinal);
     private (TimeSpan Time, ulong Seed) _slowest;
-    private long _runs;
-    private long _passed;
+    private TrialTally _trials = TrialTally.Empty;
     private bool _hasUncheckedHistory;
 
-    /// <summary>Whether all trials have passed.</summary>
-    public bool HavePassed => _passed == _runs;
+    /// <summary>Whether all trials have passed. A scenario has none if it can't run on the requested number of servers.</summary>
+    public bool HavePassed => _trials.Count == 0 || VerdictRule.AllMustPass.Judge(_trials) == Verdict.Passed;
 
     /// <summary>Adds a trial, and the real time that it took; any thread may call it.</summary>
     public void Add(TrialResult result, TimeSpan time)
     {
         lock (_lock)
         {
-            _runs++;
+            _trials = _trials.Add(result);
             _hasUncheckedHistory |= result.Run.HasUncheckedHistory;
             if (time > _slowest.Time) _slowest = (time, result.Seed);
-            if (result.Verdict == Verdict.Passed) _passed++;
-            else _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
+            if (result.Verdict != Verdict.Passed)
+                _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
             if (_firstFailures.Count > ShownMax) _firstFailures.Remove(_firstFailures.Last());
             if (result.Run.Advice?.Rule is { } rule)
             {
@@ -56,7 +55,7 @@ internal sealed class SoakTally
     {
         lock (_lock)
         {
-            output.WriteLine($"{scenario}: {_passed:N0} of {_runs:N0} passed in {time.TotalSeconds:N1} s");
+            output.WriteLine($"{scenario}: {_trials.Passed:N0} of {_trials.Count:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
             if (_hasUncheckedHistory)
                 output.WriteLine("  WARNING: a trial that stops early hides its wrong answers, unless each is checked at once; give ClientHistory a model, or give World.AtAnyEnd the check of your own history");
@@ -64,13 +63,13 @@ internal sealed class SoakTally
                 output.WriteLine($"  trials that broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
             // A soak has no time limit, but a grade reports a very slow trial as a hang.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
-            if (_runs > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
+            if (_trials.Count > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
             foreach (var (end, trials) in _largeTrials)
                 output.WriteLine($"  large trials that {Describe(end)}: {trials:N0}");
             foreach (var margin in _worst.Values.OrderBy(margin => margin.What, StringComparer.Ordinal).ThenBy(margin => margin.Limit))
                 Print(output, margin);
             foreach (var (situation, trials) in _situations.OrderByDescending(situation => situation.Value))
-                output.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _runs,5:N1} %)  {situation}");
+                output.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _trials.Count,5:N1} %)  {situation}");
         }
     }
 

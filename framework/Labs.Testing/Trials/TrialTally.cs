@@ -1,0 +1,42 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The counts of a scenario's trials that its verdict depends on. They don't depend on the order of the trials.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record TrialTally
+{
+    /// <summary>The tally of no trials.</summary>
+    public static TrialTally Empty { get; } = new();
+
+    /// <summary>The number of trials that have passed.</summary>
+    public long Passed { get; private init; }
+
+    /// <summary>The number of trials that have failed.</summary>
+    public long Failed { get; private init; }
+
+    /// <summary>The number of trials that were not checked.</summary>
+    public long NotChecked { get; private init; }
+
+    /// <summary>The number of all trials.</summary>
+    public long Count => Passed + Failed + NotChecked;
+
+    /// <summary>Whether a trial has failed in a way that bad luck can't explain.</summary>
+    public bool HasProvenBug { get; private init; }
+
+    /// <summary>Counts trials.</summary>
+    public static TrialTally Of(IEnumerable<TrialResult> trials) => trials.Aggregate(Empty, (tally, trial) => tally.Add(trial));
+
+    /// <summary>Returns the tally with one more trial.</summary>
+    public TrialTally Add(TrialResult trial)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        if (trial.Verdict == Verdict.Passed)
+            return this with { Passed = Passed + 1 };
+        if (trial.Verdict == Verdict.Inconclusive)
+            return this with { NotChecked = NotChecked + 1 };
+
+        bool isTolerable = trial.Run.Failure is { } failure && failure.Kind.IsTolerable();
+        return this with { Failed = Failed + 1, HasProvenBug = HasProvenBug || !isTolerable };
+    }
+}

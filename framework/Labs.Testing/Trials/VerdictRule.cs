@@ -1,0 +1,46 @@
+namespace Labs.Testing;
+
+/// <summary>The rule that turns trials into the verdict of their scenario. All commands and <c>dotnet test</c> use it.</summary>
+/// <param name="Failures">The share of the trials that may fail with a liveness or budget failure.</param>
+/// <param name="ToleratesUnchecked">Whether a few trials may stay unchecked.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
+{
+    /// <summary>The rule for a solution that is known to be right. Any trial that it doesn't pass shows a fault of the suite.</summary>
+    public static VerdictRule AllMustPass { get; } = new(Failures: Tolerance.None, ToleratesUnchecked: false);
+
+    /// <summary>Returns the rule that decides a scenario's points.</summary>
+    public static VerdictRule OfGrade(Scenario scenario)
+    {
+        ArgumentNullException.ThrowIfNull(scenario);
+        return new VerdictRule(Failures: scenario.Tolerance, ToleratesUnchecked: scenario.HasDrawnTrials);
+    }
+
+    /// <summary>Returns the rule for a student who is looking for bugs, and so wants to see even a rare timeout.</summary>
+    public static VerdictRule OfDebugging(Scenario scenario) => OfGrade(scenario) with { Failures = Tolerance.None };
+
+    /// <summary>Returns the verdict of a scenario. Only <see cref="Verdict.Passed"/> gives points.</summary>
+    /// <param name="tally">The trials that have run.</param>
+    /// <param name="trialsLeft">The number of trials that will still run. The verdict is the best one that they can lead to.</param>
+    public Verdict Judge(TrialTally tally, long trialsLeft = 0)
+    {
+        ArgumentNullException.ThrowIfNull(tally);
+        long trials = tally.Count + trialsLeft;
+        if (tally.Failed > FailuresMax(tally, trials))
+            return Verdict.Failed;
+
+        // Without a trial, nothing was shown to work.
+        if (trials == 0)
+            return Verdict.Inconclusive;
+
+        long uncheckedMax = ToleratesUnchecked ? Tolerance.UncheckedMax(trials) : 0;
+        return tally.NotChecked > uncheckedMax ? Verdict.Inconclusive : Verdict.Passed;
+    }
+
+    /// <summary>Returns how many failures like those of a tally are tolerated in a number of trials.</summary>
+    public long FailuresMax(TrialTally tally, long trials)
+    {
+        ArgumentNullException.ThrowIfNull(tally);
+        return tally.HasProvenBug ? 0 : Failures.Most(trials);
+    }
+}
