@@ -29,7 +29,7 @@ public sealed partial class World
         ArgumentNullException.ThrowIfNull(options);
         Kernel = new Kernel(options);
         Network = new Network(this);
-        _missingOperation = Kernel.AddFault(() => "an operation");
+        _missingOperation = Kernel.Judge.AddFault(() => "an operation");
         _tester = new SimulatedNode(this, "tester", 0, 0, (_, _) => null);
         _tester.Start();
         if (Kernel.Exploration is { Interleaving: not Interleaving.Random } or { Timing: not Timing.Uniform })
@@ -67,7 +67,7 @@ public sealed partial class World
 
     /// <summary>Whether a fault that the scenario injected is currently suppressed, as happens while a failure is being shrunk.</summary>
     /// <remarks>Invariants that rely on a fault must not be checked then. Checks in the scenario itself need no care.</remarks>
-    public bool IsFaultSuppressed => Kernel.SuppressedFault is not null;
+    public bool IsFaultSuppressed => Kernel.Judge.SuppressedFault is not null;
 
     internal Kernel Kernel { get; }
 
@@ -158,7 +158,7 @@ public sealed partial class World
     public void AtAnyEnd(Action check)
     {
         ArgumentNullException.ThrowIfNull(check);
-        Kernel.AddCheckAtEnd(() => RunAsTester(check));
+        Kernel.Judge.AddFinalCheck(() => RunAsTester(check));
     }
 
     /// <summary>Adds a check of the state that servers show through a probe.</summary>
@@ -207,7 +207,7 @@ public sealed partial class World
     public void Fail(FailureKind kind, Violation violation, string details = "")
     {
         ArgumentNullException.ThrowIfNull(violation);
-        Kernel.Report(kind, violation, details);
+        Kernel.Judge.Report(kind, violation, details);
     }
 
     /// <summary>Says which wait has taken too long, just before the scenario fails because of it.</summary>
@@ -305,14 +305,16 @@ public sealed partial class World
         Tester.Start(async () =>
         {
             await scenario();
-            Kernel.End();
+            Kernel.Judge.Stop(new RunEnd.Completed());
         });
         Kernel.RunToEnd();
-        if (Kernel.Error is { } error)
+        var end = Kernel.Judge.End;
+        if (end is RunEnd.Aborted(var error))
             throw error is SetupException ? error : new SuiteException(error);
+        var failure = (end as RunEnd.Failed)?.Failure;
         return new RunResult(
-            Explained(Kernel.Failure, Kernel.Checks.Explanation),
-            Kernel.Inconclusive,
+            Explained(failure, Kernel.Checks.Explanation),
+            (end as RunEnd.Undecided)?.Reason,
             Now,
             Kernel.Trace.Hash,
             Kernel.Events,
@@ -323,13 +325,22 @@ public sealed partial class World
         {
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
-            Traffic = Network.Meter?.Explain(Kernel.Failure),
+            Traffic = Network.Meter?.Explain(failure),
             Explanation = Kernel.Checks.Explanation,
-            Advice = Kernel.Advice,
-            Search = Kernel.Limits.SlowSince is { } events ? (Search ?? new()) with { SlowSince = events } : Search,
-            CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(Kernel.Failure),
-            HasUncheckedHistory = _lastMoment >= TimeSpan.Zero && !Kernel.HasChecksAtEnd,
+            Advice = Kernel.Judge.Advice,
+            Search = NotesOfSearch(),
+            CanBeExplained = Kernel.Checks.CanBeExplained && NeedsExplanation(failure),
+            HasUncheckedHistory = _lastMoment >= TimeSpan.Zero && !Kernel.Judge.HasFinalChecks,
         };
+    }
+
+    private SearchNotes? NotesOfSearch()
+    {
+        bool isLarge = Kernel.Judge.Rules.IsLarge;
+        long? slowSince = Kernel.Limits.SlowSince;
+        if (!isLarge && slowSince is null)
+            return Search;
+        return (Search ?? new()) with { IsLarge = isLarge, SlowSince = slowSince };
     }
 
     // An exception or a thread outside the simulation already has an explanation: the student's line of code.
@@ -366,16 +377,16 @@ public sealed partial class World
         switch (error)
         {
             case FailureException failure when isScenario:
-                Kernel.FailScenario(failure);
+                Kernel.Judge.FailScenario(failure);
                 break;
             case FailureException failure:
-                Kernel.Fail(failure.Kind, failure.Violation);
+                Kernel.Judge.Fail(failure.Kind, failure.Violation);
                 break;
             case InconclusiveException inconclusive:
-                Kernel.End(inconclusive.Message);
+                Kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message));
                 break;
             default:
-                Kernel.Abort(error);
+                Kernel.Judge.Stop(new RunEnd.Aborted(error));
                 break;
         }
     }

@@ -35,11 +35,11 @@ internal sealed class Checks(Kernel kernel, bool explains)
             }
             catch (FailureException failure)
             {
-                kernel.Report(failure.Kind, failure.Violation);
+                kernel.Judge.Report(failure.Kind, failure.Violation);
             }
             catch (InconclusiveException inconclusive)
             {
-                kernel.End(inconclusive.Message);
+                kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message));
             }
 
             if (kernel.IsOver)

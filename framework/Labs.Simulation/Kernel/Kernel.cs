@@ -15,25 +15,24 @@ internal sealed partial class Kernel
     /// <remarks>The rest is for the base library and for the report, because reading a deep stack takes very long.</remarks>
     private const int StackBytesForSubject = 4 * 1024 * 1024;
 
-    private const int StepsAfterFailure = 100_000;
     private const int StepsOfExcessLogLine = 100;
 
     private readonly WorldOptions _options;
     private readonly EventQueue _queue = new();
     private readonly ManualResetEventSlim _ended = new();
-    private readonly List<Fault> _faults = [];
     private StopPoint? _stop;
     private long _logLines;
     private SimulatedNode? _activeNode;
     private Thread? _thread = Thread.CurrentThread;
-    private volatile bool _isOver;
     private volatile string? _foreignThread;
     private string? _caught;
     private ExecutionContext? _emptyContext;
 
     public Kernel(WorldOptions options)
     {
-        (_options, _stop) = (options, options.Stop);
+        _options = options;
+        _stop = options.Stop;
+        Judge = new RunJudge(this, options);
         Limits = new WorkLimits(options);
         Checks = new Checks(this, options.Explains);
         Exploration = new Exploration(options);
@@ -49,6 +48,9 @@ internal sealed partial class Kernel
 
     /// <summary>The source of the nodes' random numbers.</summary>
     public ulong NodeSeed => _options.Schedule is { Variation: not 0 and var variation } ? KeyedRandom.Mix(Seed ^ (ulong)variation) : Seed;
+
+    /// <summary>The owner of the run's end.</summary>
+    public RunJudge Judge { get; }
 
     public Exploration Exploration { get; }
 
@@ -72,9 +74,6 @@ internal sealed partial class Kernel
 
     /// <summary>The deviations of the run; null if all are allowed and none is recorded.</summary>
     public Deviations? Deviations { get; }
-
-    /// <summary>A fault that would be in force now if the schedule did not suppress it; null if there is none.</summary>
-    public Fault? SuppressedFault => Deviations is null && Advice is null ? null : _faults.Find(fault => fault.IsSuppressed);
 
     /// <summary>Virtual time in ticks of 100 ns.</summary>
     public long Now { get; private set; }
@@ -109,79 +108,19 @@ internal sealed partial class Kernel
     /// <summary>The last thing for which the scenario has waited successfully, for messages; null if there is none.</summary>
     public string? LastWait { get; set; }
 
-    public Failure? Failure { get; private set; }
-
     /// <summary>Whether the running code only looks for an explanation, and so can't fail the run.</summary>
     public bool IsExplaining { get; set; }
 
-    public string? Inconclusive { get; private set; }
-
-    /// <summary>An error outside all nodes, which is thrown to the caller of the run.</summary>
-    public Exception? Error { get; private set; }
-
-    public bool IsOver => _isOver;
+    public bool IsOver => Judge.End is not null;
 
     public bool IsOnThread => Thread.CurrentThread == Volatile.Read(ref _thread);
 
     public void Enqueue(long time, ulong priority, Work work) =>
         _queue.Enqueue(time, priority, Trace.IsKept && work.Turn == 0 ? work with { Turn = Trace.Turn } : work);
 
-    /// <summary>Adds a fault that a scenario may inject.</summary>
-    public Fault AddFault(Func<string> describe)
-    {
-        var fault = new Fault(describe);
-        _faults.Add(fault);
-        return fault;
-    }
+    public bool Counts(FailureKind kind, Violation violation) => Judge.Rules.Counts(kind, violation);
 
-    /// <summary>Ends the run with a failure.</summary>
-    /// <remarks>Only the first failure counts, because later ones are its consequences.</remarks>
-    public void Fail(FailureKind kind, string text, string details = "") => Fail(kind, new Violation(text), details);
-
-    /// <inheritdoc cref="Fail(FailureKind, string, string)"/>
-    public void Fail(FailureKind kind, Violation violation, string details = "")
-    {
-        if (_isOver)
-            return;
-        NoteAdvice(violation);
-        Failure = Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(Now), ExceptionText.Shorten(details));
-        if (kind == FailureKind.Liveness)
-            Waits?.Note();
-        if (kind == FailureKind.Safety)
-            Waits?.NoteWrongResult();
-        Trace.Note(Now, "world", EventKind.Failure, violation.ToString());
-        _isOver = true;
-        // The failed code may be in an endless loop. If that can't change the verdict, it need not use up its whole budget.
-        if (HasProvenBug)
-            StepBudget.Limit(StepsAfterFailure);
-    }
-
-    /// <summary>Ends the run with a failure that the scenario reports.</summary>
-    /// <remarks>If the failure may depend on a fault that was left out, it proves nothing, and the run is inconclusive.</remarks>
-    public void FailScenario(FailureException failure)
-    {
-        Waits?.EndBy(failure);
-        var before = failure.DependsOnEarlierFaults ? Deviations?.FirstSuppressedFault : null;
-        if ((before ?? SuppressedFault?.ToString()) is { } suppressed)
-            End($"the failure may depend on something that was left out ({suppressed}): {failure.Message}");
-        else
-            Fail(failure.Kind, failure.Violation);
-    }
-
-    public void End(string? inconclusive = null)
-    {
-        if (!_isOver)
-            Inconclusive = inconclusive;
-        _isOver = true;
-    }
-
-    /// <summary>Ends the run with an error outside all nodes, unless it has already failed.</summary>
-    public void Abort(Exception error)
-    {
-        if (!_isOver)
-            Error = error;
-        _isOver = true;
-    }
+    public void NoteAdvice(Violation violation) => Judge.NoteAdvice(violation);
 
     /// <summary>Counts a log line, even if log lines are not kept, because the result must not depend on that.</summary>
     public void CountLogLine(Incarnation node)
@@ -267,10 +206,7 @@ internal sealed partial class Kernel
             return;
         }
 
-        // The loop itself may have ended the run, for example at a budget.
-        if (_isOver && Error is null && !HasProvenBug)
-            Reopen();
-        Fail(FailureKind.BusyLoop, $"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
+        Judge.FailInEndlessLoop($"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
         _ended.Set();
     }
 
@@ -310,10 +246,10 @@ internal sealed partial class Kernel
         catch (Exception error)
         {
             // Errors of a node's code are caught in each event, so this one is from the framework or the suite.
-            Abort(error);
+            Judge.Stop(new RunEnd.Aborted(error));
         }
 
-        CheckAtEnd();
+        Judge.RunFinalChecks();
         UncontrolledWork.Watch(null);
         FirstChanceExceptions.Watch(null);
         StepBudget.Grant(null, long.MaxValue);
@@ -322,15 +258,19 @@ internal sealed partial class Kernel
 
     private void Loop()
     {
-        while (!_isOver)
+        while (!IsOver)
         {
             if (!_queue.TryDequeue(out var work, out var time))
             {
-                FailScenario(new(FailureKind.Liveness, $"deadlock: no event is left, but the scenario is still waiting{Awaited()}{Before()}"));
+                Judge.FailScenario(new(FailureKind.Liveness, $"deadlock: no event is left, but the scenario is still waiting{Awaited()}{Before()}"));
                 return;
             }
 
-            if (!IsVoid(work) && (time <= Now || MoveTime(time)))
+            if (IsVoid(work))
+                continue;
+            if (time > Now)
+                MoveTime(time);
+            if (!IsOver)
                 Run(work);
         }
     }
@@ -358,18 +298,18 @@ internal sealed partial class Kernel
         _activeNode = null;
     }
 
-    private bool MoveTime(long time)
+    // At the limit of virtual time, this ends the run.
+    private void MoveTime(long time)
     {
         if (time > TimeLimit)
         {
             Now = TimeLimit;
-            FailScenario(new(FailureKind.Liveness, $"the scenario was still waiting{Awaited()} after {TimeSpan.FromTicks(Now).TotalSeconds} s, the limit of a run{Before()}"));
-            return false;
+            Judge.FailScenario(new(FailureKind.Liveness, $"the scenario was still waiting{Awaited()} after {TimeSpan.FromTicks(Now).TotalSeconds} s, the limit of a run{Before()}"));
+            return;
         }
 
         Now = time;
         Limits.BeginInstant(this);
-        return true;
     }
 
     private void CheckAfterEvent(Work work, SimulatedNode? node)
@@ -378,21 +318,15 @@ internal sealed partial class Kernel
         if (node is not null)
             Checks.Explain(node);
         if (_foreignThread is { } reason)
-            Fail(FailureKind.LeftSimulation, reason);
+            Judge.Fail(FailureKind.LeftSimulation, reason);
         else if (_caught is { } caught)
-            Fail(FailureKind.Exception, caught);
+            Judge.Fail(FailureKind.Exception, caught);
         else if (Limits.CountEvent(work.Owner) is { } loop)
-            Fail(FailureKind.BusyLoop, loop);
-        else if (!_isOver && Limits.ExceededTotal(Events) is { } total)
-            FailAtTotal(total);
+            Judge.Fail(FailureKind.BusyLoop, loop);
+        else if (!IsOver && Limits.ExceededTotal(Events) is { } total)
+            Judge.FailAtTotal(total);
         else if (node is not null)
             Checks.CheckInvariants(node);
-    }
-
-    private void FailAtTotal(string reason)
-    {
-        HasReachedTotal = true;
-        Fail(FailureKind.BusyLoop, reason);
     }
 
     private string Awaited() => WaitingFor is null ? "" : $" for {WaitingFor}";

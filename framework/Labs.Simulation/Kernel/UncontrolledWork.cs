@@ -55,9 +55,9 @@ internal sealed class UncontrolledWork : EventListener
             : $"it {what} ({frames.Split('\n')[0].Trim()})";
         var reason = $"{node.Node.Address} left the simulation: {how}. {fix}";
         if (node.IsTester)
-            node.Kernel.Abort(new InvalidOperationException(reason));
+            node.Kernel.Judge.Stop(new RunEnd.Aborted(new InvalidOperationException(reason)));
         else
-            node.Kernel.Fail(FailureKind.LeftSimulation, reason, frames);
+            node.Kernel.Judge.Fail(FailureKind.LeftSimulation, reason, frames);
     }
 
     /// <inheritdoc/>

@@ -11,8 +11,8 @@ internal sealed class Link
     {
         (Source, Target) = (source, target);
         Id = ((ulong)source.Index << 32) | (uint)target.Index;
-        _cut = source.Kernel.AddFault(Describe);
-        _latency = source.Kernel.AddFault(Describe);
+        _cut = source.Kernel.Judge.AddFault(Describe);
+        _latency = source.Kernel.Judge.AddFault(Describe);
 
         string Describe() => $"a fault of the link from {source.Address} to {target.Address}";
     }

@@ -137,7 +137,7 @@ public sealed partial class SimulatedNode
         return true;
     }
 
-    private Fault AddFault(string what) => Kernel.AddFault(() => $"{what} of {Address}");
+    private Fault AddFault(string what) => Kernel.Judge.AddFault(() => $"{what} of {Address}");
 
     private bool Happens(string kind, Func<string> text) =>
         Kernel.Deviations is not { } deviations || deviations.FaultHappens($"{kind} {Address}", text);

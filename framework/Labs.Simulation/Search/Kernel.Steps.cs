@@ -11,7 +11,7 @@ internal sealed partial class Kernel
     /// <summary>The longest virtual time of the run, in ticks.</summary>
     public long TimeLimit => _options.TimeLimit.Ticks + ExtraTime;
 
-    /// <summary>The ticks that the steps of a large trial have added to its time limit.</summary>
+    /// <summary>The ticks that steps have added to the time limit.</summary>
     public long ExtraTime { get; set; }
 
     /// <summary>Whether the host will soon end the run for its time or its memory.</summary>
@@ -28,18 +28,26 @@ internal sealed partial class Kernel
     {
         var outer = (Current, SynchronizationContext.Current);
         _depth++;
-        while (!_isOver)
+        while (!IsOver)
         {
             long next = Math.Min(_queue.NextTime, time + 1);
-            if (next > Now && (Now >= time || isDone?.Invoke() == true || !MoveTime(Math.Min(next, time)) || next > time))
-                break;
+            if (next > Now)
+            {
+                // The wait can end only between two instants.
+                if (Now >= time || isDone?.Invoke() == true)
+                    break;
+                MoveTime(Math.Min(next, time));
+                if (IsOver || next > time)
+                    break;
+            }
+
             if (_queue.TryDequeue(out var work, out _) && !IsVoid(work))
                 Run(work);
         }
 
         _depth--;
         Leave(outer);
-        if (_isOver)
+        if (IsOver)
             throw new OperationCanceledException("The run is over.");
     }
 

@@ -170,11 +170,11 @@ public abstract partial class Cluster
     }
 
     private Violation? AdviceIn(Exception error) =>
-        error is FailureException late && !World.Kernel.Counts(late.Kind, late.Violation) ? late.Violation : null;
+        error is FailureException late && !World.Kernel.Judge.Counts(late) ? late.Violation : null;
 
     private void Repair(Violation advice)
     {
-        World.Kernel.NoteAdvice(advice);
+        World.Kernel.Judge.NoteAdvice(advice);
         World.WaitingFor = null;
         if (EndingRepair is not null)
         {
@@ -183,7 +183,7 @@ public abstract partial class Cluster
         }
 
         // The scenario's later checks may rely on the faults, or on the wait. If one of them fails, the trial is only unchecked.
-        World.Kernel.AddFault(() => "the rest of a wait for a rule of advice").Inject(happens: false);
+        World.Kernel.Judge.AddFault(() => "the rest of a wait for a rule of advice").Inject(happens: false);
         EndFaults();
     }
 

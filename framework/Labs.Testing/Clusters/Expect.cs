@@ -97,7 +97,7 @@ public static class Expect
         ArgumentNullException.ThrowIfNull(world);
         world.NoteMargin(what, used, limit);
         world.Network.Meter?.Check(used, limit);
-        if (used <= limit || world.Kernel.IsLarge)
+        if (used <= limit || world.Kernel.Judge.Rules.IsLarge)
             return;
         string advice = otherwise == CheckTraffic ? "" : $"; {otherwise}";
         throw new FailureException(FailureKind.Budget, $"{used:N0} {what}, but at most {limit:N0} are allowed{advice}");

@@ -40,7 +40,7 @@ public sealed record AmountRule : Rule
             if (amount < Limit)
             {
                 string seen = $"only {amount:N0} {what}, but at least {Limit:N0} are required{End()}";
-                world.Kernel.ThrowIfCounts(new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true });
+                world.Kernel.Judge.ThrowIfCounts(new FailureException(Kind, Describe(seen)) { DependsOnEarlierFaults = true });
             }
 
             world.NoteMargin(MarginOfProgress(what), 100 * Limit / Math.Max(1, amount), 100);
@@ -50,7 +50,7 @@ public sealed record AmountRule : Rule
         world.NoteMargin(what, amount, Limit);
         world.Network.Meter?.Check(amount, Limit);
         if (amount > Limit)
-            world.Kernel.ThrowIfCounts(new FailureException(Kind, Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End()}")));
+            world.Kernel.Judge.ThrowIfCounts(new FailureException(Kind, Describe($"{amount:N0} {what}, but at most {Limit:N0} are allowed{End()}")));
 
         string End() => otherwise is null ? "" : $"; {otherwise}";
     }

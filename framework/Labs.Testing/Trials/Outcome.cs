@@ -8,27 +8,29 @@ namespace Labs.Testing;
 internal static class Outcome
 {
     /// <summary>Returns the result of a run that is over.</summary>
-    public static TrialResult Of(Kernel kernel, RunResult run)
+    public static TrialResult Of(ulong seed, RunEnd end, EndRules rules, RunResult run)
     {
-        if (run.Failure is not { } failure)
+        switch (end)
         {
-            return run.Inconclusive is { } reason
-                ? NotChecked(kernel, run, reason, EarlyEnd.Undecided)
-                : new TrialResult(kernel.Seed, Verdict.Passed, run);
+            case RunEnd.Completed:
+                return new TrialResult(seed, Verdict.Passed, run);
+            case RunEnd.Undecided(var reason):
+                return NotChecked(seed, run, reason, EarlyEnd.Undecided);
+            case RunEnd.OutOfWork(var failure) when rules.IsLarge:
+                // The totals of the simulation are made for trials of the usual size.
+                return NotChecked(seed, run, failure.Violation.Text, EarlyEnd.SimulationLimit);
+            case RunEnd.Failed(var failure) when !rules.Counts(failure.Kind, failure.Violation):
+                // The failure itself costs nothing, but the rest of the scenario has not run.
+                var early = failure.Kind == FailureKind.Budget ? EarlyEnd.Budget : EarlyEnd.Undecided;
+                return NotChecked(seed, run, $"the scenario could not reach its final checks after this: {failure.Violation.Text}", early);
+            default:
+                return new TrialResult(seed, Verdict.Failed, run);
         }
-
-        // The totals of the simulation are made for trials of the usual size.
-        if (kernel.IsLarge && kernel.HasReachedTotal)
-            return NotChecked(kernel, run, failure.Violation.Text, EarlyEnd.SimulationLimit);
-        if (kernel.Counts(failure.Kind, failure.Violation))
-            return new TrialResult(kernel.Seed, Verdict.Failed, run);
-        var end = failure.Kind == FailureKind.Budget ? EarlyEnd.Budget : EarlyEnd.Undecided;
-        return NotChecked(kernel, run, $"the scenario could not reach its final checks after this: {failure.Violation.Text}", end);
     }
 
-    private static TrialResult NotChecked(Kernel kernel, RunResult run, string reason, EarlyEnd end)
+    private static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end)
     {
         var notes = run.Search is { IsLarge: true, EarlyEnd: EarlyEnd.None } large ? large with { EarlyEnd = end } : run.Search;
-        return new TrialResult(kernel.Seed, Verdict.Inconclusive, run with { Failure = null, Inconclusive = reason, Search = notes });
+        return new TrialResult(seed, Verdict.Inconclusive, run with { Failure = null, Inconclusive = reason, Search = notes });
     }
 }

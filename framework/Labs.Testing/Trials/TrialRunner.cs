@@ -80,7 +80,8 @@ public static class TrialRunner
                 subject.StandIns?.Begin(world);
                 return scenario.RunAsync(new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed)));
             });
-            return Outcome.Of(world.Kernel, run) with { Console = console.ToString() };
+            var judge = world.Kernel.Judge;
+            return Outcome.Of(seed, judge.End!, judge.Rules, run) with { Console = console.ToString() };
         }
         catch (SubjectException missing)
         {

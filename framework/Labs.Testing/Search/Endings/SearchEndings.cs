@@ -128,9 +128,9 @@ public sealed class SearchEndings
             {
                 await _first();
             }
-            catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
+            catch (FailureException failure) when (!kernel.Judge.Counts(failure))
             {
-                kernel.NoteAdvice(failure.Violation);
+                kernel.Judge.NoteAdvice(failure.Violation);
                 RepairAll();
             }
 
@@ -142,9 +142,9 @@ public sealed class SearchEndings
         {
             await (_last?.Invoke() ?? Task.CompletedTask);
         }
-        catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
+        catch (FailureException failure) when (!kernel.Judge.Counts(failure))
         {
-            kernel.NoteAdvice(failure.Violation);
+            kernel.Judge.NoteAdvice(failure.Violation);
         }
 
         void RepairAll()

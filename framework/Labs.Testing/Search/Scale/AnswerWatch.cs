@@ -64,13 +64,13 @@ internal sealed class AnswerWatch(SearchParts search)
         // The limit is for a network that works.
         if (search.Run.HasBadLinks)
         {
-            _kernel.End($"over bad links, {text}");
+            _kernel.Judge.Stop(new RunEnd.Undecided($"over bad links, {text}"));
             return;
         }
 
         var timeout = wait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
         search.World.NoteTimeout(awaited);
-        _kernel.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
+        _kernel.Judge.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
     }
 }

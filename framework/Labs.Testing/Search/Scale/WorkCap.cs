@@ -38,17 +38,16 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
     public bool HasRoom => Work < GrowthMax && world.Kernel.Limits.SlowSince is null;
 
     /// <summary>Whether the trial should draw no further step, and go on to its ending.</summary>
-    public bool IsPlanFull => world.Kernel.IsLarge && Work > PlanMax;
+    public bool IsPlanFull => world.Kernel.Judge.Rules.IsLarge && Work > PlanMax;
 
     private long Work => world.Kernel.Events + ((world.Network.BytesSent + _savedBytes) / BytesPerEvent);
 
     /// <summary>Makes the trial a large one.</summary>
     public void Begin()
     {
-        if (world.Kernel.IsLarge)
+        if (world.Kernel.Judge.Rules.IsLarge)
             return;
-        world.Kernel.IsLarge = true;
-        world.Search = (world.Search ?? new()) with { IsLarge = true };
+        world.Kernel.Judge.MakeLarge();
         foreach (var node in world.Nodes)
             _saves[node] = node.Saves;
         world.Kernel.Limits.MultiplySteps(StepsFactor);
@@ -93,7 +92,7 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         if (world.Kernel.IsOver)
             return;
         world.Tell($"the trial ends here, because {reason}");
-        world.Search = world.Search! with { EarlyEnd = end };
-        world.Kernel.End($"the trial stopped before its final checks, because {reason}");
+        world.Search = (world.Search ?? new()) with { EarlyEnd = end };
+        world.Kernel.Judge.Stop(new RunEnd.Undecided($"the trial stopped before its final checks, because {reason}"));
     }
 }

@@ -1,0 +1,163 @@
+namespace Labs.Simulation;
+
+/// <summary>The owner of a run's end. Whatever can stop a run reports here, and the kernel runs events until there is an end.</summary>
+/// <remarks>The first end stays, because later ones are its consequences. Only a final check or an endless loop can replace it.</remarks>
+internal sealed class RunJudge(Kernel kernel, WorldOptions options)
+{
+    private const int StepsAfterFailure = 100_000;
+
+    private readonly List<Action> _finalChecks = [];
+    private readonly List<Fault> _faults = [];
+
+    // Code that has left the simulation reads this on another thread.
+    private volatile RunEnd? _end;
+
+    /// <summary>The end of the run; null while its events or one of its final checks run.</summary>
+    public RunEnd? End => _end;
+
+    public EndRules Rules { get; private set; } = new(options.AdviceRules, IsLarge: false);
+
+    /// <summary>The first rule of advice that the run has broken; null if there is none.</summary>
+    public Violation? Advice { get; private set; }
+
+    public bool HasFinalChecks => _finalChecks.Count > 0;
+
+    /// <summary>A fault that would be in force now if it had not been left out; null if there is none.</summary>
+    public Fault? SuppressedFault
+    {
+        get
+        {
+            // Invariants ask after each event, and most runs have neither of the two reasons to leave out a fault.
+            bool canSuppress = kernel.Deviations is not null || Advice is not null;
+            return canSuppress ? _faults.Find(fault => fault.IsSuppressed) : null;
+        }
+    }
+
+    public void MakeLarge() => Rules = Rules with { IsLarge = true };
+
+    public void AddFinalCheck(Action check) => _finalChecks.Add(check);
+
+    /// <summary>Adds a fault that a scenario may inject, and that its checks may rely on.</summary>
+    public Fault AddFault(Func<string> describe)
+    {
+        var fault = new Fault(describe);
+        _faults.Add(fault);
+        return fault;
+    }
+
+    /// <summary>Whether a failed check counts against the submission.</summary>
+    public bool Counts(FailureException failure) => Rules.Counts(failure.Kind, failure.Violation);
+
+    /// <summary>Reports a failed check after which the scenario could go on. The run ends only if the check counts.</summary>
+    public void Report(FailureKind kind, Violation violation, string details = "")
+    {
+        if (Rules.Counts(kind, violation))
+            Fail(kind, violation, details);
+        else
+            NoteAdvice(violation);
+    }
+
+    /// <summary>Ends the scenario with a failed check if it counts, and otherwise lets the scenario go on.</summary>
+    public void ThrowIfCounts(FailureException failure)
+    {
+        if (Counts(failure))
+            throw failure;
+        NoteAdvice(failure.Violation);
+    }
+
+    /// <summary>Keeps a violation for the report, if it is the run's first advice.</summary>
+    public void NoteAdvice(Violation violation)
+    {
+        if (Advice is not null || !Rules.IsAdvice(violation))
+            return;
+        Advice = violation.WithTexts(ExceptionText.Shorten);
+        kernel.Trace.Note(kernel.Now, "tester", EventKind.Story, $"advice: {Advice.Text}");
+    }
+
+    /// <summary>Ends the run, unless it already has an end.</summary>
+    public void Stop(RunEnd end)
+    {
+        if (_end is not null)
+            return;
+        _end = end;
+        // The failed code may be in an endless loop. If that can't change the verdict, it need not use up its whole budget.
+        if (Rules.ProvesBug(end))
+            StepBudget.Limit(StepsAfterFailure);
+    }
+
+    /// <summary>Ends the run with a failure, and adds it to the trace.</summary>
+    public void Fail(FailureKind kind, string text, string details = "") => Fail(kind, new Violation(text), details);
+
+    /// <inheritdoc cref="Fail(FailureKind, string, string)"/>
+    public void Fail(FailureKind kind, Violation violation, string details = "")
+    {
+        if (_end is not null)
+            return;
+        var failure = NoteFailure(kind, violation, details);
+        Stop(new RunEnd.Failed(failure));
+    }
+
+    /// <summary>Ends the run with a failure that the scenario reports.</summary>
+    /// <remarks>If the failure may depend on a fault that was left out, it proves nothing, and the run is undecided.</remarks>
+    public void FailScenario(FailureException failure)
+    {
+        kernel.Waits?.EndBy(failure);
+        string? leftOutEarlier = failure.DependsOnEarlierFaults ? kernel.Deviations?.FirstSuppressedFault : null;
+        string? leftOut = leftOutEarlier ?? SuppressedFault?.ToString();
+        if (leftOut is null)
+            Fail(failure.Kind, failure.Violation);
+        else
+            Stop(new RunEnd.Undecided($"the failure may depend on something that was left out ({leftOut}): {failure.Message}"));
+    }
+
+    /// <summary>Ends a run that has reached its total of events or steps.</summary>
+    public void FailAtTotal(string text)
+    {
+        var failure = NoteFailure(FailureKind.BusyLoop, new Violation(text), details: "");
+        Stop(new RunEnd.OutOfWork(failure));
+    }
+
+    /// <summary>Ends a run whose thread will never return from the submission's code.</summary>
+    public void FailInEndlessLoop(string text, string frames)
+    {
+        // The loop itself may have ended the run in a milder way, for example at a budget.
+        if (_end is RunEnd.Aborted || Rules.ProvesBug(_end))
+            return;
+        _end = null;
+        Fail(FailureKind.BusyLoop, text, frames);
+    }
+
+    /// <summary>Checks the histories of a run that has ended, so that no stop can hide a wrong answer.</summary>
+    public void RunFinalChecks()
+    {
+        // A check may add further checks.
+        for (int i = 0; i < _finalChecks.Count; i++)
+        {
+            var earlier = _end!;
+            if (earlier is RunEnd.Aborted(SetupException) || Rules.ProvesBug(earlier))
+                return;
+            var found = EndOf(_finalChecks[i]);
+            _end = Rules.AfterFinalCheck(earlier, found);
+        }
+    }
+
+    // A final check reports in the same ways as any other check, so the run is open while it runs.
+    private RunEnd EndOf(Action check)
+    {
+        _end = null;
+        StepBudget.Grant(kernel, options.StepLimitPerInstant);
+        check();
+        return _end ?? new RunEnd.Completed();
+    }
+
+    private Failure NoteFailure(FailureKind kind, Violation violation, string details)
+    {
+        NoteAdvice(violation);
+        if (kind == FailureKind.Liveness)
+            kernel.Waits?.Note();
+        if (kind == FailureKind.Safety)
+            kernel.Waits?.NoteWrongResult();
+        kernel.Trace.Note(kernel.Now, "world", EventKind.Failure, violation.ToString());
+        return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));
+    }
+}
