@@ -17,14 +17,14 @@ internal interface ICallDraw
     /// <summary>A client whose call has not returned; null if there is none.</summary>
     NodeHandle? Waiting { get; }
 
-    /// <summary>Whether the next calls use a key of the last change, so that they show its effect.</summary>
-    bool FollowsKey { get; set; }
-
     /// <summary>The number of calls that have been drawn. It stays 0 in a protocol without requests.</summary>
     int Drawn { get; }
 
     /// <summary>Whether a client's call has not returned.</summary>
     bool IsWaiting(NodeHandle client) => Waiting == client;
+
+    /// <summary>Lets the calls in a scope use a key of the last change, so that they show its effect.</summary>
+    Scope FollowKey();
 
     /// <summary>Draws the kinds of call of the next steps.</summary>
     void DrawStyle();

@@ -17,6 +17,7 @@ internal sealed class ProtocolSearch : PlanSearch
     private readonly ProtocolDeclaration _protocol;
     private readonly ProtocolSteps _requests;
     private readonly DeclaredMoves _moves;
+    private readonly PeerMoves _peers;
     private ProtocolEnd? _end;
 
     public ProtocolSearch(ProtocolDeclaration protocol, Rung rung)
@@ -29,7 +30,9 @@ internal sealed class ProtocolSearch : PlanSearch
         // Without requests, heartbeats are all the work, so faults must hit them.
         Parts.Gate.IsEveryMessageNew = protocol.Requests.Count == 0;
         _requests = new ProtocolSteps(Parts, Dice, protocol, IsReady, Operate);
-        _moves = new DeclaredMoves(Parts, Dice, protocol, rung, _requests, Scale);
+        var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
+        _moves = new DeclaredMoves(context);
+        _peers = new PeerMoves(context);
         DefineStart("a short run, with each kind of request", _requests.Example);
         Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : DeclaredOdds.HealthyAgain, () => _end!.StayHealthyAsync());
         if (!rung.IsSearch)
@@ -45,7 +48,7 @@ internal sealed class ProtocolSearch : PlanSearch
             RandomFaults.Stop(Dice.Pick(_protocol.Servers.Nodes));
         _moves.Draw();
         if (Faults.Allowed.HasFlag(Harm.Stop) && Dice.Chance(StopAtEndPercent))
-            _moves.DrawStop();
+            _peers.Stop();
         if (Dice.Chance(LastRequestPercent))
             _requests.Draw(_requests.AnyReady());
     }

@@ -51,9 +51,10 @@ internal sealed class ProtocolSteps : ICallDraw
 
     public NodeHandle? Waiting => Clients.FirstOrDefault(server => server.IsUp && !IsReady(server));
 
-    public bool FollowsKey { get; set; }
-
     public int Drawn { get; private set; }
+
+    // A protocol has no reads that could show a change.
+    public Scope FollowKey() => new(static () => { });
 
     public void DrawStyle()
     {

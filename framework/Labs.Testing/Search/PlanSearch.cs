@@ -37,7 +37,7 @@ public abstract class PlanSearch
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
         World.Kernel.Deviations?.IsPlanned = true;
-        _run = new PlanRun(World) { List = ListAt };
+        _run = new PlanRun(World, DrawAllAt, ListAt, World.Kernel.Explains ? Look : null);
         _gate = new SearchGate(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
@@ -99,7 +99,7 @@ public abstract class PlanSearch
         kernel.RunUntil(kernel.Now);
         kernel.Gate = _gate;
         if (kernel.Explains)
-            (World.Search, _run.Look) = (new() { Situations = _situations }, Look);
+            World.Search = new() { Situations = _situations };
         try
         {
             RunPlan();
@@ -238,14 +238,15 @@ public abstract class PlanSearch
             return;
         }
 
-        _run.Draw = point =>
-        {
-            Scale.DrawAt(point);
-            DrawAt(point);
-        };
         _ties.Draw();
         Scale.Draw(Draw);
         Endings.Draw();
+    }
+
+    private void DrawAllAt(SearchPoint point)
+    {
+        Scale.DrawAt(point);
+        DrawAt(point);
     }
 
     private void Look(SearchPoint? point) => _unreached.RemoveAll(

@@ -41,7 +41,7 @@ internal sealed class SearchGate(World world, PlanRun run) : IGate
         var name = run.Count(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
         var seen = new SearchMessage(message, name, run.Step)
         {
-            NameWithoutType = run.Draw is null ? run.Count(name with { What = PointName.AnyType, Ordinal = 0 }) : null,
+            NameWithoutType = run.IsGiven ? run.Count(name with { What = PointName.AnyType, Ordinal = 0 }) : null,
         };
         if (!Passes(seen))
             return false;

@@ -14,6 +14,7 @@ internal sealed class ServiceSearch : PlanSearch
     private readonly ServiceEnd _end;
     private readonly ServiceSteps _calls;
     private readonly DeclaredMoves _moves;
+    private readonly bool _hasOwnSteps;
     private TimeSpan _lastFault;
 
     public ServiceSearch(Declaration service, Rung rung, ModelFacts facts)
@@ -33,7 +34,8 @@ internal sealed class ServiceSearch : PlanSearch
         if (rung.HasOwnSteps)
             service.DefineSteps(Steps, Faults, Time);
         var own = Parts.Run.Forms[first..].ConvertAll<Action>(step => () => DrawOwn(step));
-        _moves = new DeclaredMoves(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, Rest = Rest };
+        _moves = new DeclaredMoves(new MoveContext(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, Rest = Rest });
+        _hasOwnSteps = own.Count > 0;
         DefineStart("a change, and then each read", _calls.Example);
         foreach (var operation in service.Operations)
             Sometimes($"{operation.Name} returns", _ =>
@@ -60,7 +62,7 @@ internal sealed class ServiceSearch : PlanSearch
     {
         Repair();
         // The lab's own steps may have made faults that the search doesn't know.
-        if (_moves.OwnMoves.Count > 0)
+        if (_hasOwnSteps)
             _service.Cluster.EndFaults();
         await _end.ServeAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
         if (_rung.Faults == Harm.None)

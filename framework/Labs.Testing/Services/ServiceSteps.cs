@@ -19,6 +19,7 @@ internal sealed class ServiceSteps : ICallDraw
     private IReadOnlyList<ServiceOperation> _changersOfRound;
     private int _observerPercent;
     private int _againPercent;
+    private bool _followsKey;
 
     public ServiceSteps(
         SearchParts search,
@@ -64,8 +65,6 @@ internal sealed class ServiceSteps : ICallDraw
 
     public List<NodeHandle> Reserved { get; } = [];
 
-    public bool FollowsKey { get; set; }
-
     public int Drawn => _drawn.Count;
 
     public NodeHandle? Waiting => _history.Waiting.FirstOrDefault()?.Client;
@@ -86,6 +85,13 @@ internal sealed class ServiceSteps : ICallDraw
         return last is null ? null : _lastRepliers.GetValueOrDefault(last.Client.Node);
     }
 
+    public Scope FollowKey()
+    {
+        bool before = _followsKey;
+        _followsKey = true;
+        return new Scope(() => _followsKey = before);
+    }
+
     public void DrawStyle() => (_observerPercent, _againPercent, _changersOfRound) =
         (_dice.Pick(DeclaredOdds.Observers), _dice.Pick(DeclaredOdds.SameCallAgain), _dice.SomeOf(_changers));
 
@@ -98,7 +104,7 @@ internal sealed class ServiceSteps : ICallDraw
             var changers = attempt == 0 ? _changersOfRound : _changers;
             var operation = _dice.Pick(isWrite is null && _dice.Chance(DeclaredOdds.AnyOperation) ? _service.Operations
                 : (isWrite ?? !_dice.Chance(_observerPercent)) ? changers : _observers);
-            var last = FollowsKey ? _history.Calls.LastOrDefault(call => !call.Entry.IsRead) : null;
+            var last = _followsKey ? _history.Calls.LastOrDefault(call => !call.Entry.IsRead) : null;
             object?[] values = Inputs.Draw(operation, last is null ? null : (last.Operation, last.Input));
             bool isAgain = _drawn.FindAll(one => one.Operation == operation) is [_, ..] && _dice.Chance(_againPercent);
             if (isAgain)

@@ -6,7 +6,11 @@ namespace Labs.Testing;
 
 /// <summary>Does the steps of a plan, and records them. The plan is either drawn while it runs, or given by the schedule.</summary>
 /// <remarks>Drawing only looks at the world, and every change is a step. So the recorded steps alone give the same run again.</remarks>
-internal sealed class PlanRun(World world)
+/// <param name="world">The world.</param>
+/// <param name="drawAt">May do steps at a point of a drawn plan.</param>
+/// <param name="listAt">Names the steps that an exhaustive search tries at a point.</param>
+/// <param name="look">Sees each point before any step happens at it, and null after each step.</param>
+internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<SearchPoint> listAt, Action<SearchPoint?>? look)
 {
     private const int RecentMax = 3;
 
@@ -21,9 +25,12 @@ internal sealed class PlanRun(World world)
     private readonly HashSet<StepForm> _occurred = new(ReferenceEqualityComparer.Instance);
     private List<Given> _planned = [];
     private List<string>? _choices;
+    private Action<StepCall, Action>? _around;
+    private Func<StepCall, StepCall>? _changeNext;
     private int _recorded;
     private int _depth;
     private bool _isListing;
+    private bool _isWatched = true;
     private bool _hasChangedTexts;
 
     /// <summary>The number of the step that runs, or ran last. Steps at points don't count.</summary>
@@ -47,14 +54,8 @@ internal sealed class PlanRun(World world)
     /// <summary>Whether the story mentions the steps that the current step consists of.</summary>
     public bool TellsParts { get; set; }
 
-    /// <summary>The callback that may do steps at a point of a drawn plan.</summary>
-    public Action<SearchPoint>? Draw { get; set; }
-
-    /// <summary>The callback that names the steps that an exhaustive search tries at a point.</summary>
-    public Action<SearchPoint>? List { get; set; }
-
-    /// <summary>The callback that sees each point before any step happens at it, and null after each step.</summary>
-    public Action<SearchPoint?>? Look { get; set; }
+    /// <summary>Whether the schedule gives the plan, so that nothing is drawn.</summary>
+    public bool IsGiven { get; private set; }
 
     /// <summary>The kinds of step of the search.</summary>
     public List<StepForm> Forms { get; } = [];
@@ -65,29 +66,34 @@ internal sealed class PlanRun(World world)
     /// <summary>The last three steps that can be repeated, oldest first.</summary>
     public Queue<StepCall> Recent { get; } = [];
 
-    /// <summary>The callback that gets each drawn step with the action that does it, and may draw other steps around it.</summary>
-    public Action<StepCall, Action>? Around { get; set; }
-
-    /// <summary>The change of the next step that has texts.</summary>
-    public Func<StepCall, StepCall>? ChangeNext { get; set; }
-
     /// <summary>Describes each kind of step, and whether the plan has had one.</summary>
     public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurred.Contains(form)));
+
+    /// <summary>Gives each step that is drawn in a scope to a hook, which may draw other steps around it.</summary>
+    /// <param name="around">Gets the step, and the action that does it.</param>
+    public Scope AroundSteps(Action<StepCall, Action> around)
+    {
+        var before = _around;
+        _around = around;
+        return new Scope(() => _around = before);
+    }
+
+    /// <summary>Changes the next step that has texts, and only that one.</summary>
+    public void ChangeNext(Func<StepCall, StepCall> change) => _changeNext = change;
 
     /// <summary>Does a part of a step at whose points nothing is drawn, and no situation is looked for.</summary>
     public void WithoutDrawing(Action part)
     {
-        var (draw, look) = (Draw, Look);
-        (Draw, Look) = (draw is null ? null : static _ => { }, null);
+        bool before = _isWatched;
+        _isWatched = false;
+        using var unwatched = new Scope(() => _isWatched = before);
         part();
-        (Draw, Look) = (draw, look);
     }
 
     /// <summary>Ends the plan, even in the middle of a step.</summary>
     public void End()
     {
         HasEnded = true;
-        Around = null;
         _depth = 0;
     }
 
@@ -108,7 +114,7 @@ internal sealed class PlanRun(World world)
         }
         else if (_depth == 0)
         {
-            if (Around is { } around && Point is null && !Unrepeated.Contains(call.Form))
+            if (_around is { } around && Point is null && !Unrepeated.Contains(call.Form))
                 around(call, () => DoDrawn(call));
             else
                 DoDrawn(call);
@@ -134,7 +140,7 @@ internal sealed class PlanRun(World world)
         var code = _kernel.Enter(_tester, _context);
         try
         {
-            Look?.Invoke(point);
+            Look(point);
             DoAt(point);
         }
         catch (Exception error)
@@ -154,6 +160,7 @@ internal sealed class PlanRun(World world)
     /// <exception cref="InconclusiveException">A step is wrong.</exception>
     public void Follow(Schedule schedule, Action listStarts)
     {
+        IsGiven = true;
         var reader = new StepReader(Forms, world.Nodes);
         var all = PlanStep.In(schedule.Keys!).Select(step => Read(reader, step)).ToList();
         if (schedule.Keys!.Contains(PlanStep.OtherNames))
@@ -178,17 +185,25 @@ internal sealed class PlanRun(World world)
     private static string AsUnicode(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
+    private void Look(SearchPoint? point)
+    {
+        if (_isWatched)
+            look?.Invoke(point);
+    }
+
     private void DoAt(SearchPoint point)
     {
-        if (Draw is null)
-            _pointKinds.Add(point.What);
-        if (Draw is not null)
+        if (!IsGiven)
         {
-            Draw(point);
+            if (_isWatched)
+                drawAt(point);
+            return;
         }
-        else if (_planned.Count == 0 && _choices is not null && !point.IsIdle)
+
+        _pointKinds.Add(point.What);
+        if (_planned.Count == 0 && _choices is not null && !point.IsIdle)
         {
-            Listing(() => List!(point));
+            Listing(() => listAt(point));
         }
         else
         {
@@ -229,8 +244,13 @@ internal sealed class PlanRun(World world)
             call = call.WithTexts(static (text, _) => AsUnicode(text));
         if (Point is null && !Unrepeated.Contains(call.Form))
         {
-            if (ChangeNext is { } change && call.HasTexts)
-                (call, ChangeNext, _hasChangedTexts) = (change(call), null, true);
+            if (_changeNext is { } change && call.HasTexts)
+            {
+                call = change(call);
+                _changeNext = null;
+                _hasChangedTexts = true;
+            }
+
             Recent.Enqueue(call);
             if (Recent.Count > RecentMax)
                 Recent.Dequeue();
@@ -239,7 +259,7 @@ internal sealed class PlanRun(World world)
         _depth++;
         call.Perform();
         if (--_depth == 0 && Point is null)
-            Look?.Invoke(null);
+            Look(null);
     }
 
     private string WithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";

@@ -175,13 +175,13 @@ internal sealed class LargeSteps
 
     // A solution that sends a long value in small pieces needs more time. The texts after the first are usually keys. They grow at the
     // front, so that two of them differ only at their ends.
-    private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext = call =>
+    private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext(call =>
     {
         _scale.Grow(letters / 100);
         return call.WithTexts((text, place) => place == 0 ? text + Filler(letters - text.Length)
             : isEach ? Filler(letters - text.Length) + text
             : text);
-    };
+    });
 
     private void DoLinger(TimeSpan time, IReadOnlyList<SimulatedNode> sleepers)
     {

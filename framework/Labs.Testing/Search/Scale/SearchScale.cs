@@ -100,7 +100,7 @@ public sealed class SearchScale
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
-        _search.Run.Around = DoIfRoom;
+        using var enlarging = _search.Run.AroundSteps(DoIfRoom);
         try
         {
             draw();
@@ -111,7 +111,6 @@ public sealed class SearchScale
             // Each beginning of a plan is a plan, too.
         }
 
-        _search.Run.Around = null;
         _trial = null;
     }
 
