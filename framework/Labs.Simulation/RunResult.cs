@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Labs.Simulation;
 
 /// <summary>The result of a run.</summary>
@@ -26,6 +28,10 @@ public sealed record RunResult(
 
     /// <summary>The messages that have broken a budget; <see langword="null"/> for other runs, and if no events were kept.</summary>
     public CountedTraffic? Traffic { get; init; }
+
+    /// <summary>The changes of the submission's fields; <see langword="null"/> if they were not recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FieldLog? Fields { get; init; }
 
     /// <summary>The first wrong state that a probe showed; <see langword="null"/> if there was none, or probes were not read.</summary>
     /// <remarks>If the run failed, the failure's reason begins with it. Otherwise it is advice.</remarks>

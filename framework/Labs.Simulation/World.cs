@@ -192,6 +192,14 @@ public sealed partial class World
         Kernel.States.Add((node, message) => message is TMessage typed ? read(node, typed) : null);
     }
 
+    /// <summary>Lets reports name the shard of a failure's key, and show what the servers hold for that shard.</summary>
+    /// <param name="shardOf">Returns the number of a key's shard.</param>
+    public void ShowShards(Func<string, int> shardOf)
+    {
+        ArgumentNullException.ThrowIfNull(shardOf);
+        Kernel.Fields?.ShardOf = shardOf;
+    }
+
     /// <summary>Ends the run with a failure.</summary>
     /// <remarks>Only the first failure counts.</remarks>
     /// <param name="kind">The kind of the failure.</param>
@@ -312,6 +320,7 @@ public sealed partial class World
         if (end is RunEnd.Aborted(var error))
             throw error is SetupException ? error : new SuiteException(error);
         var failure = (end as RunEnd.Failed)?.Failure;
+        var events = Kernel.Trace.ToList();
         return new RunResult(
             Explained(failure, Kernel.Checks.Explanation),
             (end as RunEnd.Undecided)?.Reason,
@@ -321,8 +330,9 @@ public sealed partial class World
             Network.Calls,
             Network.Bytes,
             _margins,
-            Kernel.Trace.ToList())
+            events)
         {
+            Fields = Kernel.Fields?.ToLog(events),
             Deviations = Kernel.Deviations?.Used ?? [],
             UnusedKeys = Kernel.Deviations?.Unused ?? [],
             Traffic = Network.Meter?.Explain(failure),

@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Labs.Simulation;
 
 /// <summary>The options of a run: its seed, its limits, and whether its events are kept.</summary>
@@ -49,6 +51,9 @@ public sealed record WorldOptions
     /// <summary>The largest number of events that a trace keeps.</summary>
     /// <remarks>If there are more, the first ones are dropped.</remarks>
     public int TraceLimit { get; init; } = 200_000;
+
+    /// <summary>The assemblies whose objects' fields a run with events records, that of the tested lab first.</summary>
+    internal IReadOnlyList<Assembly> FieldsOf { get; init; } = [];
 
     /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];

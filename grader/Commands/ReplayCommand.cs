@@ -56,7 +56,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var submission = scenarios.Load(ChoiceOf(parsed));
 
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        var withEvents = order with { KeepTrace = true, Schedule = order.Schedule ?? Schedule.Everything };
+        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
         var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
         plan?.Check(graded);
 

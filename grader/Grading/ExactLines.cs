@@ -19,7 +19,7 @@ internal static class ExactLines
         var (run, again) = (first.Run, unoptimized.Run);
         if (again.TraceHash != run.TraceHash || again.Failure?.Kind != run.Failure?.Kind) return first;
         var failure = run.Failure is null ? null : run.Failure with { Details = again.Failure!.Details };
-        return first with { Run = run with { Failure = failure, Trace = again.Trace } };
+        return first with { Run = run with { Failure = failure, Trace = again.Trace, Fields = again.Fields } };
     }
 
     /// <summary>Corrects the exceptions that a result will list.</summary>

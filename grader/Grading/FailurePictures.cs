@@ -73,5 +73,5 @@ internal static class FailurePictures
         !failure.IsUnwritten && failure.Kind != "inconclusive" && FailureReport.IsRepeatable(failure.Kind);
 
     private static TrialOrder Order(TestResult test, TrialFailure failure) =>
-        new(test.Name, failure.Trial, failure.Seed, KeepTrace: true) { Schedule = Schedule.Everything };
+        new(test.Name, failure.Trial, failure.Seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything };
 }

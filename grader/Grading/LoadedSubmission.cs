@@ -106,7 +106,8 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         var compiled = SubmissionCheck.Compile(suite.Suite.Lab, files, suite.Files.Contracts);
         var findings = hasRules ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
-        var job = new WorkerJob(suite.Files, [compiled.Image, .. below.Select(one => one.Image)]) { Models = models ?? [] };
+        var references = below.Select(one => one.Image with { IsReference = true });
+        var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };
         var replay = new ReplayLine(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
         if (models is [_, ..]) replay = replay.On(suite.Suite.Lab, models);
         return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };

@@ -62,6 +62,7 @@ internal sealed class Checks(Kernel kernel, bool explains)
         }
 
         kernel.IsExplaining = false;
+        kernel.Fields?.Record(node);
     }
 
     /// <summary>Looks for a wrong state. The first one explains the failure, so the search ends there.</summary>

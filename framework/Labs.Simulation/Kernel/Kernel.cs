@@ -38,6 +38,7 @@ internal sealed partial class Kernel
         Exploration = new Exploration(options);
         Trace = new Trace(options.KeepTrace, options.TraceLimit);
         States = new StateWatch(Trace);
+        Fields = options is { KeepTrace: true, FieldsOf: [_, ..] } ? new FieldRecorder(this, options.FieldsOf) : null;
         Trail = options.KeepTrace ? new SourceTrail() : null;
         Waits = options.KeepTrace ? new OpenWaits(this) : null;
         Printed = options.KeepTrace ? new PrintedLines(this, options.LogLineLimit) : null;
@@ -62,6 +63,9 @@ internal sealed partial class Kernel
 
     /// <summary>Records the nodes' states for the trace.</summary>
     public StateWatch States { get; }
+
+    /// <summary>Records the submission's fields; null unless the run is shown.</summary>
+    public FieldRecorder? Fields { get; }
 
     /// <summary>The submission's lines that cause events; null if no events are kept.</summary>
     public SourceTrail? Trail { get; }
@@ -290,6 +294,7 @@ internal sealed partial class Kernel
         if (Trace.IsKept)
             Trace.BeginTurn(work.Turn);
         Trail?.BeginTurn();
+        Fields?.BeginTurn();
         Execute(work.Owner, work.Run, work.State, work.IsCode);
         Printed?.EndLine();
         if (Trace.IsKept && _activeNode is not null)

@@ -172,15 +172,22 @@ internal sealed class Trace(bool isKept, int limit)
         });
     }
 
-    /// <summary>Returns the events, oldest first.</summary>
-    /// <remarks>If some were dropped, the first event says how many.</remarks>
-    public IReadOnlyList<TraceEvent> ToList()
+    /// <summary>Returns the number that <see cref="ToList"/> gives to each event, by the number that it had during the run.</summary>
+    public Dictionary<int, int> FinalNumbers()
     {
         var numbers = new Dictionary<int, int>(_events.Count);
         foreach (var happened in _events)
             numbers.Add(happened.Id, _dropped + numbers.Count + 1);
         foreach (var (id, cause) in _reserved.OrderBy(reserved => reserved.Key))
             numbers.Add(id, numbers.GetValueOrDefault(cause));
+        return numbers;
+    }
+
+    /// <summary>Returns the events, oldest first.</summary>
+    /// <remarks>If some were dropped, the first event says how many.</remarks>
+    public IReadOnlyList<TraceEvent> ToList()
+    {
+        var numbers = FinalNumbers();
         var events = _events.ConvertAll(happened => happened with
         {
             Id = numbers[happened.Id],

@@ -13,6 +13,7 @@ internal sealed partial class Incarnation
         ArgumentNullException.ThrowIfNull(handler);
         var type = MessageType.Of(typeof(TRequest));
         var origin = Kernel.Trail?.Take();
+        Kernel.Fields?.AddObject(handler);
         AddHandler(type, envelope => Reply(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
     }
 
@@ -23,6 +24,7 @@ internal sealed partial class Incarnation
         ArgumentNullException.ThrowIfNull(handler);
         var type = MessageType.Of(typeof(TRequest));
         var origin = Kernel.Trail?.Take();
+        Kernel.Fields?.AddObject(handler);
         AddHandler(type, envelope => ReplyLater(envelope, handler((TRequest)type.DecodeRequest(envelope.Payload)), origin));
     }
 

@@ -190,6 +190,13 @@ public sealed partial class SimulatedNode
         return Live is { Service: TService service } live ? live.Inspect(service, look) : default;
     }
 
+    /// <summary>Says that the node's state machine is about to reach an index of its group's log, by a command or a snapshot. Reports
+    /// then name the first index at which two machines differ.</summary>
+    /// <remarks>Call it in the node's own turn, just before the student's code gets the entry. It never changes a run.</remarks>
+    /// <typeparam name="TMachine">The interface of the lab's contract that the student's state machine implements.</typeparam>
+    /// <param name="index">The index, from 1.</param>
+    public void ShowApplying<TMachine>(int index) => Kernel.Fields?.BeginIndex(typeof(TMachine), index);
+
     internal void Defer(Work work) => _deferred.Add(work);
 
     private Task<TResult> Begin<TService, TResult>(Func<TService, Task<TResult>> call)

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class HiddenCode
 {
-    /// <summary>Returns a trial without source lines and stack frames. Its picture and its report then show no code either.</summary>
+    /// <summary>Returns a trial without source lines, stack frames and fields. Its picture and its report then show no code.</summary>
     public static TrialResult WithoutCode(this TrialResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
@@ -16,7 +16,8 @@ public static partial class HiddenCode
         var traffic = run.Traffic is { } counted
             ? counted with { Rows = [.. counted.Rows.Select(row => row with { Source = null, Caller = null })] }
             : null;
-        return result with { Run = run with { Failure = failure, Traffic = traffic, Trace = [.. run.Trace.Select(WithoutCode)] } };
+        TraceEvent[] events = [.. run.Trace.Select(WithoutCode)];
+        return result with { Run = run with { Failure = failure, Traffic = traffic, Trace = events, Fields = null } };
     }
 
     private static TraceEvent WithoutCode(TraceEvent happened) => happened with

@@ -24,6 +24,9 @@ public sealed class Subject
     /// <summary>The lower labs for which the suite must use its model, and not the student's classes.</summary>
     public IReadOnlyList<string> Models { get; private init; } = [];
 
+    /// <summary>The assemblies that the student has written, without the reference solutions of lower labs.</summary>
+    internal IReadOnlyList<Assembly> OwnAssemblies { get; private init; } = [];
+
     /// <summary>The source of the objects that replace the student's; null in the simulation.</summary>
     internal IStandIns? StandIns { get; }
 
@@ -43,7 +46,8 @@ public sealed class Subject
     {
         ArgumentNullException.ThrowIfNull(images);
         ArgumentOutOfRangeException.ThrowIfZero(images.Count, nameof(images));
-        return new Subject(new SubjectLoadContext(images, weave).LoadAll());
+        var assemblies = new SubjectLoadContext(images, weave).LoadAll();
+        return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
     }
 
     /// <summary>Adds the step budget and the stack probe to a submission, once for all processes that load it.</summary>
@@ -77,7 +81,7 @@ public sealed class Subject
     }
 
     /// <summary>Returns the same submission, with other <see cref="Models"/>.</summary>
-    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs };
+    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs, OwnAssemblies = OwnAssemblies };
 
     /// <summary>Whether a class of the submission implements a contract, even a class that is not usable.</summary>
     public bool Implements(Type contract) => StandIns is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;
@@ -99,7 +103,15 @@ public sealed class Subject
             (_assemblies, arguments));
         // Servers or clients that share an array could exchange notes in it.
         object[] own = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
-        return (TContract)constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
+        object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
+        if (SourceMarks.Kernel?.Fields is { } fields)
+        {
+            // The suite may pass on an object that the student has given to it, such as a state machine.
+            foreach (object given in own.Prepend(created))
+                fields.AddObject(given);
+        }
+
+        return (TContract)created;
     }
 }
 

@@ -43,7 +43,7 @@ internal sealed class Weaver(ModuleDefinition target)
         try
         {
             using var module = Read(image, references);
-            return change(module);
+            return change(module) with { IsReference = image.IsReference };
         }
         catch (Exception error) when (error is not SubjectException)
         {

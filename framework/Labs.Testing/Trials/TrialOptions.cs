@@ -9,6 +9,9 @@ public sealed record TrialOptions
     /// <summary>Whether to keep the events and evaluate log lines. This doesn't affect the verdict and the hash.</summary>
     public bool KeepTrace { get; init; }
 
+    /// <summary>Whether a trial that keeps its events also records the student's fields. A hidden scenario never does.</summary>
+    public bool KeepFields { get; init; }
+
     /// <summary>The times at which the suite reads the submission's probe. If events are kept, it always does.</summary>
     public Probing Probing { get; init; }
 

@@ -63,6 +63,7 @@ public static class TrialRunner
         {
             Seed = seed,
             KeepTrace = options.KeepTrace,
+            FieldsOf = options.KeepFields && !scenario.IsHidden ? subject.OwnAssemblies : [],
             Explains = isProbed,
             Schedule = options.Schedule,
             Stop = options.Stop,
@@ -115,7 +116,7 @@ public static class TrialRunner
     public static TrialResult Replay(Scenario scenario, Subject subject, TrialResult untraced)
     {
         ArgumentNullException.ThrowIfNull(untraced);
-        var options = WithSizeOf(untraced, new TrialOptions { KeepTrace = true, Schedule = Schedule.Everything });
+        var options = WithSizeOf(untraced, new TrialOptions { KeepTrace = true, KeepFields = true, Schedule = Schedule.Everything });
         var traced = Run(scenario, subject, untraced.Seed, options);
         if (traced.Run.TraceHash == untraced.Run.TraceHash)
             return traced;

@@ -53,7 +53,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         Check(first, failing.Schedule.Keys is null ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
         CutShort = DescribeEnd(shrinker, limit.IsCancellationRequested, cancel.IsCancellationRequested);
         // This run is the purpose of the whole search, so it isn't canceled when the time is up.
-        var order = TrialOrder.For(scenario, shrinker.Best.Attempt, keepTrace: true);
+        var order = TrialOrder.For(scenario, shrinker.Best.Attempt, keepTrace: true) with { KeepFields = true };
         Traced = pool.RunAlone(job, order, CancellationToken.None);
         if (shrinker.Original!.Failure.Kind == FailureKind.Liveness && !cancel.IsCancellationRequested)
             OriginalStall = Stall.In(pool.RunAlone(job, TrialOrder.For(scenario, failing, keepTrace: true), CancellationToken.None).Run);

@@ -44,6 +44,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
             var options = new TrialOptions
             {
                 KeepTrace = order.KeepTrace,
+                KeepFields = order.KeepFields,
                 Probing = order.Probing,
                 Schedule = order.Schedule,
                 Servers = order.Servers,

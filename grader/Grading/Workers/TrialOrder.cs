@@ -22,6 +22,9 @@ internal sealed record TrialOrder(
     /// <summary>Whether to run the copy of the submission that has exact stack traces.</summary>
     public bool IsUnoptimized { get; init; }
 
+    /// <summary>Whether to record the student's fields with the events, for a run that is shown.</summary>
+    public bool KeepFields { get; init; }
+
     /// <summary>The times at which the suite reads the submission's probe.</summary>
     public Probing Probing { get; init; } = Probing.AfterFailure;
 

@@ -54,7 +54,8 @@ internal static class SubmissionCheck
         List<string> notes = [];
         CompiledSubmission[] submitted = [.. job.Labs.Where(lab => !lab.IsReference).Select(lab => CompileWithSpares(job, lab, notes))];
         var references = job.Labs.Where(lab => lab.IsReference).Select(lab => CompileReference(job, lab));
-        IReadOnlyList<SubmissionAssembly> images = [.. submitted.Concat(references).Select(one => one.Image)];
+        IReadOnlyList<SubmissionAssembly> images =
+            [.. submitted.Select(one => one.Image), .. references.Select(one => one.Image with { IsReference = true })];
         Findings[] findings = [.. submitted.Select(one => Verifier.Check(one, CancellationToken.None))];
         var files = SubmittedFiles(job.Labs);
         return new CheckedSubmission(

@@ -56,14 +56,22 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     {
         watch.Apply(message);
         LastApplied = message.Index;
-        PassAfterPropose(() => _service!.Apply(message));
+        PassAfterPropose(() =>
+        {
+            server.Node.ShowApplying<IStateMachine>(message.Index);
+            _service!.Apply(message);
+        });
     }
 
     void IRaftHost.ApplySnapshot(SnapshotMessage message)
     {
         watch.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
-        PassAfterPropose(() => _service!.ApplySnapshot(message));
+        PassAfterPropose(() =>
+        {
+            server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex);
+            _service!.ApplySnapshot(message);
+        });
     }
 
     /// <summary>Passes a call of Raft on to the service.</summary>

@@ -1,3 +1,4 @@
+using Labs.KvRaftLab;
 using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
@@ -7,12 +8,14 @@ internal sealed class AppliedHost(IRaftHost host, Server server) : IRaftHost
 {
     public void Apply(ApplyMessage message)
     {
+        server.Node.ShowApplying<IStateMachine>(message.Index);
         host.Apply(message);
         server.AppliedIndex = message.Index;
     }
 
     public void ApplySnapshot(SnapshotMessage message)
     {
+        server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex);
         host.ApplySnapshot(message);
         server.AppliedIndex = message.LastIncludedIndex;
     }

@@ -1,0 +1,29 @@
+namespace Labs.Simulation;
+
+/// <summary>The limits on recording fields. They are counts, so a run gives the same log on every machine.</summary>
+internal static class FieldLimits
+{
+    /// <summary>The levels of fields and items below a main object.</summary>
+    public const int Depth = 10;
+
+    /// <summary>The items of one collection.</summary>
+    public const int Items = 300;
+
+    /// <summary>The items of a queue or a stack. All of them change their index whenever one leaves.</summary>
+    public const int QueuedItems = 5;
+
+    /// <summary>The characters of one text.</summary>
+    public const int Characters = 160;
+
+    /// <summary>The main objects of one node.</summary>
+    public const int Objects = 20;
+
+    /// <summary>The values below one main object.</summary>
+    public const int Values = 5_000;
+
+    /// <summary>The changes in one run.</summary>
+    public const int Changes = 200_000;
+
+    /// <summary>The values that are looked at in one run, whether they have changed or not.</summary>
+    public const long Reads = 30_000_000;
+}

@@ -1,0 +1,15 @@
+namespace Labs.Simulation;
+
+/// <summary>The changes of a submission's fields in one run.</summary>
+/// <param name="Paths">All places that have held a value on any node. A path's number is its index, and follows that of its parent.</param>
+/// <param name="Steps">The changes, oldest first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record FieldLog(IReadOnlyList<FieldPath> Paths, IReadOnlyList<FieldStep> Steps)
+{
+    /// <summary>The time at which the log was full; <see langword="null"/> if it is complete.</summary>
+    /// <remarks>After that time, each node has only one more step, with its fields at the end of the run.</remarks>
+    public TimeSpan? FullAt { get; init; }
+
+    /// <summary>The shard of each operation's key; empty if the lab has no shards.</summary>
+    public IReadOnlyDictionary<string, int> Shards { get; init; } = new Dictionary<string, int>();
+}

@@ -1,0 +1,172 @@
+using System.Reflection;
+
+namespace Labs.Simulation;
+
+/// <summary>Records how the fields of each node change. It adds no event, and only runs that are shown have one.</summary>
+/// <remarks>A node's fields are read after each of its turns, and before each call of a contract's method. So two commands that are
+/// applied in one turn are two steps.</remarks>
+/// <param name="kernel">The kernel.</param>
+/// <param name="own">The student's assemblies, that of the tested lab first.</param>
+internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
+{
+    private readonly TypeLayouts _layouts = new(own);
+    private readonly PathTable _paths = new();
+    private readonly OrderedDictionary<SimulatedNode, NodeFields> _nodes = [];
+    private readonly List<RecordedStep> _steps = [];
+    private readonly HashSet<Type> _machineContracts = [];
+    private readonly RunningCode _code = new();
+    private long _reads;
+    private int _changes;
+    private TimeSpan? _fullAt;
+
+    /// <summary>Returns the shard of a key; null if the lab has no shards.</summary>
+    public Func<string, int>? ShardOf { get; set; }
+
+    // A probe runs as its node, but changes nothing.
+    private NodeFields? Running => kernel.Current is { IsAlive: true, IsTester: false, IsInspected: false } live ? FieldsOf(live) : null;
+
+    public void BeginTurn() => _code.BeginTurn(kernel.Trace.Next);
+
+    /// <summary>Records that the running node has got an object of the student, or a delegate or a wrapper that leads to one.</summary>
+    public void AddObject(object? given) => Running?.Objects.AddGiven(given);
+
+    /// <summary>Records that the running node has got a timestamp.</summary>
+    public void AddTimestamp(long timestamp)
+    {
+        if (_fullAt is null && kernel.IsOnThread)
+            Running?.Clock.Add(timestamp);
+    }
+
+    /// <summary>Records that the running code continues after an await.</summary>
+    public void Resume(SourceLine line) => _code.Resume(line);
+
+    /// <summary>Ends the running node's step, because a method of a contract begins.</summary>
+    public void BeginCall(string method)
+    {
+        if (Running is not { } fields)
+            return;
+        Record(fields.Life.Node);
+        _code.BeginCall(method);
+    }
+
+    /// <summary>Adds an argument to that call.</summary>
+    public void AddArgument(object? value)
+    {
+        if (Running is not null)
+            _code.AddArgument(value);
+    }
+
+    /// <summary>Ends the running node's step, because its state machine is about to reach an index of the log.</summary>
+    public void BeginIndex(Type machineContract, int index)
+    {
+        if (Running is not { } fields)
+            return;
+        Record(fields.Life.Node);
+        _machineContracts.Add(machineContract);
+        fields.Applied = index;
+    }
+
+    /// <summary>Reads a node's fields, and records what has changed.</summary>
+    public void Record(SimulatedNode node)
+    {
+        // While a constructor runs, only some of the node's objects are known.
+        if (_fullAt is not null || node.Live is not { Service: not null, IsTester: false } live)
+            return;
+        AddStep(FieldsOf(live));
+        if (_reads > FieldLimits.Reads || _changes > FieldLimits.Changes)
+            _fullAt = node.World.Now;
+    }
+
+    /// <summary>Returns the log of a run that has ended.</summary>
+    /// <param name="events">The run's events.</param>
+    public FieldLog ToLog(IReadOnlyList<TraceEvent> events)
+    {
+        if (_fullAt is not null)
+        {
+            BeginTurn();
+            foreach (var fields in _nodes.Values)
+                AddStep(fields);
+        }
+
+        var placer = new StepPlacer(events, kernel.Trace.FinalNumbers());
+        return new FieldLog(_paths.ToArray(DescribeMain), [.. _steps.Select(placer.Place)]) { FullAt = _fullAt, Shards = ShardsIn(events) };
+    }
+
+    private FieldPath DescribeMain(FieldPath path, Type type) =>
+        path with { IsMachine = _machineContracts.Any(type.IsAssignableTo), IsOfLowerLab = type.Assembly != own[0] };
+
+    private Dictionary<string, int> ShardsIn(IReadOnlyList<TraceEvent> events)
+    {
+        if (ShardOf is null)
+            return [];
+        var keys = events.Where(happened => happened.Event is EventKind.Invoke or EventKind.Conflict).Select(happened => happened.Type);
+        return keys.OfType<string>().Distinct().ToDictionary(key => key, ShardOf);
+    }
+
+    private NodeFields FieldsOf(Incarnation live)
+    {
+        var known = _nodes.GetValueOrDefault(live.Node);
+        if (known?.Life == live)
+            return known;
+        // The first reading after a restart is compared with the last one before the crash.
+        var fields = new NodeFields(live, _layouts) { Reading = known?.Reading };
+        _nodes[live.Node] = fields;
+        return fields;
+    }
+
+    private void AddStep(NodeFields fields)
+    {
+        var before = fields.Reading;
+        var now = fields.Reader.ReadAll(before);
+        fields.Reading = now;
+        _reads += now.Size;
+
+        // A start and a new index are steps even if they change nothing, because that may be the bug.
+        bool hasNewIndex = fields.RecordedIndex != fields.Applied;
+        if (now == before && !hasNewIndex)
+            return;
+        var changes = _paths.Compare(before, now);
+        if (changes.Count == 0 && !hasNewIndex)
+            return;
+
+        fields.RecordedIndex = fields.Applied;
+        _changes += Math.Max(1, changes.Count);
+        var node = fields.Life.Node;
+        var step = new FieldStep(node.Address, node.World.Now, changes)
+        {
+            Incarnation = node.Incarnation,
+            Applied = fields.Applied,
+            Call = _code.Call(),
+            Source = _code.ResumedAt,
+            IsSummary = _fullAt is not null,
+        };
+        _steps.Add(new RecordedStep(step, _code.FirstEvent, kernel.Trace.Next, kernel.Trace.Cause));
+    }
+
+    /// <summary>All that the recorder knows of one incarnation.</summary>
+    private sealed class NodeFields
+    {
+        public NodeFields(Incarnation life, TypeLayouts layouts)
+        {
+            Life = life;
+            Objects = new MainObjects(layouts);
+            Clock = new ClockReadings(life.Node);
+            Reader = new FieldReader(layouts, Objects, Clock);
+        }
+
+        public Incarnation Life { get; }
+
+        public MainObjects Objects { get; }
+
+        public ClockReadings Clock { get; }
+
+        public FieldReader Reader { get; }
+
+        public FieldValue? Reading { get; set; }
+
+        public int Applied { get; set; }
+
+        /// <summary>The index of the last step; null before the first.</summary>
+        public int? RecordedIndex { get; set; }
+    }
+}

@@ -1,0 +1,30 @@
+namespace Labs.Simulation;
+
+/// <summary>The changes that a node's code has made to its fields without a pause.</summary>
+/// <param name="Node">The node's address.</param>
+/// <param name="At">The virtual time.</param>
+/// <param name="Changes">The new text of each path that has changed; <see langword="null"/> if the path no longer exists.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int, string?> Changes)
+{
+    /// <summary>The number of the first event after which the node has the new values.</summary>
+    public int Event { get; init; }
+
+    /// <summary>Whether that event belongs to the code that ran. Some code, such as a timer's, may run without any event.</summary>
+    public bool IsOfEvent { get; init; }
+
+    /// <summary>The number of the node's incarnation, from 1.</summary>
+    public int Incarnation { get; init; }
+
+    /// <summary>The index of the log that the suite has last passed to this incarnation; 0 if there is none.</summary>
+    public int Applied { get; init; }
+
+    /// <summary>The call of a contract's method with which the step began; <see langword="null"/> if it began otherwise.</summary>
+    public string? Call { get; init; }
+
+    /// <summary>A line that ran in this step; <see langword="null"/> if none is known.</summary>
+    public SourceLine? Source { get; init; }
+
+    /// <summary>Whether the step sums up all that has changed since <see cref="FieldLog.FullAt"/>.</summary>
+    public bool IsSummary { get; init; }
+}

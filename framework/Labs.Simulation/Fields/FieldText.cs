@@ -1,0 +1,99 @@
+using System.Buffers;
+using System.Globalization;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Unicode;
+using Labs.Wire;
+
+namespace Labs.Simulation;
+
+/// <summary>Formats the values that have no parts. It runs only code of the base library.</summary>
+internal static class FieldText
+{
+    private static readonly HashSet<Type> Scalars =
+    [
+        typeof(string), typeof(decimal), typeof(Guid), typeof(TimeSpan), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),
+        typeof(TimeOnly), typeof(Int128), typeof(UInt128), typeof(BigInteger), typeof(Half),
+    ];
+
+    /// <summary>Whether a type is immutable, and the base library compares and formats it.</summary>
+    public static bool IsScalar(Type type) => type.IsPrimitive || type.IsEnum || Scalars.Contains(type);
+
+    public static bool IsBuffer(Type type) =>
+        type == typeof(byte[]) || type == typeof(ReadOnlyMemory<byte>) || type == typeof(Memory<byte>);
+
+    public static string OfScalar(object value) => value switch
+    {
+        string text => Quote(text),
+        char letter => Quote(letter.ToString()),
+        true => "true",
+        false => "false",
+        TimeSpan time => Seconds(time),
+        DateTime or DateTimeOffset => ((IFormattable)value).ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
+        _ => Shorten(Convert.ToString(value, CultureInfo.InvariantCulture) ?? ""),
+    };
+
+    /// <summary>Formats bytes as the text that they encode, or else as hexadecimal digits.</summary>
+    public static string OfBytes(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty)
+            return "0 bytes";
+        bool isText = Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
+        return isText ? $"'{Escape(Shorten(Encoding.UTF8.GetString(bytes)))}'" : $"0x{Shorten(Convert.ToHexStringLower(bytes))}";
+    }
+
+    /// <summary>Returns the content of a buffer.</summary>
+    public static ReadOnlySpan<byte> BytesOf(object buffer)
+    {
+        ReadOnlyMemory<byte> memory = buffer switch
+        {
+            byte[] array => array,
+            Memory<byte> writable => writable,
+            _ => (ReadOnlyMemory<byte>)buffer,
+        };
+        // A manager could be a class of the submission.
+        return MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(memory, out _) ? [] : memory.Span;
+    }
+
+    public static string Quote(string text) => $"\"{Escape(Shorten(text))}\"";
+
+    public static string Seconds(TimeSpan time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
+
+    public static string Items(int count) => count switch
+    {
+        0 => "empty",
+        1 => "1 item",
+        _ => string.Create(CultureInfo.InvariantCulture, $"{count:N0} items"),
+    };
+
+    /// <summary>Leaves out the middle of a long text. A hash takes its place, so that different texts still look different.</summary>
+    public static string Shorten(string text)
+    {
+        if (text.Length <= FieldLimits.Characters)
+            return text;
+        const int Head = FieldLimits.Characters / 2;
+        const int Tail = FieldLimits.Characters / 4;
+        uint hash = (uint)MessageCodec.Hash(MemoryMarshal.AsBytes(text.AsSpan()));
+        return $"{text[..Head]}...({text.Length - Head - Tail} more, hash {hash:x8})...{text[^Tail..]}";
+    }
+
+    private static string Escape(string text)
+    {
+        var escaped = new StringBuilder(text.Length);
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isPaired = char.IsSurrogatePair(text, i) || (i > 0 && char.IsSurrogatePair(text, i - 1));
+            bool isBroken = char.IsSurrogate(text[i]) && !isPaired;
+            if (text[i] == '\n')
+                escaped.Append("\\n");
+            else if (char.IsControl(text[i]) || isBroken)
+                escaped.Append($"\\u{(int)text[i]:x4}");
+            else
+                escaped.Append(text[i]);
+        }
+
+        return escaped.ToString();
+    }
+}

@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+
+namespace Labs.Simulation;
+
+/// <summary>A field of a class or struct, with the name that it has in the source.</summary>
+internal sealed class InstanceField
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConcurrentDictionary<Type, InstanceField[]> Known = new();
+
+    private readonly FieldInfo _field;
+    private Func<object, object?>? _read;
+
+    private InstanceField(FieldInfo field)
+    {
+        _field = field;
+        Name = NameInSource(field.Name);
+        IsReadOnly = field.IsInitOnly;
+        TupleNames = field.FieldType.IsGenericType || field.FieldType.IsArray ? TupleNamesOf(field) : null;
+    }
+
+    public string Name { get; }
+
+    public bool IsReadOnly { get; }
+
+    public Type Type => _field.FieldType;
+
+    /// <summary>The names that the source gives to the elements of the tuples in this field; null if there are none.</summary>
+    public IList<string?>? TupleNames { get; }
+
+    /// <summary>Lists the fields that a type declares itself, in the order of the source.</summary>
+    public static InstanceField[] Of(Type type) => Known.GetOrAdd(type, static type =>
+    [
+        .. type.GetFields(Declared)
+            .Where(field => !field.FieldType.IsPointer && !field.FieldType.IsFunctionPointer)
+            .OrderBy(field => field.MetadataToken)
+            .Select(field => new InstanceField(field)),
+    ]);
+
+    public object? Read(object owner)
+    {
+        _read ??= Compile();
+        return _read(owner);
+    }
+
+    // The compiler writes <Term>k__BackingField for a property, and <node>P for a parameter of a primary constructor.
+    private static string NameInSource(string name)
+    {
+        int end = name.IndexOf('>', StringComparison.Ordinal);
+        return name.StartsWith('<') && end > 1 ? name[1..end] : name;
+    }
+
+    private static IList<string?>? TupleNamesOf(FieldInfo field) => field.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames;
+
+    // FieldInfo.GetValue may run the static initializers of the field's class, which are code of the submission.
+    private Func<object, object?> Compile()
+    {
+        var owner = _field.DeclaringType!;
+        var method = new DynamicMethod(Name, typeof(object), [typeof(object)], typeof(InstanceField).Module, skipVisibility: true);
+        var code = method.GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(owner.IsValueType ? OpCodes.Unbox : OpCodes.Castclass, owner);
+        code.Emit(OpCodes.Ldfld, _field);
+        code.Emit(OpCodes.Box, _field.FieldType);
+        code.Emit(OpCodes.Ret);
+        return method.CreateDelegate<Func<object, object?>>();
+    }
+}

@@ -1,0 +1,73 @@
+namespace Labs.Simulation;
+
+/// <summary>Numbers the paths of all nodes, and turns two readings into a list of changed paths.</summary>
+internal sealed class PathTable
+{
+    private const int NoParent = -1;
+
+    private readonly List<FieldPath> _paths = [];
+    private readonly Dictionary<(int Parent, string Name), int> _numbers = [];
+    private readonly Dictionary<int, Type> _mainTypes = [];
+
+    /// <summary>Returns the new text of each path that differs; null for a path that is gone.</summary>
+    public Dictionary<int, string?> Compare(FieldValue? before, FieldValue now)
+    {
+        Dictionary<int, string?> changes = [];
+        CompareParts(NoParent, before, now, changes);
+        return changes;
+    }
+
+    /// <summary>Returns all paths.</summary>
+    /// <param name="describeMain">Adds what the class of a main object says about its path.</param>
+    public FieldPath[] ToArray(Func<FieldPath, Type, FieldPath> describeMain)
+    {
+        FieldPath[] paths = [.. _paths];
+        foreach (var (number, type) in _mainTypes)
+            paths[number] = describeMain(paths[number], type);
+        return paths;
+    }
+
+    private void CompareParts(int parent, FieldValue? before, FieldValue? now, Dictionary<int, string?> changes)
+    {
+        foreach (var (index, part) in (now?.Parts ?? []).Index())
+        {
+            var old = before?.Find(part.Name, index);
+            if (old == part)
+                continue;
+            int path = NumberOf(parent, part);
+            if (old?.Text != part.Text)
+                changes[path] = part.Text;
+            CompareParts(path, old, part, changes);
+        }
+
+        foreach (var (index, old) in (before?.Parts ?? []).Index())
+        {
+            if (now?.Find(old.Name, index) is not null)
+                continue;
+            int path = NumberOf(parent, old);
+            changes[path] = null;
+            CompareParts(path, old, now: null, changes);
+        }
+    }
+
+    private int NumberOf(int parent, FieldValue value)
+    {
+        if (!_numbers.TryGetValue((parent, value.Name), out int number))
+        {
+            number = _paths.Count;
+            _numbers.Add((parent, value.Name), number);
+            _paths.Add(new FieldPath(parent, value.Name));
+        }
+
+        if (parent == NoParent && value.Source is { } main)
+            _mainTypes[number] = main.GetType();
+        var path = _paths[number];
+        _paths[number] = path with
+        {
+            IsTime = path.IsTime || value.IsTime,
+            IsWait = path.IsWait || value.IsWait,
+            IsCut = path.IsCut || value.IsCut,
+        };
+        return number;
+    }
+}
