@@ -21,6 +21,9 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     private const string OwnTests = "my-tests/**";
     private const int IdLength = 8;
 
+    // Students edit these files, and may have had their own before a handout had them.
+    private static readonly string[] EditorSettings = [".runsettings", ".vscode/settings.json"];
+
     /// <summary>The release's name in messages and reports.</summary>
     public string Name => CourseRelease.Name(Number, Id);
 
@@ -63,9 +66,11 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
         return matcher;
     }
 
+    private static bool IsOwned(string path, Dictionary<string, Matcher> owned) =>
+        path.Split('/', 3) is ["labs", var lab, var inLab] && owned.TryGetValue(lab, out var matcher) && matcher.Match(inLab).HasMatches;
+
     private static ManifestEntry Describe(SourceFile file, Dictionary<string, Matcher> owned) =>
-        file.Path.Split('/', 3) is ["labs", var lab, var inLab]
-            && owned.TryGetValue(lab, out var matcher) && matcher.Match(inLab).HasMatches
+        EditorSettings.Contains(file.Path) || IsOwned(file.Path, owned)
             ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), FileContent.Text(file.Content))
             : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content));
 }

@@ -76,7 +76,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
                 SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
             .. labs.SelectMany(lab => suites[lab].Files()),
             .. labs.Select(lab => SolutionFilter.Of(lab, FoldersOf(lab), paths)),
-            SolutionFile.Of(paths),
+            SolutionFile.Of([.. paths, .. Kit.Documents().Select(file => file.Path)]),
             .. SettingsFile(labs),
         ];
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))

@@ -29,7 +29,8 @@ internal static class Kit
     /// <summary>The file that names the version of the .NET SDK.</summary>
     public const string GlobalJson = "global.json";
 
-    private const string Api = "framework/Labs.Framework";
+    /// <summary>The folder with the students' API.</summary>
+    public const string Api = "framework/Labs.Framework";
 
     private static readonly string[] Folders = [Students, Gradescope, Course, Sdk, Scaffolding];
     private static readonly string[] Settings = [".editorconfig", ".gitattributes", ".gitignore", License];

@@ -222,7 +222,7 @@ public sealed class ScenarioTests
         Assert.That(results["Servers_greet_each_other"].ResultState, Is.EqualTo(ResultState.Success));
     }
 
-    [TestCase("LABS_SEED=12", "'12' is not a seed; write 0x and up to 16 hexadecimal digits, or 'random'.")]
+    [TestCase("LABS_SEED=12", "LABS_SEED: '12' is not a seed; write 0x and up to 16 hexadecimal digits, or 'random'.")]
     [TestCase("LABS_TRIALS=none", "LABS_TRIALS is 'none'; it must be a whole number, at least 1.")]
     [TestCase("LABS_TIME_LIMIT=0", "LABS_TIME_LIMIT is '0'; it must be a whole number, at least 1.")]
     public void An_invalid_setting_fails_each_scenario_with_the_same_message(string setting, string message) =>

@@ -39,11 +39,12 @@ public sealed class HandoutTests
         string[] wanted =
         [
             "README.md", "AGENTS.md", "lab", "lab.cmd", "Labs.sln", "LICENSE", "global.json", "Directory.Build.props", "nuget.config",
-            ".gitattributes", ".gitignore", ".editorconfig",
+            ".gitattributes", ".gitignore", ".editorconfig", ".runsettings",
             ".github/workflows/classroom.yml", ".github/grade", ".github/begun", ".devcontainer/devcontainer.json", ".vscode/tasks.json",
             "framework/Labs.Framework/INode.cs", "framework/Labs.Framework/BannedSymbols.txt", "handout.json", "labs/README.md",
         ];
         Assert.That(_files.Keys, Is.SupersetOf(wanted));
+        Assert.That(File.ReadAllText(Path.Combine(Students, "Labs.sln")), Does.Contain(@"raft\README.md").And.Contain(@"\INode.cs"));
         Assert.That(_files.Keys, Is.SupersetOf(PackageSet.Ids.Except([PackageSet.ToolId]).Select(id => $"course/packages/{id}.0.nupkg")));
         Assert.That(CourseLayout.VersionIn(Students), Does.Match("-h[0-9a-f]{10}$"));
         Assert.That(_files.Keys.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal)), Has.All.StartsWith("labs/"));
