@@ -8,6 +8,9 @@ internal static class RealPath
     /// <summary>Returns a path without symbolic links and <c>..</c>. Parts that don't exist yet stay unchanged.</summary>
     public static string Of(string path) => Follow(Path.GetFullPath(path), LinksMax);
 
+    /// <summary>Whether two paths lead to the same place. On Windows, neither case nor the kind of slash matters.</summary>
+    public static bool AreSame(string one, string other) => Path.GetRelativePath(Of(one), Of(other)) == ".";
+
     /// <summary>Whether a path leads to a place, or to something inside it. Neither has to exist.</summary>
     public static bool IsIn(string path, string place)
     {

@@ -50,3 +50,13 @@ jobs:
       - name: Use the handout's own launcher
         run: ${{ matrix.lab }} grade kv-server --part A --trials 1 --submission "${{ github.workspace }}/solutions-private"
         working-directory: ${{ runner.temp }}/students
+      # Unlike dotnet, this MSBuild runs on .NET Framework. The SDK 10 needs its version 18.
+      - name: Build the handout with Visual Studio's MSBuild
+        if: runner.os == 'Windows'
+        shell: pwsh
+        run: |
+          $vswhere = "${env:ProgramFiles(x86)}\Microsoft Visual Studio\Installer\vswhere.exe"
+          $msbuild = & $vswhere -latest -version 18.0 -requires Microsoft.Component.MSBuild -find 'MSBuild\Current\Bin\msbuild.exe'
+          if (-not $msbuild) { throw 'This runner has no Visual Studio 2026 or later.' }
+          & $msbuild Labs.sln -restore -maxCpuCount -verbosity:minimal
+        working-directory: ${{ runner.temp }}/students

@@ -48,7 +48,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LabFile();
 
-    [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).* in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
+    [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).*? in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Frame();
 }

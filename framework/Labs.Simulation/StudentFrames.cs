@@ -23,7 +23,7 @@ public static class StudentFrames
         string frame = line.TrimStart();
         if (!frame.StartsWith("at ", StringComparison.Ordinal))
             return false;
-        string method = frame[3..].Split('(')[0];
+        string method = frame[3..].Split('(', ' ')[0];
         return !Library.Any(name => method.StartsWith(name, StringComparison.Ordinal))
             && !Framework.Any(name => method.StartsWith(name + ".", StringComparison.Ordinal))
             && !method.Contains(".Tests.", StringComparison.Ordinal);

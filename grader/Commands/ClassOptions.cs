@@ -68,7 +68,7 @@ internal sealed class ClassOptions
         // The headings are the roster's. But if that has no extensions, an unknown column of a grade file has none either.
         var columns = options.Columns.Where(column => file is null || column is { Key: RosterField.ExtraDays, Value: "" }).ToDictionary();
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        bool areSame = file is not null && gradeFile is not null && Path.GetFullPath(file) == Path.GetFullPath(gradeFile);
+        bool areSame = file is not null && gradeFile is not null && RealPath.AreSame(file, gradeFile);
         var roster = file is null ? Roster.None : RosterFile.Read(file, options with { TakesScores = areSame });
         if (gradeFile is not null && !areSame)
             roster = roster.With(RosterFile.Read(gradeFile, options with { Columns = columns, Sheet = null, TakesScores = true }));

@@ -14,8 +14,10 @@ public sealed record ModelAdvice(IReadOnlyList<string> Labs, string Command)
         string labs = string.Join(" and ", Labs);
         if (!report.IsUnwritten)
             return $"the bug may be in your {labs}; to test without it: {Command}";
-        string file = $"/{CodePlace.In(report.Details)?.File.Replace('\\', '/')}";
-        bool isBelow = Labs.Any(lab => file.Contains($"/{lab}/src/", StringComparison.Ordinal));
+        string[] folders = CodePlace.In(report.Details)?.File.Split('/', '\\') ?? [];
+        // The repository itself may be in a folder such as raft/src.
+        int sources = Array.LastIndexOf(folders, "src");
+        bool isBelow = sources > 0 && Labs.Contains(folders[sources - 1]);
         return isBelow ? $"to go on without your {labs}: {Command}" : "";
     }
 }

@@ -14,8 +14,9 @@ internal static class NewCourse
     public static void Write(string folder)
     {
         const string Fix = "run 'labs new' in a new folder, or in the repository of a course";
+        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         // The settings of labs would apply to all projects below the folder.
-        if (folder == Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) || folder == Path.GetPathRoot(folder))
+        if ((home.Length > 0 && RealPath.AreSame(folder, home)) || Path.GetDirectoryName(folder) is null)
             throw new InputException($"a course can't be created directly in {folder}; {Fix}");
         var nearby = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
         if (Projects.SelectMany(pattern => Directory.EnumerateFiles(folder, pattern, nearby)).FirstOrDefault() is { } project)

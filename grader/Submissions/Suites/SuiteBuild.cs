@@ -93,7 +93,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         Folders.Delete(Output);
         string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
         if (!withHidden) arguments = [.. arguments, "-p:WithoutHidden=true"];
-        if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={clone == Installation.Folder}"];
+        if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}"];
         if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
         {
             // The SDK's host and a crashed MSBuild print no error of this form.

@@ -82,7 +82,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     private bool ContainsOnlyResults(string folder, int depth)
     {
         if (depth == 0 || !Directory.Exists(folder)) return false;
-        if (RealPath.Of(folder) == RealPath.Of(path)) return true;
+        if (RealPath.AreSame(folder, path)) return true;
         try
         {
             // A student's folder may have a file of this name, too, and it may be a link.
