@@ -15,11 +15,12 @@ internal sealed partial class BatchCommand
         _seedSecret, _timeLimit, ReferenceOption, ModelOption, _requireIsolation,
     ];
 
-    private KeptOptions OptionsOf(UserPath folder) =>
+    private KeptOptions OptionsOf(UserPath folder, bool isQuiet = false) =>
         new(Context, folder, Remembered, paths: [_class, _classOptions.RosterOption, _gradeFile, _feedback, _seedSecret])
         {
             TextOrFile = _deadline,
             Output = _feedback,
+            IsQuiet = isQuiet,
         };
 
     // 'batch RESULTS' is short for 'batch LAB DIR --out RESULTS --resume'.
@@ -29,10 +30,11 @@ internal sealed partial class BatchCommand
         bool isShort = parsed.GetValue(_class) is null && parsed.GetValue(_out) is null;
         var folder = isShort ? Context.PathOf(first) : PathOf(parsed, _out);
         if (folder is null) return parsed;
-        var options = OptionsOf(folder);
+        var options = OptionsOf(folder, parsed.GetValue(_quiet));
+        bool hasBatch = new ResultsFolder(folder).HasBatch;
         string? lab = isShort ? options.ValueOf(LabArgument) : parsed.GetValue(LabArgument);
         string? download = parsed.GetValue(_class) ?? options.ValueOf(_class);
-        if (new ResultsFolder(folder).HasBatch && options.ValueOf(LabArgument) is null)
+        if (hasBatch && options.ValueOf(LabArgument) is null)
         {
             Context.Print(
                 $"{folder} can't remember its options, because it has no {ResultsLayout.Options}; releases before 1.5.0 wrote none. Give "
@@ -41,12 +43,23 @@ internal sealed partial class BatchCommand
 
         if (lab is null || download is null)
             throw new InputException($"'{folder}' is not a results folder that remembers its lab and submissions; write labs batch LAB DIR --out RESULTS");
-        if (options.ValueOf(LabArgument) is { } other && other != lab)
-            throw new InputException($"{folder} is the results folder of another lab, {other}; name another folder with --out");
+        string lastLab = options.ValueOf(LabArgument) ?? lab;
+        if (hasBatch && lastLab != lab)
+            throw new InputException($"{folder} is the results folder of another lab, {lastLab}; name another folder with --out");
+        // The options of another lab's dry run, such as its deadline, are not meant for this lab.
+        if (parsed.GetValue(_class) is not null && (!RefersToLastRun(parsed) || lastLab != lab))
+        {
+            // Otherwise the run is refused, and drops nothing.
+            if (!hasBatch || parsed.GetValue(_dryRun)) options.TellDropped(parsed);
+            return parsed;
+        }
+
         List<string> arguments = [lab, download];
         if (isShort) arguments.Add($"{_out.Name}={first}");
         if (isShort && parsed.GetResult(_resume) is not { Implicit: false }) arguments.Add(_resume.Name);
-        var output = parsed.GetValue(_quiet) ? TextWriter.Null : Context.Output;
-        return options.Complete(parsed, arguments, parsed.GetValue(_forget) ?? [], output);
+        return options.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
     }
+
+    private bool RefersToLastRun(ParseResult parsed) =>
+        parsed.GetValue(_resume) || parsed.GetValue(_regrade) || parsed.GetValue(_only) is [_, ..] || parsed.GetValue(_forget) is [_, ..];
 }

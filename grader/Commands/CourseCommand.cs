@@ -42,7 +42,7 @@ internal sealed class CourseCommand(CommandContext context)
         var (course, folder) = (Context.PathOf(parsed.GetRequiredValue(_course)), Context.PathOf(parsed.GetRequiredValue(_out)));
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
         var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn], paths: [_gradeFile]);
-        parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? [], Context.Output);
+        parsed = options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []);
         var (lateDays, export) = (parsed.GetValue(_lateDays), PathOf(parsed, _gradeFile));
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
         var labs = CourseLab.ReadAll(course);
@@ -74,7 +74,7 @@ internal sealed class CourseCommand(CommandContext context)
         void Write(string name, byte[] content)
         {
             var path = folder.Combine(name);
-            if (new[] { course, export }.OfType<UserPath>().Any(input => Path.GetFullPath(input) == Path.GetFullPath(path)))
+            if (new[] { course, export }.OfType<UserPath>().Any(input => RealPath.AreSame(input, path)))
                 throw new InputException($"{path} would be overwritten; choose another folder with --out");
             OutputFile.Write(path, content);
         }

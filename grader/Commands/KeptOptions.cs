@@ -22,6 +22,8 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         ["grade-column"] = "grade-file",
     };
 
+    private static readonly string[] WithoutEffectOnScores = ["feedback", "require-isolation"];
+
     private readonly StoredOption[] _stored = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
 
     /// <summary>The option whose value is a path only if such a file exists; null for none.</summary>
@@ -29,6 +31,13 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
 
     /// <summary>The option whose path needn't exist, because the command creates it; null for none.</summary>
     public Option? Output { get; init; }
+
+    /// <summary>Whether to name only the options that can change scores.</summary>
+    public bool IsQuiet { get; init; }
+
+    private IEnumerable<string> OptionNames => symbols.OfType<Option>().Select(NameOf);
+
+    private IEnumerable<StoredOption> Stored => _stored.Where(option => OptionNames.Contains(option.Name));
 
     /// <summary>Creates the option that switches off a remembered one.</summary>
     public static Option<string[]> Forget() => Inputs.Values(
@@ -41,31 +50,32 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     /// <param name="parsed">The command line as the user typed it.</param>
     /// <param name="arguments">The words that replace its arguments.</param>
     /// <param name="forget">The names of the options to switch off.</param>
-    /// <param name="output">The writer for the lines about the options.</param>
     /// <exception cref="InputException">A name or a remembered value is wrong.</exception>
-    public ParseResult Complete(ParseResult parsed, IEnumerable<string> arguments, IEnumerable<string> forget, TextWriter output)
+    public ParseResult Complete(ParseResult parsed, IEnumerable<string> arguments, IEnumerable<string> forget)
     {
-        string[] names = [.. symbols.OfType<Option>().Select(NameOf)];
+        string[] names = [.. OptionNames];
         string[] forgotten = [.. forget.Select(name => name.TrimStart('-'))];
         if (forgotten.Except(names).FirstOrDefault() is { } unknown)
             throw new InputException($"--forget {unknown}: a folder remembers no such option; {Nearest.Hint(unknown, names)}");
         StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
-        StoredOption[] stored = [.. _stored.Where(option => names.Contains(option.Name))];
-        StoredOption[] kept = [.. stored.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
-        StoredOption[] dropped =
-            [.. stored.Except(kept).Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))))];
+        StoredOption[] kept = [.. Stored.Where(option => !IsForgotten(option.Name) && !given.Any(other => other.Name == option.Name))];
         if (kept.FirstOrDefault(IsMissing) is { } missing)
             throw new InputException($"{folder} remembers {Show([missing])}, but that file is gone; name it with --{missing.Name} FILE, or add --forget {missing.Name}");
         var options = given.Concat(kept).Select(option => $"--{option.Name}={option.Value}");
         var completed = parsed.RootCommandResult.Command
             .Parse([parsed.CommandResult.Command.Name, .. arguments, .. options], parsed.Configuration);
         if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
-        if (kept.Length > 0) output.WriteLine($"Kept from the last run: {Show(kept)} (--forget OPTION switches one off).");
-        if (dropped.Length > 0) output.WriteLine($"Changed or switched off since the last run, which had: {Show(dropped)}.");
+        Tell(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
+        Tell(Without(given).Except(kept), shown => $"Changed or switched off since the last run, which had: {shown}.");
         return completed;
 
         bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(Needs.GetValueOrDefault(name));
     }
+
+    /// <summary>Names the remembered options that a command line lacks, if that line is used as it is.</summary>
+    public void TellDropped(ParseResult parsed) => Tell(
+        Without([.. ValuesIn(parsed, symbols)]),
+        shown => $"This run has only the options that you gave it. These options of the last run don't apply: {shown}.");
 
     /// <summary>Stores the options of a completed command line in the folder.</summary>
     public void Save(ParseResult completed) => StoredOption.WriteAll(folder, ValuesIn(completed, symbols));
@@ -80,6 +90,15 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         // The word 'random' would draw another seed in each run.
         if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
+    }
+
+    private IEnumerable<StoredOption> Without(StoredOption[] given) =>
+        Stored.Where(option => !given.Any(other => other.CellsIn(folder).SequenceEqual(option.CellsIn(folder))));
+
+    private void Tell(IEnumerable<StoredOption> options, Func<string, string> sentence)
+    {
+        StoredOption[] named = [.. options.Where(option => !IsQuiet || !WithoutEffectOnScores.Contains(option.Name))];
+        if (named.Length > 0) context.Print(sentence(Show(named)));
     }
 
     private bool IsMissing(StoredOption option) => option.Path is { } path && $"--{option.Name}" != Output?.Name && !Path.Exists(path);

@@ -94,6 +94,28 @@ public sealed class TermTests
     }
 
     [Test]
+    public void A_full_command_line_has_only_its_own_options_and_names_those_that_it_drops()
+    {
+        string[] full = [.. Batch, "--roster", "roster.csv", "--roster-column", "login=Who", "--trials", "1", "--jobs", "1", "--quiet"];
+        Run([.. full, "--deadline", Due, "--feedback", "back", "--dry-run"]);
+        Assert.That(Run("batch", "out", "--dry-run", "--quiet"), Does.StartWith("Kept from the last run: --deadline "));
+
+        Assert.That(Run(full), Does.Contain("don't apply: --deadline ").And.Not.Contain("--feedback back"));
+        Assert.That(Scores(), Is.EqualTo(["100", "80"]));
+    }
+
+    [Test]
+    public void A_folder_that_has_only_had_a_dry_run_takes_another_lab()
+    {
+        Run([.. Batch, "--deadline", Due, "--dry-run"]);
+        Write("out/options.csv", _course.Read("out/options.csv").Replace("vault", "other", StringComparison.Ordinal));
+
+        Run([.. Batch, "--resume", "--dry-run"]);
+
+        Assert.That(_course.Read("out/options.csv"), Does.Contain("vault").And.Not.Contain("deadline"));
+    }
+
+    [Test]
     public void A_random_seed_is_drawn_only_once()
     {
         Run([.. Batch, "--seed", "random", "--dry-run"]);
