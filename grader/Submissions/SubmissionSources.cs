@@ -19,6 +19,7 @@ internal sealed record SubmissionSources
     {
         Place = place.Trim('/') is { Length: > 0 } inner ? inner : "the top folder";
         var files = new List<SourceFile>();
+        var origins = new List<SourceOrigin>();
         int total = 0;
         foreach (var entry in entries.OrderBy(entry => entry.Path, StringComparer.Ordinal))
         {
@@ -28,10 +29,15 @@ internal sealed record SubmissionSources
             total += content.Length;
             if (total > TotalBytesMax) throw new InputException($"the C# files have more than {TotalBytesMax:N0} bytes in total");
             files.Add(new SourceFile(path, content));
+            origins.Add(SourceOrigin.Of(entry));
         }
 
         Files = files;
+        Origins = origins;
     }
+
+    /// <summary>The places of the files in the submission.</summary>
+    public IReadOnlyList<SourceOrigin> Origins { get; }
 
     /// <summary>The place of the files, for messages.</summary>
     public string Place { get; }
@@ -52,4 +58,17 @@ internal sealed record SubmissionSources
     // The size that an archive states may be wrong.
     private static string TooLarge(string path, long length) =>
         $"{path} has {(length > FileBytesMax ? $"{length:N0}" : "too many")} bytes; a file can have at most {FileBytesMax:N0}";
+}
+
+/// <summary>The place of a source file in a submission.</summary>
+/// <param name="Path">The file's path.</param>
+/// <param name="Folder">The folder above it that stands for the lab's <c>src</c>; empty for the top.</param>
+internal sealed record SourceOrigin(string Path, string Folder)
+{
+    /// <summary>Finds the place of a file that has its path in a lab's layout, such as <c>raft/src/Log/Entry.cs</c>.</summary>
+    public static SourceOrigin Of(SourceEntry entry)
+    {
+        int namesBelowSources = Math.Max(1, entry.Path.Split('/').Length - 2);
+        return new(entry.Origin, string.Join('/', entry.Origin.Split('/').SkipLast(namesBelowSources)));
+    }
 }

@@ -39,9 +39,6 @@ internal sealed record ImportSettings
     /// <summary>The lab's name, which the names of repositories often contain.</summary>
     public string Lab { get; init; } = "";
 
-    /// <summary>The labs that students hand in: the graded one, and those below it that no reference solution replaces.</summary>
-    public IReadOnlyList<string> Labs { get; init; } = [];
-
     /// <summary>Opens the submissions; null to know them only by their names.</summary>
     public SourceInspector? Inspector { get; init; }
 
@@ -68,7 +65,6 @@ internal sealed record ImportSettings
     public ImportSettings For(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
     {
         Lab = lab.Name,
-        Labs = [lab.Name, .. lab.BuildsOn.Except(withReference)],
         Inspector = new SourceInspector(catalog, lab, withReference),
     };
 }

@@ -20,15 +20,15 @@ internal static class Clone
 
     /// <summary>Finds the current commit.</summary>
     /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
-    /// <param name="paths">The folders in it whose C# files are graded; an empty path stands for the whole clone.</param>
+    /// <param name="paths">The paths in it whose C# files are graded.</param>
     /// <param name="files">The files that are graded, which have a time only if they are committed.</param>
-    public static CloneState HeadOf(string folder, IReadOnlyList<string> paths, IReadOnlyList<SourceFile> files)
+    public static CloneState HeadOf(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
         var scratch = Folders.CreateTemporary("labs-");
         try
         {
             string objects = CopyReferences(folder, scratch.FullName);
-            string[] patterns = [.. paths.Select(path => $":(icase){string.Concat(path.Select(Escaped))}{(path.Length == 0 ? "" : "/")}*.cs")];
+            string[] patterns = paths.Pathspecs();
             bool isShallow = File.Exists(Path.Combine(scratch.FullName, "shallow"));
             string[] tree = ["-C", folder, "--work-tree=."];
             return StateOf(
@@ -82,8 +82,6 @@ internal static class Clone
         Directory.CreateDirectory(Path.GetDirectoryName(to)!);
         File.WriteAllBytes(to, File.ReadAllBytes(from));
     }
-
-    private static string Escaped(char letter) => letter is '*' or '?' or '[' or '\\' ? $"\\{letter}" : $"{letter}";
 
     // Git may change the line ends when it stores a file.
     private static bool IsAmong(SourceFile file, HashSet<string> blobs, HashAlgorithmName hash) =>

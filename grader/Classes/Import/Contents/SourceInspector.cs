@@ -26,7 +26,8 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         try
         {
             using var files = open();
-            return Inspect(name, files);
+            string[] paths = [.. files.Sources.Select(file => file.Path)];
+            return [.. Inspect(name, files).Select(version => version with { Paths = GradedPaths.Of(version.Origins, paths) })];
         }
         catch (Exception error) when (IsOfSubmission(error))
         {
@@ -128,19 +129,21 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         var version = new SourceVersion(sources.Place)
         {
             Own = sources.Files,
+            Origins = sources.Origins,
             FileNames = sources.Files.Select(file => Path.GetFileName(file.Path)).ToHashSet(),
             IsUnchanged = sources.Files.All(file => _skeleton.Contains(KeyOf(file))),
         };
-        List<SourceFile> all = [.. sources.Files];
+        List<SubmissionSources> labs = [sources];
         foreach (var below in _below)
         {
             var locator = new SubmissionLocator(catalog, below, _labs) { NeedsLabFolder = true };
             var found = locator.Find(files).DistinctBy(one => SourceHash.Of(one.Files)).ToList();
-            if (found.Count == 1) all.AddRange(found[0].Files);
+            if (found.Count == 1) labs.Add(found[0]);
             else return version with { Refusal = $"{lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
         }
 
-        return version with { Files = all, Hash = SourceHash.Of(all) };
+        SourceFile[] all = [.. labs.SelectMany(one => one.Files)];
+        return version with { Files = all, Hash = SourceHash.Of(all), Origins = [.. labs.SelectMany(one => one.Origins)] };
 
         string Several(List<SubmissionSources> found) =>
             $"{name} has different sources of it in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
@@ -156,6 +159,12 @@ internal sealed record SourceVersion(string Place) : Inspection
 
     /// <summary>The same files, and those of the labs that it builds on.</summary>
     public IReadOnlyList<SourceFile> Files { get; init; } = [];
+
+    /// <summary>The places of these files in the submission.</summary>
+    public IReadOnlyList<SourceOrigin> Origins { get; init; } = [];
+
+    /// <summary>The paths whose history gives this version its time.</summary>
+    public GradedPaths Paths { get; init; } = GradedPaths.All;
 
     /// <summary>Whether all commands read these sources when they are given the whole submission.</summary>
     public bool IsUsual { get; init; }

@@ -61,11 +61,6 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
 
     private static bool IsOnDisk(Upload[] uploads) => uploads is [{ Entry: { Files: null, IsContainer: true } }];
 
-    // The course's files beside 'src' may change after the deadline. A place that isn't a path is the top of the clone.
-    private IEnumerable<string> SourcesIn(string clone, string place) => settings.Labs
-        .SelectMany(lab => (string[])[$"labs/{lab}/src", $"{place[..(place.LastIndexOf('/') + 1)]}{lab}/src"])
-        .Prepend(place.Length == 0 ? "" : Array.Find([$"{place}/src", place], path => Path.Exists(Path.Combine(clone, path))) ?? "");
-
     private IEnumerable<Found> Open(string name, Upload[] uploads, int age)
     {
         var versions = VersionsOf(name, uploads);
@@ -108,7 +103,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
             Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))
-                ? new(() => Clone.HeadOf(folder.Path, [.. SourcesIn(folder.Path, version.Place)], version.Files))
+                ? new(() => Clone.HeadOf(folder.Path, version.Paths, version.Files))
                 : null,
         };
     }

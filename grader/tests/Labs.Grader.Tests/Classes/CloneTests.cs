@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Labs.Grader.Classes;
+using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Tests;
 
@@ -26,7 +27,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, [$"labs/{lab}/src"], files: []);
+        var (_, at) = Clone.HeadOf(folder.Path, new([$"labs/{lab}/src"], []), files: []);
 
         Assert.That(Moment.Write(at!.Value), Is.EqualTo(time));
     }
@@ -44,7 +45,7 @@ public sealed class CloneTests
             git update-ref refs/remotes/origin/master HEAD && git checkout --quiet main && git pack-refs --all
             """);
 
-        var state = Clone.HeadOf(folder.Path, [day == "01" ? "labs/second/src" : "labs/first/src"], files: []);
+        var state = Clone.HeadOf(folder.Path, new([day == "01" ? "labs/second/src" : "labs/first/src"], []), files: []);
 
         Assert.That(state.Note, Is.EqualTo(note));
     }
@@ -57,7 +58,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\n{command}");
 
-        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), ["labs/second/src"], files: []);
+        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), new(["labs/second/src"], []), files: []);
 
         Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
     }
@@ -70,7 +71,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
+        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
 
         Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
     }
@@ -84,7 +85,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\n{change}");
 
-        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
+        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
     }
@@ -101,7 +102,7 @@ public sealed class CloneTests
             rm labs/first/src/Lab.cs
             """);
 
-        var (_, at) = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
+        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(at, Is.Null);
     }
@@ -114,10 +115,33 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, command);
 
-        var state = Clone.HeadOf(folder.Path, ["labs/first/src"], files: []);
+        var state = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(state.At, Is.Null);
         Assert.That(state.Note, Does.EndWith("so its time is unknown."));
+    }
+
+    [TestCase("echo '// new' > tests/Suite.cs; echo '// new' > src/Other.cs", "02")]
+    [TestCase("echo '// more' >> Work.cs", "03")]
+    [TestCase("rm -r Helpers", "03")]
+    public void Work_outside_src_has_the_time_of_its_own_files(string laterChange, string day)
+    {
+        using var folder = new ScratchFolder();
+        Run(folder.Path, $$"""
+            commit() { git add -A && GIT_COMMITTER_DATE=2026-10-0$1T08:00:00Z git -c user.name=Ana -c user.email=a commit -qm work; }
+            git init --quiet && mkdir -p labs/echo/{src,tests,Helpers} && cd labs/echo
+            echo '// skeleton' | tee src/Other.cs > tests/Suite.cs && commit 1
+            echo '// work' | tee Work.cs > Helpers/Helper.cs && commit 2
+            {{laterChange}}
+            commit 3
+            """);
+        var catalog = new LabCatalog(LabsProcess.Root);
+        var work = new SourceInspector(catalog, catalog.LabOf("echo"), []).Inspect("ana", () => HandedInFiles.Open(folder.Path))
+            .Single(version => version.FileNames.Contains("Work.cs"));
+
+        var (_, at) = Clone.HeadOf(folder.Path, work.Paths, work.Files);
+
+        Assert.That(Moment.Write(at!.Value), Does.StartWith($"2026-10-{day} "));
     }
 
     /// <summary>Runs a script in a folder.</summary>

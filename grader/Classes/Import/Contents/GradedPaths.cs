@@ -1,0 +1,41 @@
+using Labs.Grader.Submissions;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The paths in a clone at which a change of a C# file changes the graded sources.</summary>
+/// <remarks>A list of the graded files would miss a file that was deleted after the deadline.</remarks>
+/// <param name="Folders">The folders of the sources, with their subfolders; an empty path stands for the whole clone.</param>
+/// <param name="Excluded">The files and folders in them that are not graded, such as the course's tests.</param>
+internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<string> Excluded)
+{
+    /// <summary>The whole clone.</summary>
+    public static GradedPaths All { get; } = new([""], []);
+
+    /// <summary>Finds the paths of some graded files.</summary>
+    /// <param name="graded">The graded files.</param>
+    /// <param name="sources">The paths of all C# files of the submission.</param>
+    public static GradedPaths Of(IReadOnlyList<SourceOrigin> graded, IEnumerable<string> sources)
+    {
+        if (graded.Count == 0) return All;
+        string[] folders = [.. graded.Select(file => file.Folder).Distinct()];
+        var used = graded.SelectMany(file => WayTo(file.Path)).ToHashSet();
+        var others = sources.Where(path => !used.Contains(path) && WayTo(path).Intersect(folders).Any());
+        return new(folders, [.. others.Select(path => WayTo(path).First(step => !used.Contains(step))).Distinct()]);
+    }
+
+    /// <summary>Returns the paths as Git's pathspecs.</summary>
+    public string[] Pathspecs() =>
+    [
+        .. Folders.Select(folder => $":(icase){string.Concat(folder.Select(Escaped))}{(folder.Length == 0 ? "" : "/")}*.cs"),
+        .. Excluded.Select(path => $":(exclude,literal){path}"),
+    ];
+
+    private static string Escaped(char letter) => letter is '*' or '?' or '[' or '\\' ? $"\\{letter}" : $"{letter}";
+
+    // Lists the top, each folder above a file, and the file.
+    private static IEnumerable<string> WayTo(string path)
+    {
+        string[] names = path.Split('/');
+        return Enumerable.Range(0, names.Length + 1).Select(count => string.Join('/', names.Take(count)));
+    }
+}
