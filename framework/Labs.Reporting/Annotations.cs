@@ -12,7 +12,7 @@ public static partial class Annotations
 
     private const int LinesMax = 12;
 
-    /// <summary>Writes an annotation for each of the ten scenarios that lose the most points.</summary>
+    /// <summary>Writes annotations for the scenarios that lose the most points. Scenarios that fail alike share one.</summary>
     /// <param name="output">The job's log.</param>
     /// <param name="report">The report.</param>
     /// <param name="folder">The sources' folder relative to the repository's root, such as <c>labs</c>; null if it is outside.</param>
@@ -28,21 +28,33 @@ public static partial class Annotations
             .Where(test => !report.IsPassed(test))
             .OrderByDescending(test => StudentReport.PointsOf(test) - StudentReport.ScoreOf(test))
             .ThenByDescending(test => (double)test.Failed / Math.Max(1, test.Trials))
+            .GroupBy(test => (PlaceOf(test)?.Value, CauseOf(report, test)))
             .Take(AnnotationsMax);
-        foreach (var test in worst)
+        foreach (var alike in worst)
         {
-            var lines = report.FailureLines(test).Take(LinesMax).Prepend(report.Outcome(test));
-            var place = test.Failures.Select(failure => StackLine().Match(failure.Details)).FirstOrDefault(match => match.Success);
+            var test = alike.First();
+            string[] lines =
+                [report.Outcome(test), .. report.FailureLines(test).Take(LinesMax), .. StudentReport.Others([.. alike.Skip(1)])];
+            var place = PlaceOf(test);
             string points = $"{StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)}";
             Write(output, place, folder, $"{StudentReport.TitleOf(test)} ({test.Part}, {points})", string.Join('\n', lines));
         }
     }
 
+    private static Match? PlaceOf(TestResult test) =>
+        test.Failures.Select(failure => StackLine().Match(failure.Details)).FirstOrDefault(match => match.Success);
+
+    // A scenario that shows no failure, such as a hidden one, is like no other.
+    private static object CauseOf(StudentReport report, TestResult test) =>
+        test.Failures is [var first, ..] ? report.CauseOf(first) : test.Name;
+
     // Each compile error and each broken rule begins with its file and line.
     private static void WriteRefusal(TextWriter output, StudentReport report, string? folder)
     {
         string[] lines = report.RefusalText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        var placed = lines.Select(line => CompilerLine().Match(line)).Where(match => match.Success).Take(AnnotationsMax).ToList();
+        var placed = lines.Select(line => CompilerLine().Match(line)).Where(match => match.Success)
+            .DistinctBy(match => (match.Groups["path"].Value, match.Groups["line"].Value, match.Groups["text"].Value))
+            .Take(AnnotationsMax).ToList();
         string title = $"{report.Lab}: the submission was not run";
         if (placed.Count == 0) Write(output, null, folder, title, report.RefusalText);
         foreach (var match in placed) Write(output, match, folder, title, match.Groups["text"].Value);

@@ -162,7 +162,8 @@ public sealed record StudentReport(LabResult Result)
         }
     }
 
-    private static IEnumerable<string> Others(TestResult[] tests)
+    /// <summary>Names other scenarios that have the same failure, in at most one line.</summary>
+    internal static IEnumerable<string> Others(TestResult[] tests)
     {
         if (tests.Length == 0) return [];
         string more = tests.Length > OthersMax ? $"; and {tests.Length - OthersMax} more" : "";

@@ -25,6 +25,7 @@ internal sealed class UpdateReport
         report.AddFiles();
         report.AddCourseEdits();
         report.AddSkeletons();
+        report.AddWorkflows();
         report.AddNotes();
         report.AddDisclosures();
         return report._text.ToString();
@@ -119,6 +120,18 @@ internal sealed class UpdateReport
             $"{change.Path} is no longer in the skeleton, and you haven't edited it. If your code needs it, take it from {_plan.CopiesFolder}/.",
         _ => null,
     };
+
+    private void AddWorkflows()
+    {
+        var written = _plan.Changes.Where(change => Verb(change) is not null).Select(change => change.Path);
+        if (written.FirstOrDefault(path => path.StartsWith(".github/workflows/", StringComparison.Ordinal)) is not { } workflow) return;
+        Paragraph(
+        [
+            $"The update changes the workflow {workflow}.",
+            "If GitHub refuses your next push, your token lacks the scope 'workflow'. Add it in the token's settings,",
+            "or run 'gh auth refresh --scopes workflow', or push over SSH.",
+        ]);
+    }
 
     private void AddNotes()
     {

@@ -6,13 +6,24 @@ public sealed class AnnotationsTests
     [Test]
     public void Only_the_ten_scenarios_that_lose_the_most_points_are_annotated()
     {
-        var tests = Enumerable.Range(1, 15).Select(points => Samples.Test($"Worth_{points}", "A", points, 0)).ToArray();
+        var tests = Enumerable.Range(1, 15).Select(points => Samples.Test($"Worth_{points}", "A", points, 0, $"{points} were lost"));
 
         string[] lines = Lines(Output.Annotations(Samples.Report([.. tests, Samples.Test("Passed", "A", 50, 50)])));
 
         Assert.That(
             lines.Select(line => line.Split("::")[1]),
             Is.EqualTo(Enumerable.Range(6, 10).Reverse().Select(points => $"error title=Worth {points} (A%2C 0/{points})")));
+    }
+
+    [Test]
+    public void Scenarios_that_fail_alike_share_an_annotation_and_leave_room_for_others()
+    {
+        var alike = Enumerable.Range(2, 12).Select(points => Samples.Test($"Worth_{points}", "A", points, 0));
+
+        string[] lines = Lines(Output.Annotations(Samples.Report([.. alike, Samples.Test("Other", "A", 1, 0, "it was late")])));
+
+        Assert.That(lines, Has.Length.EqualTo(2));
+        Assert.That(lines[0], Does.Contain("title=Worth 13").And.Contain("the same in 11 other scenarios"));
     }
 
     [Test]

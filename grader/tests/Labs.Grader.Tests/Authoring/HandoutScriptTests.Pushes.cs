@@ -30,11 +30,34 @@ public sealed partial class HandoutScriptTests
         Push("labs/two/src/A.cs", isFinished: false);
         Assert.That(Push("labs/upper/src/A.cs"), Is.EqualTo("two upper"), "after a cancelled run");
         Shell("git reset -q --hard HEAD~1 && git reflog expire --expire=now --all && git prune");
-        Assert.That(Push("labs/upper/src/B.cs"), Is.EqualTo("two upper"), "after a forced push");
+        Assert.That(Push("labs/upper/src/B.cs"), Is.EqualTo("one two upper"), "after a forced push");
         Assert.That(Push("course/suites/two/sources.sha256"), Is.EqualTo("two"), "after an update of a suite");
         Assert.That(Push("course/version"), Is.EqualTo("one two upper"), "after an update of the grader");
         FakeProgram("gh", "exit 1");
         Assert.That(Push("labs/two/src/A.cs"), Is.EqualTo("one two upper"), "without an answer from GitHub");
+    }
+
+    [TestCase("labs/one/A.cs", 1)]
+    [TestCase("labs/one/Src/My wörk.cs", 1)]
+    [TestCase("labs/one/tests/A.cs", 1)]
+    [TestCase("labs/one/src/work.zip", 1)]
+    [TestCase("labs/onee/src/B.cs", 1)]
+    [TestCase("upload/labs/one/src/A.cs", 1)]
+    [TestCase("B.cs", 1)]
+    [TestCase("labs/one/src/more/B.cs", 0)]
+    [TestCase("labs/one/my-tests/B.cs", 0)]
+    [TestCase("labs/one/tests/B.cs", 0)]
+    [TestCase("labs/one-old/src/A.cs", 0)]
+    [TestCase("playground/Program.cs", 0)]
+    public void Work_outside_src_fails_the_job(string path, int wanted)
+    {
+        Write("repository/labs/one-old/lab.json", UpdateCourse.LabFile("one"));
+        Write($"repository/{path}", "// work");
+
+        var (status, output, error) = Bash("repository/.github/misplaced", Job());
+
+        Assert.That((status, error), Is.EqualTo((wanted, "")));
+        Assert.That(output, wanted == 0 ? Is.Empty : Does.StartWith("::error ").And.EndWith($" {path}\n"));
     }
 
     [Test]

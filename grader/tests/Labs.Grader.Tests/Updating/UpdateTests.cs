@@ -37,6 +37,23 @@ internal sealed class UpdateTests
     }
 
     [Test]
+    public void Only_an_update_of_the_workflow_says_what_a_push_then_needs()
+    {
+        Assert.That(_course.Update(_course.Release(2, (Suite, "fixed"))), Does.Not.Contain("workflow"));
+        Assert.That(_course.Update(_course.Release(3, (".github/workflows/classroom.yml", "new"))), Does.Contain("the scope 'workflow'"));
+    }
+
+    [Test]
+    public void A_students_own_settings_stay_and_do_not_block_an_update([Values(".runsettings", ".vscode/settings.json")] string path)
+    {
+        _course.Edit((path, "mine"));
+
+        _course.Update(_course.Release(2, (path, "the course's")));
+
+        Assert.That(File.ReadAllText(_course.In(path)), Is.EqualTo("mine"));
+    }
+
+    [Test]
     public void Edited_and_added_files_stay_and_the_report_shows_the_change_of_the_skeleton()
     {
         (string, string?)[] work = [(Server, "\uFEFFmine\r\n"), ("labs/a/my-tests/Mine.cs", "my test"), ("labs/a/tests/Extra.cs", "extra")];

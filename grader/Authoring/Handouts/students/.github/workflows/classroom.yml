@@ -6,6 +6,7 @@ on:
     branches: ['**']
     paths:
       - 'labs/*/**'
+      - '**.cs'
       - 'course/suites/**'
       - 'course/version'
       - '!labs/*/my-tests/**'
@@ -61,6 +62,9 @@ jobs:
         run: |
           read -ra labs <<< "$LABS"
           bash .github/grade "${labs[@]}"
+      - name: Look for work outside src
+        if: success() || failure()
+        run: bash .github/misplaced
       # In later runs, .github/last-graded looks for a step with this name.
       - name: Mark the commit as graded
         if: always() && (steps.grade.outputs.finished || steps.begun.outputs.labs == '[]')
