@@ -54,11 +54,8 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     public ModelOperation<TInput, TResult> Define<TInput, TResult>(
         string name,
         Func<TState, TInput, IEnumerable<(TResult Result, TState Next)>> outcomes,
-        Func<TInput, IEnumerable<string>>? keys = null)
-    {
-        CheckResult(name, typeof(TResult));
-        return Define(name, outcomes, keys, isRead: false);
-    }
+        Func<TInput, IEnumerable<string>>? keys = null) =>
+        Define(name, outcomes, keys, isRead: false);
 
     /// <summary>Defines an operation that changes nothing, and has one possible result.</summary>
     /// <param name="name">The operation's name in messages.</param>
@@ -67,11 +64,8 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
     /// <typeparam name="TResult">The result.</typeparam>
     public ModelOperation<TInput, TResult> DefineRead<TInput, TResult>(
-        string name, Func<TState, TInput, TResult> result, Func<TInput, IEnumerable<string>>? keys = null)
-    {
-        CheckResult(name, typeof(TResult));
-        return Define<TInput, TResult>(name, (state, input) => [(result(state, input), state)], keys, isRead: true);
-    }
+        string name, Func<TState, TInput, TResult> result, Func<TInput, IEnumerable<string>>? keys = null) =>
+        Define<TInput, TResult>(name, (state, input) => [(result(state, input), state)], keys, isRead: true);
 
     internal ModelOperation<TInput, TResult> Define<TInput, TResult>(
         string name, Func<TState, TInput, IEnumerable<(TResult, TState)>> outcomes, Func<TInput, IEnumerable<string>>? keys, bool isRead)
@@ -79,14 +73,10 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
         return new(name, Bind, Equality);
 
         ModelCall Bind(TInput input) => new(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
-            outcomes((TState)state!, input).Select(outcome => (Equality.TextOf(outcome.Item1, typeof(TResult)), (object?)outcome.Item2)));
+            outcomes((TState)state!, input)
+                .Select(outcome => (Equality.TextOfResult(outcome.Item1, typeof(TResult)), (object?)outcome.Item2)));
     }
 
     private protected override string? Misuse(Operation operation) =>
         operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
-
-    private void CheckResult(string operation, Type result)
-    {
-        if (Equality.Objection(operation, result) is { } objection) throw new InvalidOperationException(objection);
-    }
 }

@@ -21,7 +21,7 @@ public sealed class ModelOperation<TInput, TResult>
     /// <param name="called">The time of the call, in any unit.</param>
     /// <param name="returned">The time of the return.</param>
     public Operation Returned(long client, TInput input, TResult result, long called, long returned) =>
-        Pending(client, input, called) with { Return = returned, Value = _equality.TextOf(result, typeof(TResult)) };
+        Pending(client, input, called) with { Return = returned, Value = _equality.TextOfResult(result, typeof(TResult)) };
 
     /// <summary>Creates the entry for a call that has never returned. It may take effect at any later time, or not at all.</summary>
     /// <param name="client">The client's number.</param>

@@ -38,6 +38,7 @@ internal sealed class ContentShape
         bool isView = IsView();
         IsOpen = !type.IsSealed && !isView && !(Item is not null && IsLibrary(type));
         Members = [.. Fields().Select(one => new ContentMember(one.FieldType, one.GetValue))];
+        if (IsException) Members.Insert(0, new(typeof(string), error => ((Exception)error).Message));
         if (isView) Members.AddRange(AbstractProperties().Select(ContentMember.Of));
         if (type.IsVariableBoundArray) Members.Add(new(typeof(int[]), array => LengthsOf((Array)array)));
     }
@@ -47,6 +48,9 @@ internal sealed class ContentShape
     public string Name { get; }
 
     public ContentKind Kind { get; }
+
+    /// <summary>Whether the type is an exception. Its class, its message and the lab's own fields count, but no stack trace.</summary>
+    public bool IsException => Type.IsAssignableTo(typeof(Exception));
 
     /// <summary>The declared type of a collection's items; null for other types.</summary>
     public Type? Item { get; }
@@ -110,7 +114,7 @@ internal sealed class ContentShape
     private FieldInfo[] Fields()
     {
         if (Kind == ContentKind.Simple) return [];
-        var owners = ClassesOf(Type).Where(one => Item is null || !IsLibrary(one));
+        var owners = ClassesOf(Type).Where(one => (Item is null && !IsException) || !IsLibrary(one));
         FieldInfo[] fields = [.. owners.SelectMany(one => one.GetFields(Declared).OrderBy(field => field.MetadataToken))];
         // If a collection only wraps another one, its field has nothing but its items.
         bool isWrapper = fields is [var only] && only.FieldType.IsAssignableTo(Find(typeof(IEnumerable<>)))

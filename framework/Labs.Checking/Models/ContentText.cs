@@ -12,13 +12,18 @@ namespace Labs.Checking.Models;
 /// <param name="writeString">Appends a string.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
-    private const int DepthMax = 200;
+    /// <summary>The largest number of values that a value can be a part of.</summary>
+    public const int DepthMax = 200;
+
     private const int ShownMax = 100;
 
     // A long tuple keeps its further items in this field.
     private const int RestOfTuple = 7;
 
     private static readonly ContentEquality Usual = new();
+
+    // Whether the current value has turned out to contain a delegate or a cycle.
+    private bool _isIrregular;
 
     /// <summary>Returns the text of a value.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
@@ -55,8 +60,20 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     /// <summary>Appends a value.</summary>
     /// <param name="value">The value.</param>
     /// <param name="declared">The type of its variable. A sorted set that stands for a list is written as a list.</param>
-    /// <param name="depth">The number of values that it is a part of.</param>
-    public void Write(object? value, Type declared, int depth = 0)
+    /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
+    public void Write(object? value, Type declared)
+    {
+        int start = text.Length;
+        _isIrregular = false;
+        Write(value, declared, depth: 0);
+        if (!_isIrregular) return;
+        // The delegate or the cycle may be only in the fields of a collection, whose items can still be compared.
+        text.Length = start;
+        new ActualContentText(text, writeString).Write(value, declared);
+        equality.Irregular = declared;
+    }
+
+    private void Write(object? value, Type declared, int depth)
     {
         if (value is null)
         {
@@ -64,9 +81,9 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
             return;
         }
 
+        _isIrregular |= depth > DepthMax;
+        if (_isIrregular) return;
         var shape = ContentShape.Of(declared);
-        if (depth > DepthMax)
-            throw new InvalidOperationException($"a value of the type {shape.Name} contains itself, or is nested more than {DepthMax} deep; use a collection, or state what counts with CompareBy");
         if (!equality.Stated.ContainsKey(shape.Type)) shape = shape.CaseOf(value);
         if (!equality.Stated.TryGetValue(shape.Type, out var stated))
         {
@@ -101,8 +118,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
 
     private void WriteAs(ContentShape shape, object value, int depth)
     {
-        if (value is Delegate or Type or Task) throw new InvalidOperationException(ContentEquality.Refusal(shape.Type));
-        if (shape.Kind == ContentKind.Simple && value is string or char) writeString(text, value.ToString()!);
+        if (value is Delegate or Type or Task) _isIrregular = true;
+        else if (shape.Kind == ContentKind.Simple && value is string or char) writeString(text, value.ToString()!);
         else if (shape.Kind == ContentKind.Simple) text.Append(Simple(value));
         else if (shape.Kind == ContentKind.Pair || shape is { Item: not null, Members: [] }) WriteParts(shape, value, depth);
         else
@@ -130,7 +147,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         var items = value as IEnumerable ?? (IEnumerable)shape.Type.GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!;
         if (shape.Kind == ContentKind.Set || (shape.Kind == ContentKind.Sorted && IsAscending(items)))
         {
-            WriteSet(items, shape.Item!, depth);
+            WriteSet(text, items, item => Write(item, shape.Item!, depth));
             return;
         }
 
@@ -146,12 +163,13 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         text.Append(']');
     }
 
-    private void WriteSet(IEnumerable items, Type declared, int depth)
+    /// <summary>Appends items in the order of their texts.</summary>
+    public static void WriteSet(StringBuilder text, IEnumerable items, Action<object?> write)
     {
         var (start, texts) = (text.Length, new List<string>());
         foreach (object? item in items)
         {
-            Write(item, declared, depth);
+            write(item);
             texts.Add(text.ToString(start, text.Length - start));
             text.Length = start;
         }

@@ -139,6 +139,21 @@ public sealed class ServiceDeployment : Deployment
         return operation with { Key = entry.Key, Meaning = entry.Meaning };
     }
 
+    /// <summary>Like <see cref="InModel"/>, but the result may also have the text that release 1.4.0 gave it.</summary>
+    /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
+    public Operation InModelWithEarlierTexts(Operation operation)
+    {
+        var (declared, input) = Read(operation);
+        var entry = InModel(operation);
+        return entry with { Meaning = entry.Meaning! with { Outcomes = Outcomes } };
+
+        IEnumerable<(string, object?)> Outcomes(object? state) =>
+            declared.Outcomes(state, input).Select(outcome => (TextOf(outcome.Answer), outcome.Next));
+
+        string TextOf(ServiceAnswer allowed) =>
+            ActualContentText.Matches(operation.Value, allowed.Value, declared.ResultType) ? operation.Value! : allowed.Text;
+    }
+
     internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
     private static IStepWord[] Typed(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];

@@ -133,7 +133,7 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
         var ladder = new Ladder(this, (declared, rung) => new ServiceSearch(((IDeclared)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
         ladder.AddWithoutFaults("Concurrent_clients_get_right_answers");
-        return ladder.Complete(Rules.All);
+        return ladder.Complete(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };
     }
 }
 

@@ -18,6 +18,7 @@ internal static class LabErrors
             return false;
         // An exception that begins at an await was put into the task by whoever returned it.
         var origin = types.Find(type => !ContentShape.IsLibrary(type) || type == typeof(TaskAwaiter));
-        return origin is not null && (lab.Contains(origin.Assembly) || origin == typeof(ContentText));
+        bool isComparison = origin == typeof(ContentText) || origin == typeof(ActualContentText);
+        return origin is not null && (lab.Contains(origin.Assembly) || isComparison);
     }
 }

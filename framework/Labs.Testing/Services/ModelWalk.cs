@@ -14,12 +14,6 @@ internal static class ModelWalk
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
     public static ModelFacts Run(Declaration service)
     {
-        foreach (var operation in service.Operations)
-        {
-            if (OrdersOf(service).Equality.Objection(operation.Name, operation.ResultType) is { } objection)
-                throw new DeclarationException(objection);
-        }
-
         var facts = new ModelFacts([], []);
         for (int walk = 0; walk < Walks; walk++)
         {
@@ -38,6 +32,10 @@ internal static class ModelWalk
 
         return facts;
     }
+
+    /// <summary>Names the types that the model can compare only by their private fields. Call it after <see cref="Run"/>.</summary>
+    public static IEnumerable<string> Warnings(Declaration service) =>
+        OrdersOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
 
     private static ModelOrders OrdersOf(Declaration service) => (ModelOrders)service.Model.Orders!;
 

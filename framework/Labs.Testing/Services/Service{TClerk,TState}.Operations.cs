@@ -233,6 +233,6 @@ public abstract partial class Service<TClerk, TState>
         _declared.Add(operation);
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
 
-        ServiceAnswer Answer(TResult result) => new(result, _model.Equality.TextOf(result, typeof(TResult)));
+        ServiceAnswer Answer(TResult result) => new(result, _model.Equality.TextOfResult(result, typeof(TResult)));
     }
 }

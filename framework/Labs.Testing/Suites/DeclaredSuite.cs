@@ -29,7 +29,9 @@ internal static class DeclaredSuite
         IDeclaresScenarios? declared = null;
         try
         {
-            return (declared = Create(type, Subject.None, UsualServers)).Describe();
+            declared = Create(type, Subject.None, UsualServers);
+            var own = declared.Describe();
+            return own with { Warnings = [.. own.Warnings.Select(warning => $"{ShortPath(declared.SourcePath)}: {warning}")] };
         }
         catch (Exception error) when (error is not LabException)
         {
@@ -76,6 +78,9 @@ internal sealed record OwnScenarios(
     IReadOnlyDictionary<string, string> Absent,
     IReadOnlyList<Rule> Rules)
 {
+    /// <summary>What the author should change in the declaration, although it works; one line each.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Refuses a <c>lab.json</c> that doesn't list exactly these scenarios, in the parts that it has.</summary>
     /// <exception cref="LabException">It lists another one, or lacks one.</exception>
     public void Check(Lab lab, string path)
@@ -84,6 +89,7 @@ internal sealed record OwnScenarios(
             throw new LabException(
                 $"{path}: 'scenarios' lists {absent}, but {Absent[absent]}; remove the entry, or change the declaration.");
         var missing = Scenarios
+            .Where(one => one.Attribute.AddedIn is null)
             .Where(one => lab.Parts.Any(part => part.Name == one.Attribute.Part) && !lab.Scenarios.Any(listed => listed.Name == one.Name))
             .Select(one => $"\n    {{ \"name\": \"{one.Name}\", \"points\": 5, \"trials\": {one.Attribute.Trials}, \"tolerance\": \"0/100\" }},").ToList();
         bool hasNone = !lab.Scenarios.Any(listed => Scenarios.Any(one => one.Name == listed.Name && !Scenario.NamesSearch(one.Name)));

@@ -48,6 +48,10 @@ public sealed partial class ScenarioAttribute : NUnitAttribute
     /// <remarks>For a result of an earlier release, <c>--verify</c> compares only the verdict, and a replay line gets a warning.</remarks>
     public string? ChangedIn { get; init; }
 
+    /// <summary>The release of Labs that added this scenario to an existing part. Don't set it on a scenario of your own.</summary>
+    /// <remarks>A course's <c>lab.json</c> may be older. If it lacks the scenario, the scenario is left out, with a warning.</remarks>
+    public string? AddedIn { get; init; }
+
     /// <summary>Runs a trial of a scenario that a declared service brings, which has no method.</summary>
     internal Func<Trial, Task>? Declared { get; init; }
 }

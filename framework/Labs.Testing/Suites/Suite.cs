@@ -17,6 +17,9 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <summary>The letters of the parts that the suite has, but <c>lab.json</c> doesn't list. Their scenarios are left out.</summary>
     public IReadOnlyList<string> DroppedParts { get; private init; } = [];
 
+    /// <summary>What the instructor should change in the lab, although it works; one line each.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     // The dropped parts without a separate interface.
     private IReadOnlyList<string> DroppedBasics { get; init; } = [];
 
@@ -43,15 +46,8 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         declared.Check(lab, path);
         var methods = Methods(assembly, declared.Scenarios);
         var dropped = methods.Where(one => IsDropped(one.Value.Attribute.Part, lab)).ToDictionary();
-        var needed = methods.Keys.Except(dropped.Keys);
-        if (needed.Except(lab.Scenarios.Select(s => s.Name)).Order(StringComparer.Ordinal).FirstOrDefault() is { } unlisted)
-        {
-            string fix = IsInHiddenFolder(methods[unlisted].Attribute, lab)
-                ? "Add it, with \"hidden\": true."
-                : $"If it is a test of your own, move it to labs/{lab.Name}/{MyPlan.Folder}, where it needs no entry. If it should give points, add it.";
-            throw new LabException($"{path}: 'scenarios' lacks {unlisted}, a scenario in {assembly.GetName().Name}. {fix}");
-        }
-
+        var unlisted = new UnlistedScenarios(lab, methods.Keys.Except(dropped.Keys).Select(name => (name, methods[name].Attribute)));
+        unlisted.RefuseForgotten(path, assembly);
         if (dropped.Count == 0 && lab.StrayName is { } stray)
             throw new LabException(stray);
         if (dropped.Count == methods.Count && dropped.Keys.FirstOrDefault() is { } first)
@@ -64,6 +60,7 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         var suite = new Suite(lab with { Scenarios = kept }, [.. kept.Select(listed => all[listed.Name])])
         {
             Rules = [.. declared.Rules, .. RuleList.In(assembly)],
+            Warnings = [.. unlisted.Warnings(), .. declared.Warnings],
             DroppedParts = [.. dropped.Values.Select(one => one.Attribute.Part).Distinct().Order(StringComparer.Ordinal)],
             DroppedBasics = [.. dropped.Values.Where(one => one.Attribute.Needs is null).Select(one => one.Attribute.Part)],
         };
@@ -109,7 +106,7 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     // A part that is not a letter is a mistake, which is reported later.
     private static bool IsDropped(string part, Lab lab) => part is [>= 'A' and <= 'Z'] && !lab.Parts.Any(listed => listed.Name == part);
 
-    private static bool IsInHiddenFolder(ScenarioAttribute attribute, Lab lab) =>
+    internal static bool IsInHiddenFolder(ScenarioAttribute attribute, Lab lab) =>
         attribute.SourcePath.Contains($"/{lab.Name}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
 
     private string[] AdviceRules(string path)

@@ -35,7 +35,9 @@ internal sealed class HistoryFile
     public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
     {
         var wrongFormat = new FormatException($"a history of {service.Model.Name} must be in the format that 'labs run' writes");
-        return new(text, service.Model, text.Items(line => service.InModel(Read(line)), _ => throw wrongFormat, cancel));
+        // Neither 1.4.0 nor 1.5.0 named a format, and their texts differ for some results.
+        Func<Operation, Operation> inModel = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
+        return new(text, service.Model, text.Items(line => inModel(Read(line)), _ => throw wrongFormat, cancel));
 
         static Operation Read(HistoryLine line) =>
             new(line.Required("client"), OperationKind.Defined, "", line.Required("call"), line.Number("return"))

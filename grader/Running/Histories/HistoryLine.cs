@@ -31,6 +31,7 @@ internal sealed class HistoryLine
         ("version", [JsonTokenType.Number, JsonTokenType.Null], "a whole number"),
         ("result", [JsonTokenType.String, JsonTokenType.Null], "a string"),
         ("model", [JsonTokenType.String, JsonTokenType.Null], "a string"),
+        ("format", [JsonTokenType.String], "a string"),
         ("txn", [JsonTokenType.StartArray], "a list of steps"),
     ];
 
@@ -85,7 +86,8 @@ internal sealed class HistoryLine
         int field = 0;
         while (field < Known.Length && !IsName(ref reader, Known[field].Name)) field++;
         reader.Read();
-        if (field == Known.Length)
+        // Histories from before release 1.6.0 may have a field 'format' of their own, with any type.
+        if (field == Known.Length || (Known[field].Name == "format" && reader.TokenType != JsonTokenType.String))
         {
             reader.Skip();
             return;

@@ -12,6 +12,10 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <summary>The advice for a history that is too large.</summary>
     public const string TooLargeFix = "record a shorter history, or use a machine with more memory";
 
+    /// <summary>The format that the grader writes. A file that names none has the first version.</summary>
+    public const string Format = FormatFamily + "2";
+
+    private const string FormatFamily = "labs-history/";
     private const int Megabyte = 1024 * 1024;
 
     /// <summary>The largest size of a file: a quarter of the memory, because its operations and their check need the rest.</summary>
@@ -35,18 +39,10 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     }
 
     /// <summary>Finds the model that the first operation names or implies; null if there is none.</summary>
-    public string? Model()
-    {
-        if (JepsenHistory.Of(this) is { } jepsen) return jepsen.Model();
-        try
-        {
-            return Lines(CancellationToken.None).Select(line => HistoryLine.Parse(line.Text.Span).Text("model")).FirstOrDefault();
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
-    }
+    public string? Model() => JepsenHistory.Of(this) is { } jepsen ? jepsen.Model() : OfFirstLine("model");
+
+    /// <summary>Whether the first operation says that the file has the current <see cref="Format"/>.</summary>
+    public bool NamesFormat() => OfFirstLine("format") == Format;
 
     /// <summary>Reads all operations or transactions, each with the number of its line.</summary>
     /// <param name="fromLine">Reads one from a line of the grader's format.</param>
@@ -58,6 +54,7 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     {
         if (JepsenHistory.Of(this) is not { } jepsen)
         {
+            RefuseLaterFormat();
             foreach (var (number, text) in Lines(cancel)) yield return (number, At(number, () => fromLine(HistoryLine.Parse(text.Span))));
             yield break;
         }
@@ -68,6 +65,26 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
 
     /// <summary>Creates the error for a line.</summary>
     public InputException Mistake(int line, string message) => new($"{Path}:{line}: {PlainText.Line(message)}");
+
+    // Another program's history may use the field for something else.
+    private void RefuseLaterFormat()
+    {
+        string format = OfFirstLine("format") ?? Format;
+        if (format.StartsWith(FormatFamily, StringComparison.Ordinal) && format is not (Format or FormatFamily + "1"))
+            throw new InputException($"{Path} has the format {PlainText.Line(format, HistoryLine.ShownMax)}; check it with a later release of Labs");
+    }
+
+    private string? OfFirstLine(string name)
+    {
+        try
+        {
+            return Lines(CancellationToken.None).Select(line => HistoryLine.Parse(line.Text.Span).Text(name)).FirstOrDefault();
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     private T At<T>(int line, Func<T> read)
     {

@@ -23,6 +23,7 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         if (operation.Kind == OperationKind.Cas) _json.WriteString("expected", operation.Expected);
         if (model == SequentialModel.VersionedKv || model == ServiceModel.Sessions) _json.WriteNumber("version", operation.Version);
         _json.WriteNumber("call", operation.Call);
+        if (!_hasModel) _json.WriteString("format", HistoryText.Format);
         if (!_hasModel) _json.WriteString("model", model.Name);
         _hasModel = true;
         if (operation.Return is { } returned)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Labs.Grader.Terminal;
 using Labs.Testing;
 
@@ -11,10 +12,12 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>The environment variable that names the repository.</summary>
     public const string RootVariable = "LABS_ROOT";
 
+    private readonly ConcurrentDictionary<string, bool> _warned = new();
+
     /// <summary>The command's working directory, where the paths in its messages begin.</summary>
     public string Here { get; init; } = Root;
 
-    /// <summary>The writer for the notice that a suite is being built.</summary>
+    /// <summary>The writer for the notice that a suite is being built, and for its warnings.</summary>
     public TextWriter Progress { get; init; } = TextWriter.Null;
 
     /// <summary>The token that interrupts the build of a suite, and the unpacking of a submission.</summary>
@@ -90,9 +93,17 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
             $"there are several folders with reference solutions: {string.Join(", ", solutions.Order(StringComparer.Ordinal))}; move the copies elsewhere"),
     };
 
-    /// <summary>Loads the suite of a lab.</summary>
+    /// <summary>Loads the suite of a lab, and prints its warnings the first time.</summary>
     /// <exception cref="InputException">There is no such lab.</exception>
-    public BuiltSuite Open(string lab) => BuiltSuite.Load(this, Require(lab));
+    public BuiltSuite Open(string lab)
+    {
+        var built = BuiltSuite.Load(this, Require(lab));
+        // Students can't change the lab.
+        if (built.CourseRelease is not null && !IsInstructors) return built;
+        bool isFirstTime = _warned.TryAdd(lab, true);
+        foreach (string warning in isFirstTime ? built.Suite.Warnings : []) Progress.WriteLine(warning);
+        return built;
+    }
 
     /// <summary>Checks the name of a lab that the user has given, and returns it.</summary>
     /// <exception cref="InputException">No lab has this name.</exception>

@@ -44,7 +44,7 @@ public sealed class MergeScenarios
 
     /// <summary>An element can be empty, or contain any characters. Elements that differ only in case are different.</summary>
     /// <remarks>Usual bug: an empty element counts as none.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Elements_can_be_any_strings(EventualCluster cluster)
     {
         var random = cluster.RandomFor(0);

@@ -20,7 +20,7 @@ public sealed class StoreScenarios
 
     /// <summary>Keys and values can be empty, or contain any characters.</summary>
     /// <remarks>Usual bug: an empty value counts as a deletion.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings(EventualCluster cluster)
     {
         var random = cluster.RandomFor(0);

@@ -262,7 +262,7 @@ public sealed class ServiceFaultScenarios
     /// <summary>A new clerk finds the leader although its messages to two followers are slow. It may wait for each of them, but doesn't
     /// go back to one.</summary>
     /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same one again.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, AddedIn = "1.4.0")]
     public async Task A_new_clerk_asks_the_servers_in_turn(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];

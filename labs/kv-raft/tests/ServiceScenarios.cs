@@ -60,7 +60,7 @@ public sealed class ServiceScenarios
     /// keys.</summary>
     /// <remarks>Usual bugs: an empty value counts as a missing key; a separator in a value breaks the format of a command or a
     /// table.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);

@@ -54,7 +54,7 @@ public sealed class SubmitScenarios
 
     /// <summary>After a hundred commands, idle servers work no harder than before, and have created no snapshot.</summary>
     /// <remarks>Usual bugs: each command starts a loop that never ends; a calculation with logLimit overflows.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Commands_leave_no_loops_and_no_needless_snapshots_behind(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
@@ -67,7 +67,7 @@ public sealed class SubmitScenarios
 
     /// <summary>A command and its answer can be any bytes, or none.</summary>
     /// <remarks>Usual bugs: an empty answer becomes null; an empty command is skipped; commands are stored as text.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task A_command_can_be_empty_or_binary(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);

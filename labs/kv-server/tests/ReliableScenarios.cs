@@ -86,7 +86,7 @@ public sealed class ReliableScenarios
     /// keys.</summary>
     /// <remarks>Usual bugs: an empty value counts as a missing key; a separator in a value breaks the format of a command or a
     /// table.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);

@@ -52,7 +52,7 @@ public sealed class CrashScenarios
 
     /// <summary>A worker keeps a map that takes almost ten seconds, whenever it gets that map.</summary>
     /// <remarks>Usual bug: the coordinator counts whole seconds, so a task can be late after little more than nine.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.5.0")]
     public async Task A_worker_has_its_full_ten_seconds(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);

@@ -24,7 +24,7 @@ public sealed class JobScenarios
 
     /// <summary>Each worker ends when the job is done, and IsDone is already true then.</summary>
     /// <remarks>Usual bugs: only one worker is told that the job is done; IsDone waits until the workers have ended.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task All_workers_end_once_IsDone_is_true(JobCluster cluster)
     {
         cluster.DemandsEndOfWorkers = true;
@@ -35,7 +35,7 @@ public sealed class JobScenarios
     /// <summary>Keys can contain punctuation. Values and results can also contain spaces and tabs, or be empty.</summary>
     /// <remarks>Usual bugs: a value ends at its first space; a key ends at its first comma or colon; a line with an empty value is
     /// lost.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Values_can_be_empty_or_contain_spaces_and_punctuation(JobCluster cluster)
     {
         cluster.Start(JobPlan.Draw(cluster.RandomFor(0), Functions.Index, files: 6, reduces: 1));

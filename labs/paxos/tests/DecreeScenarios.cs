@@ -27,7 +27,7 @@ public sealed class DecreeScenarios
 
     /// <summary>The empty string is chosen like any other value, and stays chosen.</summary>
     /// <remarks>Usual bug: an empty value counts as no decision, or as no vote.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task A_value_can_be_empty(PaxosCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());

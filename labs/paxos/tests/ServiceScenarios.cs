@@ -28,7 +28,7 @@ public sealed class ServiceScenarios
 
     /// <summary>Keys and values can be empty or contain any characters, also in a snapshot. A client's time of day can go back.</summary>
     /// <remarks>Usual bugs: requests or snapshots are texts with separators; a request's number is the time of day.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
@@ -164,7 +164,7 @@ public sealed class ServiceScenarios
     /// <summary>A server without clients learns the decision of the newest instance, although it has got only the first request of
     /// that instance, and no further operation follows.</summary>
     /// <remarks>Usual bug: an idle server proposes only in the instances below Max.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", AddedIn = "1.4.0")]
     public async Task An_idle_server_learns_the_last_decision(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];

@@ -27,7 +27,7 @@ public sealed class ServiceScenarios
 
     /// <summary>A client that asks before any server has started gets its answer from the first primary.</summary>
     /// <remarks>Usual bug: the clerk expects each view to have a primary, but view 0 has none.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task A_client_can_ask_before_there_is_a_primary(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -37,7 +37,7 @@ public sealed class ServiceScenarios
 
     /// <summary>Keys and values can be empty, and keys can differ only in case. A client's time of day can go back.</summary>
     /// <remarks>Usual bugs: an empty value counts as a get; an operation's number is the time of day.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(PbCluster cluster)
     {
         var service = cluster.NewService();

@@ -183,7 +183,7 @@ public sealed class AgreementScenarios
     /// <summary>All servers apply a command, whatever bytes it contains.</summary>
     /// <remarks>Usual bugs: an empty command counts as none; a leader limits the size of its messages, and never sends a longer
     /// command.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task A_command_can_be_empty_or_binary_or_long(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -194,7 +194,7 @@ public sealed class AgreementScenarios
 
     /// <summary>A service can propose another command while it executes one.</summary>
     /// <remarks>Usual bug: a server enumerates its log while it applies entries.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task A_service_can_propose_from_inside_Apply(RaftCluster cluster)
     {
         await cluster.AgreeAsync();

@@ -46,7 +46,7 @@ public sealed class PersistenceScenarios
     /// <summary>All servers restart, so none of them knows what is committed. One lacks a command, but must not get the whole
     /// log.</summary>
     /// <remarks>Usual bug: after a mismatch, the leader goes back to a commit index.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task After_restarts_a_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
     {
         const int size = 3000;

@@ -4,18 +4,18 @@ namespace Labs.RaftLab.Tests;
 public sealed class SearchScenarios
 {
     /// <summary>No term has two leaders, in whatever order servers time out, restart and get messages (5.2).</summary>
-    [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 4, 2, 7])]
+    [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 4, 2, 7], AddedIn = "1.2.0")]
     public Task Search_in_elections(RaftCluster cluster) => new RaftSearch(cluster, part: 'A').RunAsync();
 
     /// <summary>All servers apply the same commands, whichever majorities elect leaders and get entries (5.3, 5.4).</summary>
-    [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2])]
+    [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2], AddedIn = "1.2.0")]
     public Task Search_in_agreement(RaftCluster cluster) => new RaftSearch(cluster, part: 'B').RunAsync();
 
     /// <summary>The same holds if servers crash after any message, save or applied command.</summary>
-    [Scenario(Part = "C", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1])]
+    [Scenario(Part = "C", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1], AddedIn = "1.2.0")]
     public Task Search_in_restarts(RaftCluster cluster) => new RaftSearch(cluster, part: 'C').RunAsync();
 
     /// <summary>The same holds if services take snapshots at any moment (7).</summary>
-    [Scenario(Part = "D", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 2, 3])]
+    [Scenario(Part = "D", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 2, 3], AddedIn = "1.2.0")]
     public Task Search_in_snapshots(RaftCluster cluster) => new RaftSearch(cluster, part: 'D').RunAsync();
 }

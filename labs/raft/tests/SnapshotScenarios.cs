@@ -135,7 +135,7 @@ public sealed class SnapshotScenarios
 
     /// <summary>After a restart, the service gets the saved snapshot: after the constructor has returned, and before any command.</summary>
     /// <remarks>Usual bugs: a server expects the service to read the snapshot itself; it calls the service from its constructor.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", AddedIn = "1.5.0")]
     public async Task A_restarted_server_passes_its_snapshot_to_the_service(RaftCluster cluster)
     {
         cluster.DemandRestore();
@@ -157,7 +157,7 @@ public sealed class SnapshotScenarios
     /// <summary>A server ignores a snapshot of its service if it already has a newer one.</summary>
     /// <remarks>The newer one is first the service's own, and then the leader's. Usual bugs: a server looks up an entry that it has
     /// removed; it saves the old snapshot with the new index.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", AddedIn = "1.5.0")]
     public async Task A_call_of_Snapshot_with_an_old_index_changes_nothing(RaftCluster cluster)
     {
         cluster.HandOverOldSnapshots();
@@ -184,7 +184,7 @@ public sealed class SnapshotScenarios
     /// <summary>A snapshot without any bytes is saved, sent and applied like any other.</summary>
     /// <remarks>The last command removes all data. One server was down, and gets the snapshot from the next leader. Usual bug: a server
     /// treats an empty snapshot as a missing one.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", AddedIn = "1.5.0")]
     public async Task A_snapshot_can_be_empty(RaftCluster cluster)
     {
         cluster.SnapshotEvery(1);

@@ -35,7 +35,7 @@ public sealed class ControllerScenarios
 
     /// <summary>A group can leave although it has already given away all of its shards.</summary>
     /// <remarks>Usual bug: the controller doesn't store a configuration in which all shards have the same owners as before.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task A_group_without_shards_can_leave(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 1);
@@ -149,7 +149,7 @@ public sealed class ControllerScenarios
     /// <summary>The old owner removes the shards that have moved from its disks, even if their controller has crashed.</summary>
     /// <remarks>Usual bugs: the controller deletes only after it has stored the new configuration, so a recovery finds nothing to do; a
     /// recovery skips a shard that the new owner already has.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", AddedIn = "1.4.0")]
     public async Task A_recovery_removes_moved_content(ShardCluster cluster)
     {
         cluster.LogLimit = 4000;
@@ -272,7 +272,7 @@ public sealed class ControllerScenarios
     /// <summary>A controller that was paused during a change returns when it resumes, even if a group of that change has left and was shut
     /// down meanwhile.</summary>
     /// <remarks>Usual bug: the controller repeats its order until the group answers, and never reads the store again.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", AddedIn = "1.4.0")]
     public async Task An_old_controller_needs_no_group_that_has_left(ShardCluster cluster)
     {
         var successor = await cluster.StartAsync(2, 1);

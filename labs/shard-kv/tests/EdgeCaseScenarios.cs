@@ -5,7 +5,7 @@ public sealed class EdgeCaseScenarios
 {
     /// <summary>A client that asks before there is a configuration gets its answer from the first group.</summary>
     /// <remarks>Usual bug: a clerk without a configuration gives up, or reports a missing key.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task A_client_waits_until_the_first_group_has_joined(ShardCluster cluster)
     {
         var controller = cluster.AddController();
@@ -24,7 +24,7 @@ public sealed class EdgeCaseScenarios
 
     /// <summary>A shard moves with keys and values that are empty, or contain any characters.</summary>
     /// <remarks>Usual bug: a shard's content is a text with separators.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings(ShardCluster cluster)
     {
         const string Odd = " a|b,c:d;e=f\n\"g\"\th\\i ";

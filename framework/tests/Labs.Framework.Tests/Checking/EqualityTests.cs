@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 
 namespace Labs.Checking.Tests;
 
@@ -76,16 +75,32 @@ public sealed class EqualityTests
     }
 
     [Test]
-    public void A_type_that_cannot_be_compared_is_refused_by_its_name()
+    public void An_exception_is_compared_by_its_class_its_message_and_its_own_fields()
     {
-        Refused<(int, List<KeyNotFoundException>)>("KeyNotFoundException");
-        Refused<Page<StringBuilder>>("StringBuilder");
-        Refused<JsonElement?>("JsonElement");
-        Refused<Func<int>[]>("Func");
-        Refused<ICursor>("ICursor");
+        var thrown = Assert.Catch(() => throw new StaleException("old", 1))!;
 
-        static void Refused<T>(string name) => Assert.That(
-            () => TextOf(default(T)), Throws.InvalidOperationException.With.Message.Contains($"{name};").And.Message.Contains("CompareBy"));
+        Assert.That(AreEqual(new StaleException("old", 1), thrown), Is.True);
+        Assert.That(AreEqual(new StaleException("old", 2), thrown), Is.False);
+        Assert.That(AreEqual(new StaleException("new", 1), thrown), Is.False);
+        Assert.That(AreEqual<Exception>(new TimeoutException("no"), new FormatException("no")), Is.False);
+    }
+
+    [Test]
+    public void A_type_that_does_not_say_what_counts_is_compared_by_its_actual_fields()
+    {
+        Assert.That(TextOf<(ICursor, Version, Func<int>?)>((new Cursor(3), new(1, 2), null)), Is.EqualTo("(Cursor(3), 1.2, null)"));
+        Assert.That(AreEqual<StringBuilder>(new("a"), new("a")), Is.True);
+        Assert.That(AreEqual<StringBuilder>(new("a"), new("b")), Is.False);
+        Assert.That(() => TextOf<Func<int>>(() => 1), Throws.InvalidOperationException.With.Message.Contains("the type Func;"));
+    }
+
+    [Test]
+    public void A_collection_with_a_delegate_in_a_field_is_compared_by_its_items()
+    {
+        Func<int> hook = () => 1;
+
+        Assert.That(AreOneState<Page<object>>(new(hook) { 1 }, new(hook) { 1 }), Is.True);
+        Assert.That(AreOneState<Page<object>>(new(hook) { 1 }, new(hook) { 2 }), Is.False);
     }
 
     [Test]
@@ -122,6 +137,16 @@ public sealed class EqualityTests
         new LinearizabilityChecker(model).Check(new History(operations)).Verdict == CheckVerdict.Ok;
 
     private sealed record Entry(int Version, string Cache) : IEntry;
+
+    private sealed record Cursor(int Place) : ICursor
+    {
+        public int Next() => Place + 1;
+    }
+
+    private sealed class StaleException(string message, int version) : Exception(message)
+    {
+        public int Version => version;
+    }
 
     private abstract record Reply<T>;
 

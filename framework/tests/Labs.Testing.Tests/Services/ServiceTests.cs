@@ -1,3 +1,4 @@
+using Labs.Checking;
 using Labs.Simulation;
 using NUnit.Framework;
 
@@ -90,13 +91,37 @@ public sealed class ServiceTests
     [TestCase("""ResultOf("peek", (string job) => job, "");""", "no operation named 'peek' is declared before this line")]
     [TestCase("""AddGiven("client", Harm.None, node => node);""", "a given node can't be named 'client'")]
     [TestCase("CatchUp = 3.Seconds();", "set it together with MayBeAway")]
-    [TestCase("""Read("error", _ => Task.FromResult(new Exception()), _ => new Exception());""", "in the result of 'error', Labs can't compare the type Exception; catch it")]
     [TestCase("CompareBy((ImmutableList<string> jobs) => jobs.Count);", "depends on more than the content of the state")]
     [TestCase("Timeout = 10.Seconds();", "ProgressLimit from four timeouts")]
     public void A_mistake_in_the_declaration_gets_one_message(string mistake, string message)
     {
         Assert.That(
             () => Load(more: mistake), Throws.TypeOf<LabException>().With.Message.StartsWith("Subject.cs").And.Message.Contains(message));
+    }
+
+    [Test]
+    public void A_result_that_is_compared_by_private_fields_gets_a_warning()
+    {
+        var suite = Load(more: """
+            Read("error", _ => Task.FromResult(new Exception()), _ => new Exception());
+            Read("text", _ => Task.FromResult(new System.Text.StringBuilder()), _ => new System.Text.StringBuilder());
+            """);
+
+        Assert.That(suite.Warnings, Has.One.Items.And.All.StartsWith("Subject.cs: the result of 'text' contains the type StringBuilder"));
+    }
+
+    [TestCase("[7, 0]", true, true)]
+    [TestCase("{0, 7}", false, true)]
+    [TestCase("{0, 8}", false, false)]
+    public void Only_an_earlier_history_may_have_the_earlier_text_of_a_result(string text, bool isLegalNow, bool isLegalEarlier)
+    {
+        var service = Ranking;
+        var read = new Operation(0, OperationKind.Defined, "", 1, 2) { Name = "ranking", Input = "", Value = text };
+
+        Assert.That(IsLegal(service.InModel(read)), Is.EqualTo(isLegalNow));
+        Assert.That(IsLegal(service.InModelWithEarlierTexts(read)), Is.EqualTo(isLegalEarlier));
+
+        bool IsLegal(Operation one) => new LinearizabilityChecker(service.Model).Check(new History([one])).Verdict == CheckVerdict.Ok;
     }
 
     [Test]
@@ -135,6 +160,17 @@ public sealed class ServiceTests
         Assert.That(
             () => Submissions.LoadSuite(Source, Listed[1..]),
             Throws.TypeOf<LabException>().With.Message.Contains("""{ "name": "One_client_gets_right_answers", "points": 5,"""));
+    }
+
+    private static ServiceDeployment Ranking => field ??= DeploymentWith("""
+        var ranking = ImmutableSortedSet.Create(System.Collections.Generic.Comparer<int>.Create((a, b) => b - a), 0, 7);
+        Read("ranking", _ => Task.FromResult(ranking), _ => ranking);
+        """);
+
+    private static ServiceDeployment DeploymentWith(string more)
+    {
+        var image = Submissions.CompileSuite("Suite", Source.Replace(More, more, StringComparison.Ordinal));
+        return (ServiceDeployment)Deployment.Find(System.Reflection.Assembly.Load(image.Assembly))!;
     }
 
     private static Suite Load(string bug = "", string more = "") => Submissions.LoadSuite(

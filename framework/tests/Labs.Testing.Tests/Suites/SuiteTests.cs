@@ -57,6 +57,20 @@ public sealed class SuiteTests
     public void An_invalid_scenario_is_refused(string body, string message) => Assert.That(
         () => Submissions.LoadSuite(Wrap(body), ["One"]), Throws.InstanceOf<LabException>().With.Message.EqualTo(message));
 
+    [Test]
+    public void A_scenario_that_a_later_release_has_added_is_left_out_with_a_warning()
+    {
+        const string Body = """
+            [Scenario(Part = "A")] public Task One(ToyCluster c) => null!;
+            [Scenario(Part = "A", AddedIn = "1.5.0")] public Task Two(ToyCluster c) => null!;
+            """;
+
+        var suite = Submissions.LoadSuite(Wrap(Body), ["One"]);
+
+        Assert.That(suite.Scenarios.Select(scenario => scenario.Name), Is.EqualTo(["One"]));
+        Assert.That(suite.Warnings.Single(), Does.EndWith("""add this to 'scenarios': { "name": "Two", "points": 1, "trials": 20 }"""));
+    }
+
     private static string Wrap(string body) =>
         $"using System.Threading.Tasks; using Labs.Testing; using Labs.Toy.Tests; public class S {{ {body} }}";
 }

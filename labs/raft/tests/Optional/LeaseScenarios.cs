@@ -122,7 +122,7 @@ public sealed class LeaseScenarios
     /// <summary>A leader that steps down because it has lost its majority doesn't vote for another candidate of its term (6.2).</summary>
     /// <remarks>That candidate was paused while the leader was elected. Usual bug: a server forgets its vote whenever it becomes a
     /// follower, and not only when it enters a newer term.</remarks>
-    [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
+    [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300, AddedIn = "1.4.0")]
     public async Task A_leader_that_steps_down_keeps_its_vote(RaftCluster cluster)
     {
         cluster.RequireServers(3);

@@ -211,7 +211,7 @@ public sealed class MembershipScenarios
     /// (4.1, 4.2.3).</summary>
     /// <remarks>The other members are down by then, so no reply tells it of a newer term. Usual bug: a leader ignores all candidates, or
     /// those that are not its members, and never steps down by itself.</remarks>
-    [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300)]
+    [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, LimitSeconds = 300, AddedIn = "1.4.0")]
     public async Task A_leader_that_was_cut_off_gives_way_to_newcomers(RaftCluster cluster)
     {
         cluster.BeginWith(members: 3, spares: 2);

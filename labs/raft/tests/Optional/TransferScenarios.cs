@@ -91,7 +91,7 @@ public sealed class TransferScenarios
 
     /// <summary>A transfer goes on while its order is under way, whatever else the leader is asked meanwhile.</summary>
     /// <remarks>Usual bugs: a request for an impossible transfer ends the current one; the transfer ends when its order is sent.</remarks>
-    [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
+    [Scenario(Part = "F", Needs = typeof(IRaftTransfer), AddedIn = "1.4.0")]
     public async Task A_refused_request_does_not_end_a_transfer(RaftCluster cluster)
     {
         cluster.RequireServers(3);
