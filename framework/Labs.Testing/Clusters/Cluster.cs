@@ -121,12 +121,29 @@ public abstract partial class Cluster
         Network.Heal();
         foreach (var node in World.Nodes)
         {
+            // Released trials have this event even for a clock that is right.
             node.SetClockDrift(0);
-            Recover(node);
+            EndFaultsOf(node);
         }
     }
 
-    /// <summary>Ends all faults of a node: cancels a planned crash, resumes it if it is paused, and starts it if it is down.</summary>
+    /// <summary>Ends all faults of some nodes. Those that are down start after the others have resumed.</summary>
+    protected static void EndFaultsOf(params IReadOnlyList<SimulatedNode> nodes)
+    {
+        ArgumentNullException.ThrowIfNull(nodes);
+        foreach (var node in nodes)
+        {
+            if (node.ClockDrift != 0)
+                node.SetClockDrift(0);
+            if (node.IsPaused)
+                node.Resume();
+        }
+
+        foreach (var node in nodes)
+            Recover(node);
+    }
+
+    /// <summary>Lets a node run again: cancels a planned crash, resumes it if it is paused, and starts it if it is down.</summary>
     protected static void Recover(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);

@@ -131,15 +131,7 @@ public abstract class Cluster<TServer> : Cluster
     {
         Profile = Reliable;
         Network.Heal();
-        foreach (var server in Servers)
-        {
-            server.Node.CancelPlannedCrash();
-            server.ClockDrift = 0;
-            if (server.Node.IsPaused)
-                server.Node.Resume();
-        }
-
-        RestartAll();
+        EndFaultsOf([.. Servers.Select(server => server.Node)]);
     }
 
     // ---- Waiting -------------------------------------------------------------------------------------------------------------
