@@ -214,7 +214,7 @@ public abstract partial class Cluster
             World.NoteMargin(what, World.Now - start, within);
     }
 
-    private protected string TimedOutText(TimeSpan within, string what)
+    private string TimedOutText(TimeSpan within, string what)
     {
         string state = Describe();
         return $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}{(state.Length == 0 ? "" : ": ")}{state}";

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A group of equal servers that work by majority, as in Raft and Paxos, with the faults that a scenario can inject.</summary>
+/// <summary>A group of equal servers, with the faults that a scenario can inject.</summary>
 /// <example>
 /// A scenario that cuts off the leader, demands a new one from the rest, and brings the old one back:
 /// <code>
@@ -44,6 +44,15 @@ public abstract class Cluster<TServer> : Cluster
 
     /// <summary>The smallest number of servers that is more than half of them.</summary>
     public int Majority => (Servers.Count / 2) + 1;
+
+    /// <summary>Whether the servers can work only while a majority is up and connected, as in Raft. The default is true.</summary>
+    /// <remarks>If so, a wait that takes too long without such a majority leaves the trial unchecked, instead of failing it.</remarks>
+    protected virtual bool NeedsMajority => true;
+
+    /// <summary>The nodes whose faults end with those of the servers. Another group in the same world keeps its faults.</summary>
+    private protected virtual IEnumerable<SimulatedNode> OtherNodes => World.Nodes.Where(node => node.IsClient);
+
+    private bool CanProgress => !NeedsMajority || MostConnected(Servers, Servers) >= Majority;
 
     // ---- Choosing servers ----------------------------------------------------------------------------------------------------
 
@@ -126,12 +135,14 @@ public abstract class Cluster<TServer> : Cluster
             server.Restart();
     }
 
-    /// <summary>Ends all faults: every server is up, every link works, the network is reliable and the clocks are right.</summary>
+    /// <summary>Ends all faults: servers and clients run, every link works, the network is reliable and the clocks are right.</summary>
     public override void EndFaults()
     {
         Profile = Reliable;
         Network.Heal();
         EndFaultsOf([.. Servers.Select(server => server.Node)]);
+        foreach (var node in OtherNodes)
+            EndFaultsOf(node);
     }
 
     // ---- Waiting -------------------------------------------------------------------------------------------------------------
@@ -194,14 +205,14 @@ public abstract class Cluster<TServer> : Cluster
             throw NoMajority($"{Name(servers)} to continue");
     }
 
-    /// <summary>Creates the exception for a wait that took too long. It is a failure if any majority of the servers is connected and
-    /// up.</summary>
+    /// <summary>Creates the exception for a wait that took too long. It is a failure, unless the servers need a majority
+    /// and have none.</summary>
     protected override Exception TimedOut(TimeRule rule, string what) =>
-        MostConnected(Servers, Servers) >= Majority ? base.TimedOut(rule, what) : NoMajority(what);
+        CanProgress ? base.TimedOut(rule, what) : NoMajority(what);
 
     /// <inheritdoc cref="TimedOut(TimeRule, string)"/>
     protected override Exception TimedOut(TimeSpan within, string what, string see) =>
-        MostConnected(Servers, Servers) >= Majority ? base.TimedOut(within, what, see) : NoMajority(what);
+        CanProgress ? base.TimedOut(within, what, see) : NoMajority(what);
 
     /// <summary>Creates the exception for a wait that took too long. It is a failure only if the needed servers are a connected majority
     /// that is up; otherwise no solution could succeed, and the trial is inconclusive.</summary>
@@ -221,7 +232,7 @@ public abstract class Cluster<TServer> : Cluster
     private bool CouldSucceed(IReadOnlyList<TServer> needed, int? count)
     {
         World.Kernel.Waits?.NoteLacking(needed.Select(server => server.Node), state: null);
-        return IsMajority(needed, count ?? needed.Count);
+        return !NeedsMajority || IsMajority(needed, count ?? needed.Count);
     }
 
     private InconclusiveException NoMajority(string what) => new(

@@ -86,6 +86,9 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         AddServers(faults, node => start(node, new FifoLinks(node, Timeout / 2)));
     }
 
-    /// <summary>Creates the exception for a wait that took too long. It is a failure with or without a majority.</summary>
-    protected override Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
+    /// <summary>Whether the servers need a majority. They don't, because the properties say what must hold.</summary>
+    protected override bool NeedsMajority => false;
+
+    /// <inheritdoc/>
+    protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

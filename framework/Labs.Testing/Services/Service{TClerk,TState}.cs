@@ -93,16 +93,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     }
 
     /// <inheritdoc/>
-    public override void EndFaults()
-    {
-        base.EndFaults();
-        foreach (var node in World.Nodes)
-        {
-            if (node.ClockDrift != 0)
-                node.SetClockDrift(0);
-            Recover(node);
-        }
-    }
+    public override void EndFaults() => base.EndFaults();
 
     Declaration IDeclared.Declaration => _declared;
 
@@ -147,7 +138,11 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     protected void Begin(NodeHandle client, Func<Task> operations) =>
         (_declared.Operate ?? throw new InvalidOperationException("Begin works only inside a step of DefineSteps"))(client, operations);
 
-    /// <summary>Creates the exception for a wait that took too long. The declaration says how many servers are needed, so it is a failure
-    /// with or without a majority.</summary>
-    protected override Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
+    /// <summary>Whether the servers need a majority. They don't, because the declaration says how many are needed.</summary>
+    protected override bool NeedsMajority => false;
+
+    private protected override IEnumerable<SimulatedNode> OtherNodes => World.Nodes;
+
+    /// <inheritdoc/>
+    protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

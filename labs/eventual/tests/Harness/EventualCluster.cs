@@ -116,7 +116,7 @@ public sealed class EventualCluster : Cluster<Server>
         History.CheckKeys();
     }
 
-    public override string Describe() => _problem is null ? "" : $": {_problem}{_expected?.Invoke()}";
+    public override string Describe() => _problem is null ? "" : $"{_problem}{_expected?.Invoke()}";
 
     internal static string DescribePut(string key, string? value) =>
         value is null ? $"deletes \"{key}\"" : $"puts \"{value}\" in \"{key}\"";
@@ -138,11 +138,8 @@ public sealed class EventualCluster : Cluster<Server>
         await AgreeOnKeysAsync();
     }
 
-    // No majority is needed here. It is enough if one link works after the other.
-    protected override Exception TimedOut(TimeRule rule, string what) =>
-        rule.Broken($"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what}{Describe()}");
-
-    protected override Exception TimedOut(TimeSpan within, string what, string see) => TimedOut(With(Rules.SameSet, within), what);
+    // It is enough if one link works after the other.
+    protected override bool NeedsMajority => false;
 
     private Task AgreeAsync(TimeRule rule, string what, Func<(string? Problem, string State)> look, Func<string>? expected = null)
     {

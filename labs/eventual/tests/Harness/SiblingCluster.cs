@@ -65,14 +65,9 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         Name(Servers),
         () => (_problem = Problem()) is null);
 
-    public override string Describe() => _problem is null ? "" : $": {_problem}";
+    public override string Describe() => _problem ?? "";
 
-    // No majority is needed here.
-    protected override Exception TimedOut(TimeRule rule, string what) =>
-        rule.Broken($"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what}{Describe()}");
-
-    protected override Exception TimedOut(TimeSpan within, string what, string see) =>
-        TimedOut(EventualCluster.With(Rules.SameSiblings, within), what);
+    protected override bool NeedsMajority => false;
 
     private string? Problem()
     {

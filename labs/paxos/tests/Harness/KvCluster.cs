@@ -45,13 +45,6 @@ public sealed class KvCluster : PaxosGroup
         return _clients;
     }
 
-    public override void EndFaults()
-    {
-        base.EndFaults();
-        foreach (var client in _clients)
-            Recover(client.Node);
-    }
-
     /// <summary>Waits for operations that were under way at the end of the faults.</summary>
     public Task ReturnAsync(params IReadOnlyList<Task> operations) => WithinAsync(
         Rules.AnswerAfterFaults, "the pending operations after the end of all faults", "all clients", Task.WhenAll(operations));
