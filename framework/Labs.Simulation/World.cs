@@ -393,7 +393,7 @@ public sealed partial class World
                 Kernel.Judge.Fail(failure.Kind, failure.Violation);
                 break;
             case InconclusiveException inconclusive:
-                Kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message));
+                Kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message, inconclusive.IsAtLimit));
                 break;
             default:
                 Kernel.Judge.Stop(new RunEnd.Aborted(error));

@@ -34,6 +34,7 @@ internal static class Scoring
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
                     .OrderBy(trial => trial.Result.Verdict != Verdict.Failed)
+                    .ThenBy(trial => trial.Result.UncheckedCause == UncheckedCause.Limit)
                     .Take(TestResult.FailuresMax)
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],

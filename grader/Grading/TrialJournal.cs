@@ -95,8 +95,9 @@ internal sealed class TrialJournal : IDisposable
         foreach (string line in lines.Skip(1).SkipLast(1))
         {
             var entry = Read(path, line);
-            // Release 1.4.0 stored some unchecked trials as passes, so these run again.
-            bool isDoubtful = entry.Result.HasEndedEarly() || entry.Result.Run.Advice is not null;
+            // Earlier releases stored some unchecked trials as passes, and stored neither their cause nor the dimensions of large ones.
+            bool isDoubtful = entry.Result.HasEndedEarly()
+                || entry.Result is { Verdict: Verdict.Inconclusive } or { Run.Search.IsLarge: true } or { Run.Advice: not null };
             if (lines[0] != identity && isDoubtful) continue;
             _known[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
         }

@@ -39,7 +39,7 @@ internal sealed class Checks(Kernel kernel, bool explains)
             }
             catch (InconclusiveException inconclusive)
             {
-                kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message));
+                kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message, inconclusive.IsAtLimit));
             }
 
             if (kernel.IsOver)

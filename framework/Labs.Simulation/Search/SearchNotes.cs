@@ -19,6 +19,9 @@ public sealed record SearchNotes
     /// <summary>Whether a step has made the trial large, so that budgets don't apply to it.</summary>
     public bool IsLarge { get; init; }
 
+    /// <summary>The ways in which the trial is large, such as <c>Lengths</c>; empty if only a lab's own step has made it large.</summary>
+    public IReadOnlyList<string> Dimensions { get; init => field = value ?? field; } = [];
+
     /// <summary>The reason why the large trial was not checked.</summary>
     public EarlyEnd EarlyEnd { get; init; }
 

@@ -35,6 +35,10 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
         if (found is RunEnd.Failed(var failure) && !Counts(failure.Kind, failure.Violation))
             return earlier;
 
+        // A check that throws may have met a wrong answer. An end that can be tolerated must not hide that.
+        if (found is RunEnd.Aborted && earlier is not RunEnd.Aborted)
+            return found;
+
         // Otherwise, the first stop stays, because later ones may be its consequences.
         return earlier is RunEnd.Completed ? found : earlier;
     }

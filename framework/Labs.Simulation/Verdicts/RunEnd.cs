@@ -13,7 +13,9 @@ internal abstract record RunEnd
     public sealed record OutOfWork(Failure Failure) : Failed(Failure);
 
     /// <summary>The run can't show whether the submission is right.</summary>
-    public sealed record Undecided(string Reason) : RunEnd;
+    /// <param name="Reason">The reason, for reports.</param>
+    /// <param name="IsAtLimit">Whether a limit of the host, of a large trial or of a checker has stopped it.</param>
+    public sealed record Undecided(string Reason, bool IsAtLimit = false) : RunEnd;
 
     /// <summary>Code outside all nodes has thrown an exception.</summary>
     public sealed record Aborted(Exception Error) : RunEnd;

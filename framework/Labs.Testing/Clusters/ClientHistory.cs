@@ -103,7 +103,10 @@ public class ClientHistory
         {
             CheckVerdict.Ok => true,
             CheckVerdict.Unknown => throw new InconclusiveException(
-                $"the linearizability check is undecided: it reached its limit of {statesMax:N0} states"),
+                $"the linearizability check is undecided: it reached its limit of {statesMax:N0} states")
+            {
+                IsAtLimit = true,
+            },
             _ => false,
         };
     }

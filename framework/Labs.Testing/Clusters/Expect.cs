@@ -194,8 +194,8 @@ public static class Expect
         if (result.Verdict == CheckVerdict.Unknown)
         {
             string keys = string.Join(", ", result.OutOf.Select(key => $"\"{key.Key}\""));
-            throw new InconclusiveException(
-                $"the linearizability check is undecided: it reached its limit of {statesMax:N0} states for {keys}");
+            string reason = $"the linearizability check is undecided: it reached its limit of {statesMax:N0} states for {keys}";
+            throw new InconclusiveException(reason) { IsAtLimit = true };
         }
 
         found?.Invoke(result.Contradictions[0]);

@@ -96,6 +96,7 @@ internal sealed class SuiteSession
 
         var shown = results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(scenario, result).HasLine)
             ?? results.Find(result => result.Verdict == Verdict.Failed)
+            ?? notChecked.Find(result => result.UncheckedCause != UncheckedCause.Limit)
             ?? notChecked[0];
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, shown))
         {

@@ -45,7 +45,8 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
             }
             catch (FailureException) when (_undecided == call)
             {
-                throw new InconclusiveException($"{call}, and gets no answer; the check whether the contract lets it wait is undecided");
+                string reason = $"{call}, and gets no answer; the check whether the contract lets it wait is undecided";
+                throw new InconclusiveException(reason) { IsAtLimit = true };
             }
 
             if (!call.Ended.IsCompleted)

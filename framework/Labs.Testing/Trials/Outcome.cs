@@ -14,23 +14,25 @@ internal static class Outcome
         {
             case RunEnd.Completed:
                 return new TrialResult(seed, Verdict.Passed, run);
-            case RunEnd.Undecided(var reason):
-                return NotChecked(seed, run, reason, EarlyEnd.Undecided);
+            case RunEnd.Undecided(var reason, var isAtLimit):
+                return NotChecked(seed, run, reason, EarlyEnd.Undecided, isAtLimit ? UncheckedCause.Limit : UncheckedCause.Scenario);
             case RunEnd.OutOfWork(var failure) when rules.IsLarge:
                 // The totals of the simulation are made for trials of the usual size.
-                return NotChecked(seed, run, failure.Violation.Text, EarlyEnd.SimulationLimit);
+                return NotChecked(seed, run, failure.Violation.Text, EarlyEnd.SimulationLimit, UncheckedCause.Limit);
             case RunEnd.Failed(var failure) when !rules.Counts(failure.Kind, failure.Violation):
                 // The failure itself costs nothing, but the rest of the scenario has not run.
                 var early = failure.Kind == FailureKind.Budget ? EarlyEnd.Budget : EarlyEnd.Undecided;
-                return NotChecked(seed, run, $"the scenario could not reach its final checks after this: {failure.Violation.Text}", early);
+                string text = $"the scenario could not reach its final checks after this: {failure.Violation.Text}";
+                return NotChecked(seed, run, text, early, UncheckedCause.Scenario);
             default:
                 return new TrialResult(seed, Verdict.Failed, run);
         }
     }
 
-    private static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end)
+    private static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end, UncheckedCause cause)
     {
         var notes = run.Search is { IsLarge: true, EarlyEnd: EarlyEnd.None } large ? large with { EarlyEnd = end } : run.Search;
-        return new TrialResult(seed, Verdict.Inconclusive, run with { Failure = null, Inconclusive = reason, Search = notes });
+        var stopped = run with { Failure = null, Inconclusive = reason, Search = notes };
+        return new TrialResult(seed, Verdict.Inconclusive, stopped) { UncheckedCause = cause };
     }
 }

@@ -10,6 +10,9 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, string Console = "")
 {
+    /// <summary>The reason why the trial was not checked; <see langword="null"/> if it was.</summary>
+    public UncheckedCause? UncheckedCause { get; init; }
+
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -6,6 +7,9 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialTally
 {
+    // The dimension of a trial that a lab's own step has made large.
+    private const string OwnDimension = "Own";
+
     /// <summary>The tally of no trials.</summary>
     public static TrialTally Empty { get; } = new();
 
@@ -24,6 +28,12 @@ public sealed record TrialTally
     /// <summary>Whether a trial has failed in a way that bad luck can't explain.</summary>
     public bool HasProvenBug { get; private init; }
 
+    /// <summary>The number of unchecked trials that a limit has stopped.</summary>
+    internal long StoppedAtLimit { get; private init; }
+
+    /// <summary>The large trials of each dimension.</summary>
+    internal ImmutableDictionary<string, TrialTally> Large { get; private init; } = ImmutableDictionary<string, TrialTally>.Empty;
+
     /// <summary>Counts trials.</summary>
     public static TrialTally Of(IEnumerable<TrialResult> trials) => trials.Aggregate(Empty, (tally, trial) => tally.Add(trial));
 
@@ -31,10 +41,33 @@ public sealed record TrialTally
     public TrialTally Add(TrialResult trial)
     {
         ArgumentNullException.ThrowIfNull(trial);
+        var large = Large;
+        foreach (string dimension in DimensionsOf(trial))
+        {
+            var before = large.GetValueOrDefault(dimension, Empty);
+            large = large.SetItem(dimension, before.WithVerdictOf(trial));
+        }
+
+        return WithVerdictOf(trial) with { Large = large };
+    }
+
+    private static IReadOnlyList<string> DimensionsOf(TrialResult trial) => trial.Run.Search switch
+    {
+        null or { IsLarge: false } => [],
+        { Dimensions: [] } => [OwnDimension],
+        var notes => notes.Dimensions,
+    };
+
+    private TrialTally WithVerdictOf(TrialResult trial)
+    {
         if (trial.Verdict == Verdict.Passed)
             return this with { Passed = Passed + 1 };
+
         if (trial.Verdict == Verdict.Inconclusive)
-            return this with { NotChecked = NotChecked + 1 };
+        {
+            int atLimit = trial.UncheckedCause == UncheckedCause.Limit ? 1 : 0;
+            return this with { NotChecked = NotChecked + 1, StoppedAtLimit = StoppedAtLimit + atLimit };
+        }
 
         bool isTolerable = trial.Run.Failure is { } failure && failure.Kind.IsTolerable();
         return this with { Failed = Failed + 1, HasProvenBug = HasProvenBug || !isTolerable };

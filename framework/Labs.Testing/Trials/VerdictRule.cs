@@ -2,7 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>The rule that turns trials into the verdict of their scenario. All commands and <c>dotnet test</c> use it.</summary>
 /// <param name="Failures">The share of the trials that may fail with a liveness or budget failure.</param>
-/// <param name="ToleratesUnchecked">Whether a few trials may stay unchecked.</param>
+/// <param name="ToleratesUnchecked">Whether a limit may leave a few trials unchecked.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
 {
@@ -33,8 +33,17 @@ public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
         if (trials == 0)
             return Verdict.Inconclusive;
 
+        // Any other stop, such as an exception in the suite, may be the effect of a wrong answer.
+        if (tally.NotChecked > tally.StoppedAtLimit)
+            return Verdict.Inconclusive;
+
         long uncheckedMax = ToleratesUnchecked ? Tolerance.UncheckedMax(trials) : 0;
-        return tally.NotChecked > uncheckedMax ? Verdict.Inconclusive : Verdict.Passed;
+        if (tally.NotChecked > uncheckedMax)
+            return Verdict.Inconclusive;
+
+        // Large trials are rare, so the few unchecked ones could be all that would have shown a bug of size.
+        bool isSizeInDoubt = tally.Large.Values.Any(large => large.NotChecked > 0 && !CanMostPass(large, trialsLeft));
+        return isSizeInDoubt ? Verdict.Inconclusive : Verdict.Passed;
     }
 
     /// <summary>Returns how many failures like those of a tally are tolerated in a number of trials.</summary>
@@ -43,4 +52,6 @@ public sealed record VerdictRule(Tolerance Failures, bool ToleratesUnchecked)
         ArgumentNullException.ThrowIfNull(tally);
         return tally.HasProvenBug ? 0 : Failures.Most(trials);
     }
+
+    private static bool CanMostPass(TrialTally tally, long trialsLeft) => tally.Passed + trialsLeft > tally.Failed + tally.NotChecked;
 }

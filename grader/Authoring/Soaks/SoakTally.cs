@@ -75,9 +75,9 @@ internal sealed class SoakTally
 
     private static string Describe(EarlyEnd end) => end switch
     {
-        EarlyEnd.Cap => "ended early at the cap on their work",
-        EarlyEnd.Budget => "ended early at a budget",
-        EarlyEnd.SimulationLimit => "ended early at a total of the simulation",
+        EarlyEnd.Cap => "stopped unchecked at the cap on their work",
+        EarlyEnd.Budget => "stopped unchecked at a budget",
+        EarlyEnd.SimulationLimit => "stopped unchecked at a total of the simulation",
         EarlyEnd.Undecided => "could not be decided",
         _ => "were checked to their end",
     };

@@ -64,7 +64,7 @@ internal sealed class AnswerWatch(SearchParts search)
         // The limit is for a network that works.
         if (search.Run.HasBadLinks)
         {
-            _kernel.Judge.Stop(new RunEnd.Undecided($"over bad links, {text}"));
+            _kernel.Judge.Stop(new RunEnd.Undecided($"over bad links, {text}", IsAtLimit: true));
             return;
         }
 

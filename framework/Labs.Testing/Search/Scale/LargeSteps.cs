@@ -34,9 +34,9 @@ internal sealed class LargeSteps
             StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
-            (count, times, change) => Unwatched(() => DoRepeat(count, Math.Min(times, scale.RepetitionsMax), change)));
+            (count, times, change) => Unwatched(Dimensions.Repetitions, () => DoRepeat(count, times, change)));
         Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), DoLose);
-        AwaitLosses = steps.Passive.Define("wait until these messages are lost", () => Unwatched(DoAwaitLosses));
+        AwaitLosses = steps.Passive.Define("wait until these messages are lost", () => Unwatched(Dimensions.Losses, DoAwaitLosses));
         Lengthen = steps.Define(
             "in the next step, {} has {} letters",
             StepWord.Choice("TEXTS", [false, true], isEach => isEach ? "each text" : "the first text"),
@@ -46,7 +46,7 @@ internal sealed class LargeSteps
             "let {} pass, in which these nodes sleep: {}",
             StepWord.Time,
             StepWord.ListOf(StepWord.OneOf(search.World.Nodes)),
-            (time, sleepers) => Unwatched(() => DoLinger(time, sleepers)));
+            (time, sleepers) => Unwatched(Dimensions.Durations, () => DoLinger(time, sleepers)));
         if (search.Time.AreClocksStopped)
         {
             Run = steps.Define(
@@ -96,20 +96,20 @@ internal sealed class LargeSteps
         new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(place => place % 50 == 0 ? (char)('0' + (place / 50 % 7)) : '.')]);
 
     // Faults at thousands of points would make the plan too long to read.
-    private void Unwatched(Action step)
+    private void Unwatched(Dimensions dimension, Action step)
     {
         if (_search.Run.Point is null)
-            _search.Run.WithoutDrawing(() => _cap.Outside(step));
+            _search.Run.WithoutDrawing(() => _cap.Outside(dimension, step));
     }
 
     private void DoRepeat(int count, int times, Change change)
     {
-        _cap.Begin();
+        _cap.Begin(Dimensions.Repetitions);
         var calls = _search.Run.Recent.TakeLast(count).ToList();
         _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
         int pending = _search.Pending(), done = 0;
-        for (; done < times && _cap.HasRoom && _search.Pending() <= pending && _scale.MayRepeat(); done++)
+        for (; done < Math.Min(times, _scale.RepetitionsMax) && _cap.HasRoom && _search.Pending() <= pending && _scale.MayRepeat(); done++)
         {
             string suffix = $"#{++_rounds}";
             foreach (var call in calls)
@@ -138,7 +138,7 @@ internal sealed class LargeSteps
     {
         if (_search.Run.Point?.Message is not { IsTaken: false } message || !_search.Faults.Allows(Harm.Lose, message.Caller))
             return;
-        _cap.Begin();
+        _cap.Begin(Dimensions.Losses);
         _search.Messages.Lose();
         _losses = (message, more);
     }
@@ -177,6 +177,7 @@ internal sealed class LargeSteps
     // front, so that two of them differ only at their ends.
     private void DoLengthen(bool isEach, int letters) => _search.Run.ChangeNext(call =>
     {
+        _cap.Begin(Dimensions.Lengths);
         _scale.Grow(letters / 100);
         return call.WithTexts((text, place) => place == 0 ? text + Filler(letters - text.Length)
             : isEach ? Filler(letters - text.Length) + text
@@ -207,9 +208,9 @@ internal sealed class LargeSteps
     private void DoRun(IReadOnlyList<SimulatedNode> group, TimeSpan time)
     {
         if (time > WatchedRun)
-            Unwatched(Together);
+            Unwatched(Dimensions.Durations, Together);
         else if (_search.Run.Point is null)
-            _cap.Outside(Together);
+            _cap.Outside(Dimensions.Durations, Together);
 
         void Together() => _search.Messages.RunTogether(group, time, () => _cap.HasRoom);
     }

@@ -54,8 +54,16 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         world.AddInvariant(Check);
     }
 
+    /// <summary>Makes the trial a large one, and notes in which way.</summary>
+    public void Begin(Dimensions dimension)
+    {
+        Begin();
+        var notes = world.Search ?? new();
+        world.Search = notes with { Dimensions = [.. notes.Dimensions.Union([$"{dimension}"])] };
+    }
+
     /// <summary>Does a long step, whose virtual time doesn't count against the limit of the scenario.</summary>
-    public void Outside(Action step)
+    public void Outside(Dimensions dimension, Action step)
     {
         var kernel = world.Kernel;
         var (start, before) = (kernel.Now, Work);
@@ -64,7 +72,7 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         // A plan may use only half of its scenario's time.
         kernel.ExtraTime += (2 * (kernel.Now - start)) - LongerThanAnyStep;
         if (Work - before > Small)
-            Begin();
+            Begin(dimension);
     }
 
     private void Check(SimulatedNode node)
@@ -93,6 +101,6 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
             return;
         world.Tell($"the trial ends here, because {reason}");
         world.Search = (world.Search ?? new()) with { EarlyEnd = end };
-        world.Kernel.Judge.Stop(new RunEnd.Undecided($"the trial stopped before its final checks, because {reason}"));
+        world.Kernel.Judge.Stop(new RunEnd.Undecided($"the trial stopped before its final checks, because {reason}", IsAtLimit: true));
     }
 }

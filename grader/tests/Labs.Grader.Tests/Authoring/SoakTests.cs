@@ -45,7 +45,7 @@ public sealed class SoakTests
             "Search_it: 4 of 4 passed in 44.0 s",
             "  slowest trial: 0x0000000000000002 took 41.0 s; a grade allows 30 s of processor time",
             "  large trials that were checked to their end: 1",
-            "  large trials that ended early at the cap on their work: 2",
+            "  large trials that stopped unchecked at the cap on their work: 2",
             "  large trials that could not be decided: 1",
         ]));
     }

@@ -42,7 +42,11 @@ internal sealed class KeyOrder
         if (!_tried.Add((done, written)))
             return false;
         if (_tried.Count > StatesMax)
-            throw new InconclusiveException($"the check for one order of all operations is undecided: it has tried {StatesMax:N0} states");
+        {
+            string reason = $"the check for one order of all operations is undecided: it has tried {StatesMax:N0} states";
+            throw new InconclusiveException(reason) { IsAtLimit = true };
+        }
+
         var (candidates, due) = Candidates();
         // The operations of crashed clients need no place.
         if (due is not { IsAnswered: true })
