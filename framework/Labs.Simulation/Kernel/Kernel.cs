@@ -122,10 +122,6 @@ internal sealed partial class Kernel
     public void Enqueue(long time, ulong priority, Work work) =>
         _queue.Enqueue(time, priority, Trace.IsKept && work.Turn == 0 ? work with { Turn = Trace.Turn } : work);
 
-    public bool Counts(FailureKind kind, Violation violation) => Judge.Rules.Counts(kind, violation);
-
-    public void NoteAdvice(Violation violation) => Judge.NoteAdvice(violation);
-
     /// <summary>Counts a log line, even if log lines are not kept, because the result must not depend on that.</summary>
     public void CountLogLine(Incarnation node)
     {

@@ -104,9 +104,9 @@ public abstract class PlanSearch
         {
             RunPlan();
         }
-        catch (FailureException failure) when (!kernel.Counts(failure.Kind, failure.Violation))
+        catch (FailureException failure) when (!kernel.Judge.Counts(failure))
         {
-            kernel.NoteAdvice(failure.Violation);
+            kernel.Judge.NoteAdvice(failure.Violation);
         }
 
         _run.End();

@@ -41,7 +41,7 @@ public sealed class SearchScale
     /// <summary>Returns whether the lab's checks can take one more repetition.</summary>
     internal Func<bool> MayRepeat { get; set; } = () => true;
 
-    private LargeSteps Steps => _steps ?? throw new InvalidOperationException(
+    internal LargeSteps Steps => _steps ?? throw new InvalidOperationException(
         "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
 
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
