@@ -99,7 +99,7 @@ public abstract partial class Cluster
     private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        using var wait = BeginWait($"{what} ({of})", timedOut);
+        using var wait = BeginWait($"{what} ({of})", within, timedOut);
         var start = World.Now;
         while (!holds())
         {
@@ -126,7 +126,7 @@ public abstract partial class Cluster
     {
         using var ended = new CancellationTokenSource();
         var start = World.Now;
-        using var wait = BeginWait($"{what} ({of})", timedOut);
+        using var wait = BeginWait($"{what} ({of})", within, timedOut);
         // The trial may become large while this wait is under way.
         for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
         {
@@ -153,7 +153,7 @@ public abstract partial class Cluster
         ArgumentNullException.ThrowIfNull(ask);
         ArgumentNullException.ThrowIfNull(isRight);
         var start = World.Now;
-        using var wait = BeginWait(what, timedOut: null);
+        using var wait = BeginWait(what, within, timedOut: null);
         while (true)
         {
             var answer = await ask();
@@ -187,10 +187,11 @@ public abstract partial class Cluster
         EndFaults();
     }
 
-    private Wait BeginWait(string what, Func<Exception>? timedOut)
+    /// <summary>Notes that the scenario waits for something. The limit is that of a trial of the usual size.</summary>
+    internal Wait BeginWait(string what, TimeSpan limit, Func<Exception>? timedOut)
     {
         World.WaitingFor = what;
-        var wait = new Wait(_waits, what, timedOut, World.Kernel.Waits?.Current);
+        var wait = new Wait(_waits, what, limit, timedOut, World.Kernel.Waits?.Current);
         _waits.Add(wait);
         return wait;
     }
@@ -223,7 +224,7 @@ public abstract partial class Cluster
     private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
 
     /// <summary>A wait of the scenario. It is in the list of open waits until it is disposed.</summary>
-    internal sealed record Wait(List<Wait> Open, string What, Func<Exception>? TimedOut, TraceEvent? Event) : IDisposable
+    internal sealed record Wait(List<Wait> Open, string What, TimeSpan Limit, Func<Exception>? TimedOut, TraceEvent? Event) : IDisposable
     {
         public void Dispose() => Open.Remove(this);
     }

@@ -23,7 +23,8 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
     public async Task SettleAsync()
     {
         _world.Kernel.ExtraTime += 2 * (_properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout)).Ticks;
-        _world.WaitingFor = "what must hold eventually";
+        var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
+        using var wait = protocol.Cluster.BeginWait("what must hold eventually", usualLimit, timedOut: null);
         _unmet.UnionWith(_goals);
         _world.AddInvariant(_ => CheckAfterChange());
         await WatchUntilAsync(_start);

@@ -4,9 +4,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Tells a large trial in a worker when it has used its share of the processor time, or half of the heap.</summary>
-/// <remarks>The trial then stops unchecked, so that a slow solution doesn't fail for a size. The rest is for the current instant of
-/// virtual time and for the check of the history. An endless loop never leaves its instant, so the host still ends it as a
-/// failure.</remarks>
+/// <remarks>The trial then stops unchecked, so that a slow solution doesn't fail for a size. The rest is for the operations that are under
+/// way and for the check of the history. If one of them never returns, the trial still fails.</remarks>
 /// <param name="time">The processor time, from now on, after which the trial should end.</param>
 internal sealed class HostMeter(TimeSpan time)
 {

@@ -15,6 +15,9 @@ internal sealed class AnswerWatch(SearchParts search)
     // A right solution that saves long values again and again needs many bytes for one answer, but not this much time.
     private static readonly TimeSpan TimeBeforeBytesCount = TimeSpan.FromSeconds(30);
 
+    // For a wait whose limit only the lab's own loop knows.
+    private static readonly TimeSpan AssumedLimit = TimeSpan.FromSeconds(60);
+
     private readonly Kernel _kernel = search.World.Kernel;
     private long _nextCheck;
     private long _answers;
@@ -23,8 +26,16 @@ internal sealed class AnswerWatch(SearchParts search)
     private TimeSpan _startOfWait;
     private int _pending;
 
+    // The first check that found the wait unanswered. The check before it may have been long before the wait.
+    private TimeSpan? _unansweredSince;
+
     /// <summary>The trial's work up to the last answer. It stands still during a wait, so that the cap can't end an endless one.</summary>
     public long WorkBeforeWait { get; private set; }
+
+    /// <summary>Whether a client waits for an answer.</summary>
+    public bool HasPendingOperation => search.Pending() > 0;
+
+    private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.WaitingFor ?? "the end of an operation";
 
     /// <summary>Ends the run if too much work was done since the last answer.</summary>
     /// <param name="work">The trial's work so far.</param>
@@ -33,19 +44,9 @@ internal sealed class AnswerWatch(SearchParts search)
         if (work < _nextCheck)
             return;
         _nextCheck = work + WorkBetweenChecks;
-        int pending = search.Pending();
-        bool isWaiting = pending > 0 || _kernel.WaitingFor is not null || search.Cluster.OpenWait is not null;
-        bool isAnswered = pending < _pending || _kernel.Answers != _answers;
-        _pending = pending;
-        _answers = _kernel.Answers;
-        if (!search.Run.HasEnded || !isWaiting || isAnswered)
-        {
-            WorkBeforeWait = work;
-            _eventsBeforeWait = _kernel.Events;
-            _startOfWait = search.World.Now;
-            _stepsBeforeWait = _kernel.Limits.Steps;
+        NoteProgress(work);
+        if (_unansweredSince is null)
             return;
-        }
 
         bool doBytesCount = search.World.Now - _startOfWait > TimeBeforeBytesCount;
         long unanswered = doBytesCount ? work - WorkBeforeWait : _kernel.Events - _eventsBeforeWait;
@@ -56,11 +57,52 @@ internal sealed class AnswerWatch(SearchParts search)
             Fail($"your code made {StepsMax:N0} calls and loop iterations");
     }
 
+    /// <summary>Fails a trial at the host's limit if its faults are over, and its wait would have failed at the usual size.</summary>
+    /// <param name="work">The trial's work so far.</param>
+    public void FailIfOverdue(long work)
+    {
+        NoteProgress(work);
+        var wait = search.Cluster.OpenWait;
+        var limit = wait?.Limit ?? AssumedLimit;
+        bool isOverdue = _unansweredSince is { } since && search.World.Now - since > limit;
+        if (!isOverdue || search.Run.HasBadLinks)
+            return;
+
+        // The wait's own timeout may prove nothing, for example because its rule is only advice.
+        var timeout = wait?.TimedOut?.Invoke() ?? new FailureException(FailureKind.Liveness, "");
+        if (timeout is not FailureException failure || !_kernel.Judge.Counts(failure))
+            return;
+
+        // This depends on the machine, like any hang. So the grader runs the trial once more, with twice the time and memory.
+        string text = $"no answer after the faults: the scenario had waited over {TraceText.Seconds(limit)} for {Awaited} "
+            + "when the trial ran out of processor time or memory; look for a loop that awaits, but never ends";
+        _kernel.Judge.Fail(FailureKind.Hang, failure.Violation with { Text = text });
+    }
+
+    // Until the faults are over, and with each answer, the count begins again.
+    private void NoteProgress(long work)
+    {
+        int pending = search.Pending();
+        bool isWaiting = pending > 0 || _kernel.WaitingFor is not null || search.Cluster.OpenWait is not null;
+        bool isAnswered = pending < _pending || _kernel.Answers != _answers;
+        _pending = pending;
+        _answers = _kernel.Answers;
+        if (search.Run.HasEnded && isWaiting && !isAnswered)
+        {
+            _unansweredSince ??= search.World.Now;
+            return;
+        }
+
+        _unansweredSince = null;
+        WorkBeforeWait = work;
+        _eventsBeforeWait = _kernel.Events;
+        _startOfWait = search.World.Now;
+        _stepsBeforeWait = _kernel.Limits.Steps;
+    }
+
     private void Fail(string work)
     {
-        var wait = search.Cluster.OpenWait;
-        string awaited = wait?.What ?? _kernel.WaitingFor ?? "the end of an operation";
-        string text = $"{work} while the scenario was waiting for {awaited}; look for a loop that polls or resends forever";
+        string text = $"{work} while the scenario was waiting for {Awaited}; look for a loop that polls or resends forever";
         // The limit is for a network that works.
         if (search.Run.HasBadLinks)
         {
@@ -68,9 +110,9 @@ internal sealed class AnswerWatch(SearchParts search)
             return;
         }
 
-        var timeout = wait?.TimedOut?.Invoke() as FailureException;
+        var timeout = search.Cluster.OpenWait?.TimedOut?.Invoke() as FailureException;
         var violation = timeout?.Violation ?? new Violation("");
-        search.World.NoteTimeout(awaited);
+        search.World.NoteTimeout(Awaited);
         _kernel.Judge.Fail(FailureKind.Liveness, violation with { Text = $"no answer after the faults: {text}" });
     }
 }

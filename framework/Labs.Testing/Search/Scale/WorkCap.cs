@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>Counts the work of a large trial. The trial stops growing long before its cap, so that it reaches its final checks.</summary>
 /// <remarks>Work is counted in events, bytes and steps, so a trial has the same size on every machine. The cap and the host's limits are
-/// the last resort: a trial that stops there is not checked.</remarks>
+/// the last resort: a trial that reaches them never passes.</remarks>
 internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
 {
     /// <summary>The number of the submission's steps after which a trial stops growing.</summary>
@@ -33,12 +33,13 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
     private readonly Dictionary<SimulatedNode, long> _snapshotSizes = [];
     private long _savedBytes;
     private long _instant;
+    private bool _isAtHostLimit;
 
     /// <summary>Whether a step may go on enlarging the trial.</summary>
-    public bool HasRoom => Work < GrowthMax && world.Kernel.Limits.SlowSince is null;
+    public bool HasRoom => !_isAtHostLimit && Work < GrowthMax && world.Kernel.Limits.SlowSince is null;
 
     /// <summary>Whether the trial should draw no further step, and go on to its ending.</summary>
-    public bool IsPlanFull => world.Kernel.Judge.Rules.IsLarge && Work > PlanMax;
+    public bool IsPlanFull => _isAtHostLimit || (world.Kernel.Judge.Rules.IsLarge && Work > PlanMax);
 
     private long Work => world.Kernel.Events + ((world.Network.BytesSent + _savedBytes) / BytesPerEvent);
 
@@ -87,20 +88,47 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         if (kernel.Now == _instant)
             return;
         _instant = kernel.Now;
-        time.IsHurried = Work > WaitsMax;
+        time.IsHurried |= Work > WaitsMax;
         answers.Check(Work);
-        if (answers.WorkBeforeWait > Cap)
-            End(EarlyEnd.Cap, "it has done as much work as a large trial may");
-        else if (kernel.IsNearHostLimit)
-            End(EarlyEnd.HostLimit, "it is large, and has come near its limit of processor time or memory");
+        if (kernel.IsOver)
+            return;
+
+        if (_isAtHostLimit || kernel.IsNearHostLimit)
+        {
+            WindDown();
+        }
+        else if (answers.WorkBeforeWait > Cap)
+        {
+            world.Search = (world.Search ?? new()) with { EarlyEnd = EarlyEnd.Cap };
+            StopUnchecked("it has done as much work as a large trial may");
+        }
     }
 
-    private void End(EarlyEnd end, string reason)
+    // The operation that has used up the time or memory may never return. So the trial hurries to the end of its faults, and stops only
+    // when no client waits. An endless loop then becomes overdue, or the host ends it.
+    private void WindDown()
     {
-        if (world.Kernel.IsOver)
-            return;
-        world.Tell($"the trial ends here, because {reason}");
-        world.Search = (world.Search ?? new()) with { EarlyEnd = end };
-        world.Kernel.Judge.Stop(new RunEnd.Undecided($"the trial stopped before its final checks, because {reason}", IsAtLimit: true));
+        const string Reason = "it is large, and has come near its limit of processor time or memory";
+        if (!_isAtHostLimit)
+        {
+            _isAtHostLimit = true;
+            time.IsHurried = true;
+            world.Search = (world.Search ?? new()) with { EarlyEnd = EarlyEnd.HostLimit };
+            // A trial that was hurried must not pass, even if it reaches its end.
+            world.AtAnyEnd(() => world.Kernel.Judge.Stop(Unchecked(Reason)));
+        }
+
+        answers.FailIfOverdue(Work);
+        if (!answers.HasPendingOperation && !world.Kernel.IsOver)
+            StopUnchecked(Reason);
     }
+
+    private void StopUnchecked(string reason)
+    {
+        world.Tell($"the trial ends here, because {reason}");
+        world.Kernel.Judge.Stop(Unchecked(reason));
+    }
+
+    private static RunEnd.Undecided Unchecked(string reason) =>
+        new($"the trial stopped before its final checks, because {reason}", IsAtLimit: true);
 }
