@@ -63,4 +63,7 @@ public sealed record WorldOptions
 
     /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }
+
+    /// <summary>Whether the steps of a plan ignore the limits that keep drawn trials cheap.</summary>
+    internal bool IsFullSize { get; init; }
 }

@@ -17,6 +17,9 @@ internal sealed partial class Kernel
     /// <summary>Whether the host will soon end the run for its time or its memory.</summary>
     public bool IsNearHostLimit => _options.IsNearHostLimit?.Invoke() == true;
 
+    /// <inheritdoc cref="WorldOptions.IsFullSize"/>
+    public bool IsFullSize => _options.IsFullSize;
+
     /// <summary>Whether the run reads probes.</summary>
     public bool Explains => _options.Explains;
 

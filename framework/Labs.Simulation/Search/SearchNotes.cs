@@ -29,6 +29,9 @@ public sealed record SearchNotes
     /// <see langword="null"/> if it never had.</summary>
     public long? SlowSince { get; init; }
 
+    /// <summary>Whether a step has done less than it says, because of a limit on the trial's work, time or history.</summary>
+    internal bool IsCutShort { get; init; }
+
     /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>
     public int WrongStep { get; init; }
 }

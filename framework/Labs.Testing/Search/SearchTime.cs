@@ -150,10 +150,28 @@ public sealed class SearchTime
         if (!_run.IsInStep)
             throw new InvalidOperationException("Time may pass only inside a step; otherwise the plan would not repeat the run.");
         var kernel = _world.Kernel;
-        // The second half of the scenario's time is for the end of the run, however long a plan is.
-        long left = _run.Point is null ? Math.Max(0, (kernel.TimeLimit / 2) - kernel.Now) : 0;
+        if (_run.Point is { Message: null })
+            return;
         long start = kernel.Now;
-        if (_run.Point is not { Message: null })
-            kernel.RunUntil(start + Math.Min(time.Ticks, left), () => isDone?.Invoke() == true || (IsHurried && kernel.Now > start));
+        long wanted = _run.Point is null ? Math.Clamp(time.Ticks, 0, WorkCap.LongerThanAnyStep) : 0;
+        // The second half of the scenario's time is for the end of the run. So a plan at full size brings twice the time that it uses.
+        long lent = kernel.IsFullSize ? 2 * wanted : 0;
+        kernel.ExtraTime += lent;
+        long left = Math.Max(0, (kernel.TimeLimit / 2) - start);
+        bool hasHappened = false;
+        kernel.RunUntil(start + Math.Min(wanted, left), MayEnd);
+        long missed = wanted - (kernel.Now - start);
+        kernel.ExtraTime -= Math.Min(lent, 2 * missed);
+        if (missed > 0 && !hasHappened)
+            NoteCutShort();
+
+        bool MayEnd()
+        {
+            hasHappened = isDone?.Invoke() == true;
+            return hasHappened || (IsHurried && kernel.Now > start);
+        }
     }
+
+    /// <summary>Notes that a step has done less than it says, so that a saved plan can't pass in this run.</summary>
+    internal void NoteCutShort() => _world.Search = (_world.Search ?? new()) with { IsCutShort = true };
 }

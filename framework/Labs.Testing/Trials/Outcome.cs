@@ -29,7 +29,8 @@ internal static class Outcome
         }
     }
 
-    private static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end, UncheckedCause cause)
+    /// <summary>Returns the result of a run that proves nothing.</summary>
+    public static TrialResult NotChecked(ulong seed, RunResult run, string reason, EarlyEnd end, UncheckedCause cause)
     {
         var notes = run.Search is { IsLarge: true, EarlyEnd: EarlyEnd.None } large ? large with { EarlyEnd = end } : run.Search;
         var stopped = run with { Failure = null, Inconclusive = reason, Search = notes };

@@ -26,8 +26,8 @@ public sealed record TrialOptions
 
     /// <summary>Returns whether the host will soon end the trial for its time or its memory; <see langword="null"/> if it never
     /// does.</summary>
-    /// <remarks>A large trial asks whenever virtual time has moved. If the answer is yes, the trial stops. It fails if its history is
-    /// wrong, and is inconclusive otherwise.</remarks>
+    /// <remarks>A large trial asks whenever virtual time has moved. If the answer is yes, the trial stops as soon as no client waits.
+    /// It fails if its history is wrong or an answer is overdue, and is inconclusive otherwise.</remarks>
     public Func<bool>? IsNearHostLimit { get; init; }
 
     /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
@@ -35,4 +35,7 @@ public sealed record TrialOptions
 
     /// <inheritdoc cref="WorldOptions.SlowSince"/>
     internal long? SlowSince { get; init; }
+
+    /// <inheritdoc cref="WorldOptions.IsFullSize"/>
+    internal bool IsFullSize { get; init; }
 }

@@ -20,15 +20,38 @@ public static class TrialRunner
             return OptionalPart.Result(scenario, seed);
         options ??= new TrialOptions();
         if (scenario is not { Plan: { } plan, Planned: var (run, lines) })
-            return RunExplained(scenario, subject, seed, options);
-        var result = RunExplained(scenario, subject, run.Seed, options with { Schedule = run.Schedule, Servers = run.Servers });
+            return RunAsWritten(scenario, subject, seed, options);
+        var result = RunAsWritten(scenario, subject, run.Seed, options with { Schedule = run.Schedule, Servers = run.Servers });
         if (result.Run.Search is not { WrongStep: > 0 and int step })
             return result;
         string reason = $"{plan.Path}, line {lines.GetValueOrDefault(step)}: {result.Run.Inconclusive}";
         return result with { Run = result.Run with { Inconclusive = reason } };
     }
 
-    private static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
+    // A saved plan first runs with the limits of a drawn one, so that it repeats the failure from which it was saved.
+    private static TrialResult RunAsWritten(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
+    {
+        var limited = RunExplained(scenario, subject, seed, options);
+        bool isSaved = options.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind);
+        if (!isSaved || limited is not { Verdict: Verdict.Passed, Run.Search.IsCutShort: true })
+            return limited;
+
+        // The plan was written to show a bug at its size, so passing a smaller one proves nothing.
+        var full = RunExplained(scenario, subject, seed, options with { IsFullSize = true, SlowSince = long.MaxValue });
+        if (full.Run.Search is not { } notes)
+            return full;
+
+        // A replay begins with the limited run again, so it needs the size of that run.
+        var run = full.Run with { Search = notes with { SlowSince = limited.Run.Search.SlowSince } };
+        if (full.Verdict != Verdict.Passed || !notes.IsCutShort)
+            return full with { Run = run };
+        const string Reason = "the plan could not run as it is written, because the nodes did as much work as a trial may; "
+            + "look for timers or messages that repeat too often, or make the plan shorter";
+        return Outcome.NotChecked(seed, run, Reason, EarlyEnd.Cap, UncheckedCause.Limit) with { Console = full.Console };
+    }
+
+    /// <summary>Runs a trial, in which even a saved plan has the limits of a drawn one.</summary>
+    internal static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
     {
         bool isProbed = options.KeepTrace || options.Probing == Probing.Always;
         var result = RunSized(scenario, subject, seed, options, isProbed);
@@ -47,9 +70,7 @@ public static class TrialRunner
         if (result.Run.Search?.SlowSince is not { } slowSince || options.SlowSince is not null)
             return result;
         var plain = isProbed ? Run(scenario, subject, seed, options with { KeepTrace = false }, isProbed: false) : result;
-        // A saved plan was written to show a bug at its size, so slow code must not pass a smaller one.
-        bool isSaved = options.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind);
-        var sized = isSaved && plain.Verdict == Verdict.Passed ? options with { SlowSince = long.MaxValue } : WithSizeOf(plain, options);
+        var sized = WithSizeOf(plain, options);
         return sized.SlowSince == slowSince ? result : Run(scenario, subject, seed, sized, isProbed);
     }
 
@@ -71,6 +92,7 @@ public static class TrialRunner
             AdviceRules = scenario.AdviceRules,
             IsNearHostLimit = options.IsNearHostLimit,
             SlowSince = options.SlowSince,
+            IsFullSize = options.IsFullSize,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
         try

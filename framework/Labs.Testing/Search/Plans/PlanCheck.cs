@@ -61,7 +61,7 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         }
     }
 
-    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.Run(
+    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.RunExplained(
         scenario,
         subject,
         attempt.Seed,

@@ -109,8 +109,14 @@ internal sealed class LargeSteps
         _search.Time.WaitUntil(_search.Time.AreClocksStopped ? TimeSpan.Zero : Patience, () => _search.Pending() == 0);
         // Operations that pile up would make the history too hard to check.
         int pending = _search.Pending(), done = 0;
-        for (; done < Math.Min(times, _scale.RepetitionsMax) && _cap.HasRoom && _search.Pending() <= pending && _scale.MayRepeat(); done++)
+        for (; done < times && _search.Pending() <= pending; done++)
         {
+            if (!MayRepeat(done))
+            {
+                _search.Time.NoteCutShort();
+                break;
+            }
+
             string suffix = $"#{++_rounds}";
             foreach (var call in calls)
             {
@@ -126,6 +132,10 @@ internal sealed class LargeSteps
 
         bool IsNew(int place) => change == Change.KeysAndValues || (place == 0 && change != Change.Nothing);
     }
+
+    // At full size, a history that is too long for the lab's checks leaves the trial unchecked.
+    private bool MayRepeat(int done) =>
+        _cap.HasRoom && (_search.World.Kernel.IsFullSize || (done < _scale.RepetitionsMax && _scale.MayRepeat()));
 
     private void Restart(StepCall call)
     {

@@ -29,6 +29,9 @@ public sealed class SearchScale
         _search = search;
         _cap = new WorkCap(search.World, search.Time, new AnswerWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
+        // Even a plain wait may be long now, so the limits of a large trial apply from the start.
+        if (search.World.Kernel.IsFullSize)
+            _cap.Begin();
     }
 
     /// <summary>The dimension in which the drawn plan is large. Only the code that draws may read it.</summary>

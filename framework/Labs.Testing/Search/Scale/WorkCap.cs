@@ -10,6 +10,9 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
     /// <summary>The number of the submission's steps after which a trial stops growing.</summary>
     public const long GrowthStepsMax = 50_000_000;
 
+    /// <summary>A number of ticks that no step of a plan takes.</summary>
+    public const long LongerThanAnyStep = 1_000_000 * TimeSpan.TicksPerSecond;
+
     // The steps that enlarge a trial stop at the first amount of work, and the drawn plan ends at the second.
     private const long GrowthMax = 100_000;
     private const long PlanMax = 250_000;
@@ -27,8 +30,6 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
     // One turn may rightly work through all keys or letters, even several times.
     private const int StepsFactor = 10;
 
-    private const long LongerThanAnyStep = 1_000_000 * TimeSpan.TicksPerSecond;
-
     private readonly Dictionary<SimulatedNode, long> _saves = [];
     private readonly Dictionary<SimulatedNode, long> _snapshotSizes = [];
     private long _savedBytes;
@@ -36,10 +37,12 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
     private bool _isAtHostLimit;
 
     /// <summary>Whether a step may go on enlarging the trial.</summary>
-    public bool HasRoom => !_isAtHostLimit && Work < GrowthMax && world.Kernel.Limits.SlowSince is null;
+    public bool HasRoom => !_isAtHostLimit && Work < Room && world.Kernel.Limits.SlowSince is null;
 
     /// <summary>Whether the trial should draw no further step, and go on to its ending.</summary>
     public bool IsPlanFull => _isAtHostLimit || (world.Kernel.Judge.Rules.IsLarge && Work > PlanMax);
+
+    private long Room => world.Kernel.IsFullSize ? WaitsMax : GrowthMax;
 
     private long Work => world.Kernel.Events + ((world.Network.BytesSent + _savedBytes) / BytesPerEvent);
 
@@ -70,6 +73,9 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         var (start, before) = (kernel.Now, Work);
         kernel.ExtraTime += LongerThanAnyStep;
         step();
+        // Each long step gives up when it has no room.
+        if (!HasRoom)
+            time.NoteCutShort();
         // A plan may use only half of its scenario's time.
         kernel.ExtraTime += (2 * (kernel.Now - start)) - LongerThanAnyStep;
         if (Work - before > Small)
