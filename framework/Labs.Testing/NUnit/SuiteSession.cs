@@ -123,7 +123,7 @@ internal sealed class SuiteSession
         if (RunNotes.HasConsoleLogger || first == report)
             return report.ToString();
         var lines = first.Lines().Take(LinesOfReminder);
-        return $"{report}\n\nFix an earlier failure first. Its own test has the whole report.\nStart here: {string.Join('\n', lines)}";
+        return $"{report}\n\nAn earlier failure may be easier to fix. Its own test has the whole report:\n{string.Join('\n', lines)}";
     }
 
     private TrialResult RunTrial(Scenario scenario, ulong seed)
