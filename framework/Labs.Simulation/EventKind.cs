@@ -126,6 +126,9 @@ public enum EventKind
     /// <summary>The run fails.</summary>
     Failure,
 
-    /// <summary>The suite calls a method of a node's code.</summary>
+    /// <summary>The suite, or the code of another lab, calls a method of a node's code.</summary>
     Enter,
+
+    /// <summary>A method of a lab's contract returns its result, or completes its task.</summary>
+    Exit,
 }

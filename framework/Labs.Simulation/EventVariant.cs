@@ -40,7 +40,7 @@ public enum EventVariant
     /// <summary>A wait is for an <c>AsyncLock</c>.</summary>
     ForLock,
 
-    /// <summary>A wait is for a channel.</summary>
+    /// <summary>A wait is for an item from a channel.</summary>
     ForChannel,
 
     /// <summary>A request or a reply arrives long after the request was sent, or after that of a later call.</summary>
@@ -48,4 +48,19 @@ public enum EventVariant
 
     /// <summary>A call is a request, an upcall or a change of a view in a declared protocol. Its text begins with a verb.</summary>
     Declared,
+
+    /// <summary>The method that returns is the suite's, and a node's code has called it.</summary>
+    FromSuite,
+
+    /// <summary>The caller of a method is not the suite, but the solution of another lab on the same node.</summary>
+    FromOtherLab,
+
+    /// <summary>A wait is for room in a full channel.</summary>
+    ForRoom,
+
+    /// <summary>A note says that an activity reads from a channel while its earlier read still waits.</summary>
+    SecondRead,
+
+    /// <summary>A note says that a channel has refused an item.</summary>
+    RefusedItem,
 }

@@ -2,7 +2,7 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Receives the lines at which a submission sends, saves, replies and waits.</summary>
+/// <summary>Receives the lines at which a submission sends, saves, replies, returns and waits.</summary>
 /// <remarks>The weaver adds calls to this class. They do nothing unless the run keeps its events. A stack trace wouldn't do: it lacks
 /// inlined methods, and a handler has already returned when its reply is sent.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -18,22 +18,63 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to call a method which acts or makes a reply.</summary>
     public static void Calls(string file, int line, string method) => Kernel?.Trail!.Calls(new SourceLine(file, line), method);
 
-    /// <summary>Marks a line of a method that has made a reply.</summary>
+    /// <summary>Marks a line of a method that has made a reply, or an object that may be serialized.</summary>
     public static void Makes(object? reply, string file, int line, string method) =>
         Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method);
 
     /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
+    /// <param name="method">The names of the calling assembly and of the method, with a colon between them.</param>
     public static void CallsContract(string method) => Kernel?.Trail!.Entries.LeaveOut(method);
 
     /// <summary>Marks the start of a method of a lab's contract.</summary>
+    /// <param name="method">The names of its assembly and of the method, with a colon between them.</param>
     /// <returns>Whether the call is an event. Only then do its arguments and <see cref="EndsEntry"/> follow.</returns>
-    public static bool BeginsEntry(string method) => Kernel is { } kernel && kernel.Trail!.Entries.Begin(kernel, method);
+    public static bool BeginsEntry(string method)
+    {
+        if (Kernel is not { Trail: { } trail } kernel)
+            return false;
+        trail.Results.LastMade = null;
+        return trail.Entries.Begin(kernel, method);
+    }
 
     /// <summary>Marks an argument of that method.</summary>
     public static void Argument(string name, object? value) => Kernel?.Trail!.Entries.Add(name, value);
 
     /// <summary>Marks the end of the arguments.</summary>
     public static void EndsEntry() => Kernel?.Trail!.Entries.End(Kernel);
+
+    /// <summary>Marks a line at which a method of a lab's contract returns a value or a task. The line is 0 if it is unknown.</summary>
+    public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
+        Kernel?.Trail!.Exits.Return(Kernel, method, result, hasResult, Kernel.Trail.OriginOf(file, line, ""));
+
+    /// <summary>Marks a line at which such a method returns bytes, whoever has called it.</summary>
+    public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
+        Kernel?.Trail!.Results.Add(Kernel, result, method, Kernel.Trail.OriginOf(file, line, ""));
+
+    /// <summary>Marks a line that has called a method of a lab's contract, with the task that it got, if any.</summary>
+    public static void Asked(Task? answer, string file, int line, string method) =>
+        Kernel?.Trail!.Asked(Kernel, answer, new SourceLine(file, line), method);
+
+    /// <summary>Marks a line of a method that is about to complete a task.</summary>
+    public static void Completes(string file, int line, string method) =>
+        Kernel?.Trail!.Exits.BeginCompletion(Kernel, Kernel.Trail.OriginOf(file, line, method));
+
+    /// <summary>Marks that this line has completed its task.</summary>
+    public static void Completed() => Kernel?.Trail!.Exits.EndCompletion(Kernel);
+
+    /// <summary>Marks a line that is about to read from a channel.</summary>
+    public static void Reads(object? reader, string file, int line)
+    {
+        if (Kernel is { } kernel && reader is not null)
+            kernel.Trail!.Channels.Read(kernel, reader, new SourceLine(file, line));
+    }
+
+    /// <summary>Marks a line that has tried to write to a channel.</summary>
+    public static void Wrote(bool isTaken, string file, int line)
+    {
+        if (!isTaken)
+            Kernel?.Trail!.Channels.Refuse(Kernel, new SourceLine(file, line));
+    }
 
     /// <summary>Marks a line that is about to await a task.</summary>
     public static void Awaits(Task? task, string file, int line)
@@ -42,11 +83,20 @@ public static class SourceMarks
             kernel.Waits!.Code.Await(task, new SourceLine(file, line));
     }
 
-    /// <summary>Marks a line that is about to await a channel.</summary>
+    /// <summary>Marks a line that is about to await an item from a channel.</summary>
     public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line));
 
+    /// <summary>Marks a line that is about to await room in a channel.</summary>
+    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line), isWriter: true);
+
     /// <summary>Marks a line that continues after an await.</summary>
-    public static void Resumes(string file, int line) => Kernel?.Waits!.Code.Resume(file, line);
+    public static void Resumes(string file, int line)
+    {
+        if (Kernel is not { } kernel)
+            return;
+        kernel.Trail!.Exits.Resume(kernel);
+        kernel.Waits!.Code.Resume(file, line);
+    }
 
     /// <summary>Marks a line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
     public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Code.Promise(task, new SourceLine(file, line));

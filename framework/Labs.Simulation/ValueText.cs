@@ -2,26 +2,70 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Labs.Simulation;
 
 /// <summary>Formats any value of a submission, with the elements of its collections.</summary>
-internal sealed class ValueText
+internal sealed class ValueText(bool mayRunCode)
 {
     private const int CharactersMax = 400;
     private const int DepthMax = 4;
+    private const int BytesMax = 200;
+
+    private static readonly Type[] Containers =
+    [
+        typeof(List<>), typeof(HashSet<>), typeof(SortedSet<>), typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(KeyValuePair<,>),
+        typeof(ValueTuple<,>), typeof(ValueTuple<,,>),
+    ];
 
     private readonly StringBuilder _text = new();
 
-    public static string Of(object? value)
+    public static string Of(object? value) => new ValueText(mayRunCode: true).Write(value);
+
+    /// <summary>Formats a value without running any code of the submission. An object that would need it is shown as three dots.</summary>
+    public static string OfData(object? value) => new ValueText(mayRunCode: false).Write(value);
+
+    /// <summary>Whether a type is in the contract of a lab.</summary>
+    public static bool IsOfContract(Type type) => type.Assembly.FullName?.Contains(".Api,", StringComparison.Ordinal) == true;
+
+    // A wrapper or a query of the base library could call the submission, so only real collections count.
+    private static bool IsData(Type type)
     {
-        var written = new ValueText();
-        written.Append(value, 0);
-        return written._text.Length <= CharactersMax ? written._text.ToString() : $"{written._text.ToString(0, CharactersMax)}...";
+        if (type.IsArray || type.IsPrimitive || type.IsEnum || type == typeof(TimeSpan) || type == typeof(decimal) || IsOfContract(type))
+            return true;
+        return type.IsGenericType && Containers.Contains(type.GetGenericTypeDefinition());
+    }
+
+    // The compiler puts the type of a collection expression into the submission. Its only field has the elements, or the one element.
+    private static object? Unwrap(object? value)
+    {
+        var type = value?.GetType();
+        if (type?.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal) != true
+            || type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance) is not [var field])
+            return value;
+        return field.FieldType == type.GenericTypeArguments[0] ? new[] { field.GetValue(value) } : field.GetValue(value);
+    }
+
+    private static string TextOf(ReadOnlySpan<byte> bytes)
+    {
+        string text = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, BytesMax)]);
+        if (bytes.IsEmpty || !Utf8.IsValid(bytes) || text.Any(letter => char.IsControl(letter) && !char.IsWhiteSpace(letter)))
+            return $"{bytes.Length} bytes";
+        // JSON has no quotes around it in messages either.
+        string quoted = text[0] == '{' ? text : $"\"{text}\"";
+        return bytes.Length > BytesMax ? $"{quoted}... {bytes.Length} bytes" : quoted;
+    }
+
+    private string Write(object? value)
+    {
+        Append(value, 0);
+        return _text.Length <= CharactersMax ? _text.ToString() : $"{_text.ToString(0, CharactersMax)}...";
     }
 
     private void Append(object? value, int depth)
     {
+        value = Unwrap(value);
         switch (value)
         {
             case null:
@@ -31,17 +75,18 @@ internal sealed class ValueText
                 _text.Append(flag ? "true" : "false");
                 break;
             case string text:
-                _text.Append(depth == 0 && text.Length > 0 ? text : $"\"{text}\"");
+                _text.Append(mayRunCode && depth == 0 && text.Length > 0 ? text : $"\"{text}\"");
                 break;
             case byte[] bytes:
-                _text.Append($"{bytes.Length} bytes");
+                _text.Append(TextOf(bytes));
                 break;
             case ReadOnlyMemory<byte> bytes:
-                _text.Append($"{bytes.Length} bytes");
+                _text.Append(TextOf(bytes.Span));
                 break;
             case Task task:
                 _text.Append(task.IsCompleted ? "completed" : "pending");
                 break;
+            case not null when !mayRunCode && !IsData(value.GetType()):
             case not IFormattable when depth == DepthMax:
                 _text.Append("...");
                 break;
@@ -66,7 +111,7 @@ internal sealed class ValueText
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        else if (HasOwnText(type))
+        else if (mayRunCode ? HasOwnText(type) : value is IFormattable)
         {
             _text.Append(value);
         }
@@ -81,14 +126,15 @@ internal sealed class ValueText
         type.GetMethod(nameof(ToString), Type.EmptyTypes) is { DeclaringType: { } declaring } method
         && declaring != typeof(object) && declaring != typeof(ValueType) && !method.IsDefined(typeof(CompilerGeneratedAttribute));
 
-    private static IEnumerable<(string Name, object? Value)> MembersOf(object value)
+    private IEnumerable<(string Name, object? Value)> MembersOf(object value)
     {
         const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
         var type = value.GetType();
         foreach (var field in type.GetFields(Public).OrderBy(field => field.MetadataToken))
             yield return ($"{field.Name}=", field.GetValue(value));
         var properties = type.GetProperties(Public).Where(property =>
-            property is { CanRead: true, PropertyType.IsByRefLike: false } && property.GetIndexParameters().Length == 0);
+            property is { CanRead: true, PropertyType.IsByRefLike: false } && property.GetIndexParameters().Length == 0
+            && (mayRunCode || property.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))));
         foreach (var property in properties.OrderBy(property => property.MetadataToken))
             yield return ($"{property.Name}=", property.GetValue(value, BindingFlags.DoNotWrapExceptions, null, null, null));
     }

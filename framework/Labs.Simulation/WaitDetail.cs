@@ -4,11 +4,15 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WaitDetail
 {
-    /// <summary>The thing that a node's code waits for, in words, such as <c>a delay of 3 s</c>.</summary>
+    /// <summary>The thing that a node's code waits for, in words, such as <c>a delay of 3 s</c>. For a method that has passed
+    /// on the result of another one, it is the name of that method.</summary>
     public string What { get; init; } = "";
 
     /// <summary>The length of a wait that has ended; <see langword="null"/> if it still goes on.</summary>
     public TimeSpan? Lasted { get; init; }
+
+    /// <summary>The timeout of a call, at the event that sends its request; otherwise <see langword="null"/>.</summary>
+    public TimeSpan? Timeout { get; init; }
 
     /// <summary>The number of the event that sent the awaited request, took the awaited lock, or created a demand; otherwise 0.</summary>
     public int Event { get; init; }
@@ -22,7 +26,7 @@ public sealed record WaitDetail
 
     /// <summary>Whether all values of two waits are equal.</summary>
     public bool Equals(WaitDetail? other) => other is not null && (What, Lasted, Event) == (other.What, other.Lasted, other.Event)
-        && (Nodes ?? []).SequenceEqual(other.Nodes ?? []) && (State ?? []).SequenceEqual(other.State ?? []);
+        && Timeout == other.Timeout && (Nodes ?? []).SequenceEqual(other.Nodes ?? []) && (State ?? []).SequenceEqual(other.State ?? []);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(What, Lasted, Event);

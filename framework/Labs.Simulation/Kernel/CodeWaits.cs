@@ -7,7 +7,8 @@ namespace Labs.Simulation;
 internal sealed class CodeWaits(Kernel kernel)
 {
     private static readonly Awaited Unknown = new(EventVariant.None, "a task");
-    private static readonly Awaited Channel = new(EventVariant.ForChannel, "a channel");
+    private static readonly Awaited Item = new(EventVariant.ForChannel, "an item from a channel");
+    private static readonly Awaited Room = new(EventVariant.ForRoom, "room in a full channel");
 
     private readonly HashSet<int> _waitingLines = [];
     private readonly ConditionalWeakTable<Task, Awaited> _names = [];
@@ -64,7 +65,7 @@ internal sealed class CodeWaits(Kernel kernel)
     }
 
     /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
-    public void Await(Task? task, SourceLine line)
+    public void Await(Task? task, SourceLine line, bool isWriter = false)
     {
         _waitingLines.Add(line.Line);
         _unawaited = null;
@@ -77,7 +78,9 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         }
 
-        var awaited = task is null ? Channel : _names.TryGetValue(task, out var named) ? named : Unknown;
+        var awaited = isWriter ? Room : Item;
+        if (task is not null)
+            awaited = _names.TryGetValue(task, out var named) ? named : Unknown;
         var begin = Reserve(node, EventKind.Waits, "", line);
         _last = new Wait(task, awaited, kernel.Trace.Turn) { Begin = begin, Holder = awaited.Holder };
         var place = (node, begin.Activity, line);
@@ -94,6 +97,9 @@ internal sealed class CodeWaits(Kernel kernel)
         if (Running is not { } node || !_open.TryGetValue((node, Trace.Activity, line), out var waits)
             || waits.FindLastIndex(wait => wait.Task?.IsCompleted != false) is not (>= 0 and var index))
             return;
+        // A channel serves its oldest wait first, unless this await didn't have to wait at all.
+        if (waits[index].Task is null && waits[index].Turn != kernel.Trace.Turn)
+            index = waits.FindIndex(wait => wait.Task is null);
         var wait = waits[index];
         waits.RemoveAt(index);
         if (waits.Count == 0)

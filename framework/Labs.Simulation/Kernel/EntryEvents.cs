@@ -5,9 +5,11 @@ internal sealed class EntryEvents
 {
     private readonly List<string> _arguments = [];
     private string _method = "";
+    private EventVariant _variant;
     private string? _leftOut;
 
     /// <summary>Leaves out the next call if it is one of this method: the submission makes it, or another event shows it.</summary>
+    /// <param name="method">The method's name. After the name of an assembly and a colon, it counts only in that assembly.</param>
     public void LeaveOut(string? method) => _leftOut = method;
 
     /// <summary>Begins a call, and returns whether it is shown. A call that only reads the node's state is not.</summary>
@@ -15,9 +17,10 @@ internal sealed class EntryEvents
     {
         if (kernel.IsOver || kernel.Current is not { IsAlive: true, IsTester: false, IsInspected: false })
             return false;
-        bool isShown = method != _leftOut;
+        _method = WithoutAssembly(method);
+        bool isShown = _leftOut != method && _leftOut != _method;
+        _variant = WithoutAssembly(_leftOut ?? "") == _method ? EventVariant.FromOtherLab : EventVariant.None;
         _leftOut = null;
-        _method = method;
         _arguments.Clear();
         return isShown;
     }
@@ -33,6 +36,8 @@ internal sealed class EntryEvents
     {
         string text = $"{_method}({string.Join(", ", _arguments)})";
         var entry = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), kernel.Current!.Node.Address, EventKind.Enter, text);
-        kernel.Trace.Note(entry with { Value = text });
+        kernel.Trace.Note(entry with { Variant = _variant, Type = _method, Value = text });
     }
+
+    private static string WithoutAssembly(string method) => method[(method.LastIndexOf(':') + 1)..];
 }

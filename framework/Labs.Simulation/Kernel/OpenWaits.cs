@@ -12,7 +12,7 @@ internal sealed class OpenWaits(Kernel kernel)
     private readonly Dictionary<Task, (Incarnation Node, TraceEvent Begin)> _calls = [];
     private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
     private readonly HashSet<int> _operations = [];
-    private readonly Dictionary<int, (TraceEvent Call, TraceEvent Return)> _returned = [];
+    private readonly Dictionary<Task, (TraceEvent Call, TraceEvent Return)> _returned = [];
     private readonly Dictionary<Exception, TraceEvent> _thrown = [];
     private TraceEvent? _overdue;
     private (long At, WaitDetail? Detail) _lacking;
@@ -78,19 +78,29 @@ internal sealed class OpenWaits(Kernel kernel)
     public void Return(Task returned, bool hasWaited)
     {
         var now = TimeSpan.FromTicks(kernel.Now);
-        if (!_calls.Remove(returned, out var pending) || !hasWaited || _operations.Contains(pending.Begin.Cause))
+        if (!_calls.Remove(returned, out var pending) || _operations.Contains(pending.Begin.Cause))
             return;
         var call = pending.Begin;
         var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
         var begin = TraceEvent.Of(call.At, call.Node, EventKind.Called, "the scenario calls this node") with { Iteration = call.Iteration };
-        _returned[end.Id] = (begin with { Id = call.Id, Cause = call.Cause, Call = call.Id }, end with { Call = call.Id });
-        kernel.Trace.BeginPart(end);
+        begin = begin with { Id = call.Id, Cause = call.Cause, Call = call.Id, Activity = call.Activity };
+        _returned[returned] = (begin, end with { Call = call.Id });
+        if (hasWaited)
+            kernel.Trace.BeginPart(end);
     }
 
     /// <summary>Adds the call whose result the scenario is checking to the trace, if there is one.</summary>
     public void NoteWrongResult()
     {
-        if (_returned.TryGetValue(kernel.Trace.Cause, out var wrong) && wrong.Return.At.Ticks == kernel.Now)
+        var (call, events) = _returned.FirstOrDefault(returned => returned.Value.Return.Id == kernel.Trace.Cause);
+        if (call is not null && events.Return.At.Ticks == kernel.Now)
+            NoteWrongResult(call);
+    }
+
+    /// <summary>Adds a call of the scenario to the trace, if it has returned.</summary>
+    public void NoteWrongResult(Task call)
+    {
+        if (_returned.Remove(call, out var wrong))
             kernel.Trace.Insert([wrong.Call, wrong.Return]);
     }
 

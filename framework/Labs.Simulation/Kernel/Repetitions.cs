@@ -19,7 +19,7 @@ internal static class Repetitions
         // A call is removed as a whole, so that none seems to lack its reply.
         bool IsRepetition(TraceEvent happened) => happened.State is null && (happened.Peer is not null
             ? happened.Call >= firstId && happened.Call < endId
-            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter
+            : happened.Event is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter or EventKind.Exit
                 && happened.Id >= firstId && happened.Id < endId);
     }
 

@@ -13,8 +13,18 @@ internal sealed class SourceTrail
     /// <summary>The calls of the submission by the suite.</summary>
     public EntryEvents Entries { get; } = new();
 
+    /// <summary>The results of the contracts' methods.</summary>
+    public ExitEvents Exits => field ??= new ExitEvents(Results);
+
+    /// <summary>The sources of the results that are bytes.</summary>
+    public ByteResults Results { get; } = new();
+
+    /// <summary>The uses of channels that may lose an item.</summary>
+    public ChannelEvents Channels { get; } = new();
+
     public void BeginTurn()
     {
+        Exits.BeginTurn();
         Entries.LeaveOut(null);
         _callers.Clear();
         _acting = null;
@@ -24,10 +34,26 @@ internal sealed class SourceTrail
 
     public void Calls(SourceLine line, string method) => _callers[method] = line;
 
+    /// <summary>Records that a call of a contract has returned, so that the suite no longer acts on behalf of its line.</summary>
+    public void Asked(Kernel kernel, Task? answer, SourceLine line, string method)
+    {
+        _acting = null;
+        Entries.LeaveOut(null);
+        if (answer is not null)
+            Exits.Ask(kernel, method, answer, new Origin(line, null));
+    }
+
+    /// <summary>Returns a line of a method with its caller; null if the line is 0.</summary>
+    public Origin? OriginOf(string file, int line, string method) =>
+        line == 0 ? null : new Origin(new SourceLine(file, line), _callers.GetValueOrDefault(method));
+
     public void Makes(object? reply, SourceLine line, string method)
     {
-        if (reply is not null)
-            _replies.AddOrUpdate(reply, new Origin(line, _callers.GetValueOrDefault(method)));
+        if (reply is null)
+            return;
+        var origin = new Origin(line, _callers.GetValueOrDefault(method));
+        _replies.AddOrUpdate(reply, origin);
+        Results.LastMade = origin;
     }
 
     /// <summary>Returns the line that is acting now, and forgets it; null if the code that acts has no marks.</summary>

@@ -110,7 +110,7 @@ internal sealed class Trace(bool isKept, int limit)
         {
             Id = ++_noted,
             Iteration = _iteration,
-            Activity = Activity,
+            Activity = happened.Event == EventKind.Exit ? happened.Activity : Activity,
             Cause = happened.Cause > 0 ? happened.Cause : Cause,
             Text = text.Length <= TextLimit ? text : text[..TextLimit] + "...",
         });

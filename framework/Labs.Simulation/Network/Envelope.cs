@@ -77,6 +77,7 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
             Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,
             Peer = peer,
             Type = type.Name,
+            Wait = kind == EventKind.Send ? new WaitDetail { Timeout = call.Timeout } : null,
             Size = size,
             Content = content,
             Source = origin?.Line,

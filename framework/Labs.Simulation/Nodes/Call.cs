@@ -11,6 +11,8 @@ internal abstract class Call(Incarnation caller)
     /// <summary>The alarm for the call's timeout.</summary>
     public CancelableEvent? Expiry { get; set; }
 
+    public TimeSpan Timeout { get; init; }
+
     public Envelope? Request { get; set; }
 
     /// <summary>Ends the call.</summary>

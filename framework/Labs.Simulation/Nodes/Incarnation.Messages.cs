@@ -104,7 +104,7 @@ internal sealed partial class Incarnation
             Node.World.Network.Handled.Add(type.Name);
     }
 
-    // If no line is known to have made the reply, the one that registered the handler stands for it.
+    // If no line is known to have made the reply, the one that returned it or registered the handler stands for it.
     private void Reply(Envelope envelope, object? reply, Origin? registered)
     {
         var name = envelope.Type.Name;
@@ -120,9 +120,11 @@ internal sealed partial class Incarnation
     private async void ReplyLater<TReply>(Envelope envelope, Task<TReply> reply, Origin? registered)
     {
         Kernel.Waits?.Code.Return(reply);
+        Kernel.Trail?.Exits.WatchHandler(this, reply);
         try
         {
-            Reply(envelope, reply is null ? null : (object?)await reply, registered);
+            object? result = reply is null ? null : await reply;
+            Reply(envelope, result, Kernel.Trail?.Exits.ReturnOf(reply) ?? registered);
         }
         catch (Exception error)
         {

@@ -29,7 +29,20 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         target.Node.World.CompleteForTester(() => _returned.SetException(down));
     }
 
-    private void NoteReturn() => target.Kernel.Waits?.Return(Task, _hasWaited);
+    // A declared suite calls its nodes as plain objects.
+    private static string ContractOf(TService service)
+    {
+        if (typeof(TService) != typeof(object))
+            return typeof(TService).Name;
+        var type = service.GetType();
+        return type.GetInterfaces().Where(ValueText.IsOfContract).ToList() is [var contract] ? contract.Name : type.Name;
+    }
+
+    private void NoteReturn()
+    {
+        target.Kernel.Trail?.Exits.NoteEnded(target.Kernel);
+        target.Kernel.Waits?.Return(Task, _hasWaited);
+    }
 
     private async void Await(TService service)
     {
@@ -41,7 +54,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         catch (Exception error)
         {
             NoteReturn();
-            target.Escaped(error, $"a call of {typeof(TService).Name}");
+            target.Escaped(error, $"a call of {ContractOf(service)}");
             return;
         }
 

@@ -178,6 +178,15 @@ public sealed partial class SimulatedNode
         });
     }
 
+    /// <summary>Says that the result of an earlier call is wrong, so that the report names the line that returned it.</summary>
+    /// <remarks>Call it just before the failure. A check of safety that directly follows the call's await doesn't need it.</remarks>
+    /// <param name="call">The task that <c>InvokeAsync</c> returned.</param>
+    public void NoteWrongResult(Task call)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        Kernel.Waits?.NoteWrongResult(call);
+    }
+
     /// <summary>Reads the state of the student's object, between two events.</summary>
     /// <remarks>The run fails if the called code sends or saves something.</remarks>
     /// <param name="look">Reads the state. It must return copies, not objects that the student's code continues to use.</param>

@@ -98,6 +98,13 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The call or the message that led to an exception; empty if none is known.</summary>
     private string Input { get; init; } = "";
 
+    /// <summary>The sentences about the source of a wrong answer; none for other failures, and if the run has kept no events.</summary>
+    private IReadOnlyList<StallClue> Answer { get; init; } = [];
+
+    /// <summary>The lines that an editor should offer if there is no exception, the most telling one first.</summary>
+    internal IEnumerable<SourceLine> ClueLines =>
+        Answer.Reverse().OrderBy(clue => clue.IsAside).Append(Why).Select(clue => clue?.Source).OfType<SourceLine>().Distinct();
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
@@ -143,6 +150,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Thrown = thrown,
             Why = why,
             Chain = stall,
+            Answer = WrongAnswer.In(traced.Run),
             Input = LastInput.Of(traced.Run),
             Traffic = TrafficTable.Of(traced.Run),
             MissingProbe = MissingProbeIn(traced.Run),
@@ -192,12 +200,13 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         return [.. lines, .. after];
     }
 
-    /// <summary>Returns only the lines about the code that has failed, or that has used up a budget.</summary>
+    /// <summary>Returns only the lines about the code that has failed, answered wrongly, or used up a budget.</summary>
     public IReadOnlyList<string> CodeLines()
     {
         List<string> lines = [];
         Add(lines, "code", Callers().Prepend(Code()));
         Add(lines, "input", TraceText.Plain(Input));
+        Add(lines, "answer", TraceText.Plain(string.Join(' ', Answer.Select(clue => Sentence(clue, isQuoted: !clue.IsAside)))));
         Add(lines, "sent", Traffic?.Lines(PathFor).Select(TraceText.Plain) ?? []);
         return lines;
     }
@@ -232,7 +241,10 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         ? run.Trace.SelectMany(happened => happened.State ?? []).FirstOrDefault(value => value.Role == StateRole.MissingProbe)?.Name
         : null;
 
-    private IEnumerable<string> WhyLines() => Why is null ? [] : (Chain ?? new Stall(null, [Why])).Lines(PathFor);
+    private IEnumerable<string> WhyLines() =>
+        Why is null ? [] : (Chain ?? new Stall(null, [Why])).Lines(clue => Sentence(clue, isQuoted: clue == Why));
+
+    private string Sentence(StallClue clue, bool isQuoted) => clue.Sentence(PathFor, isQuoted ? TextOf : null);
 
     // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
     private string MissingCode() =>

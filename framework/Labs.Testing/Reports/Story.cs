@@ -129,7 +129,7 @@ public static class Story
         EventKind.Heal => "all connections are restored",
         EventKind.Drift when happened.Variant == EventVariant.EndsFault => $"the clock of {happened.Node} runs at the right speed again",
         // The beginning of a fault is told by its deviation.
-        EventKind.Other or EventKind.Enter
+        EventKind.Other or EventKind.Enter or EventKind.Exit
             or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late or EventKind.Lost
             or EventKind.Timeout or EventKind.Save or EventKind.Call or EventKind.Log or EventKind.Throw or EventKind.State
             or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Start or EventKind.Crash or EventKind.Pause

@@ -33,11 +33,12 @@ public sealed record Stall(TraceEvent? Expected, IReadOnlyList<StallClue> Clues)
     }
 
     /// <summary>Returns the chain as lines for a terminal, after a title.</summary>
-    public IEnumerable<string> Lines() => Lines(static path => path).Select(line => $"  {line}").Prepend("Why it is stuck:");
+    public IEnumerable<string> Lines() =>
+        Lines(static clue => clue.Sentence(path => path)).Select(line => $"  {line}").Prepend("Why it is stuck:");
 
     /// <summary>Returns a sentence for each link, with its line of code, and then the table.</summary>
-    internal IEnumerable<string> Lines(Func<string, string> pathFor) =>
-        Clues.Select(clue => clue.Sentence(pathFor)).Concat(Table.Select(row => $"  {row}")).Select(TraceText.Plain);
+    internal IEnumerable<string> Lines(Func<StallClue, string> sentence) =>
+        Clues.Select(sentence).Concat(Table.Select(row => $"  {row}")).Select(TraceText.Plain);
 
     // Two links at one line make one sentence. Otherwise an aside is left out, or else a link between the two ends, which say most.
     private static void Shorten(List<StallClue> clues)

@@ -18,6 +18,13 @@ public sealed record StallClue(string Text, TraceEvent Event)
     internal bool IsAside { get; init; }
 
     /// <summary>Returns the whole sentence, with its place in the code.</summary>
-    internal string Sentence(Func<string, string> pathFor) =>
-        Source is null ? $"{Text}." : $"{Text} ({Wording.Place(Source, Caller, pathFor)}).";
+    /// <param name="pathFor">Converts the path of a source file.</param>
+    /// <param name="textOf">Returns the text of a line; null to quote no code.</param>
+    internal string Sentence(Func<string, string> pathFor, Func<CodePlace, string?>? textOf = null)
+    {
+        if (Source is null)
+            return $"{Text}.";
+        string place = textOf is null ? Wording.Place(Source, Caller, pathFor) : CodeQuote.Place(Source, Caller, pathFor, textOf);
+        return $"{Text} ({place}).";
+    }
 }

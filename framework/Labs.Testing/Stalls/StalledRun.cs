@@ -8,14 +8,18 @@ internal sealed class StalledRun
     private readonly ILookup<(string Node, int Activity), TraceEvent> _activities;
     private readonly HashSet<string> _talking;
 
+    // The groups that only make calls, such as workers. Their roles are just colours in the picture.
+    private readonly HashSet<string> _clients;
+
     public StalledRun(RunIndex index)
     {
         Index = index;
         Failure = index.Last(EventKind.Failure) ?? Events[^1];
         Expected = index.Last(EventKind.Expects);
         Begin = (Expected ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
-        HasGaps = Events.Any(happened => happened.Variant == EventVariant.Gap);
         _talking = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
+        _clients = [.. Calls.Select(call => TracedEvents.GroupOf(call.Caller))];
+        _clients.ExceptWith(Calls.Select(call => TracedEvents.GroupOf(call.Target)));
         _activities = Events.Where(happened => happened.Incarnation > 0 && happened.Event is not (EventKind.Answer or EventKind.Timeout))
             .ToLookup(happened => (happened.Node, happened.Activity));
     }
@@ -25,9 +29,6 @@ internal sealed class StalledRun
     public IReadOnlyList<TraceEvent> Events => Index.Events;
 
     public IReadOnlyList<TracedCall> Calls => Index.Calls;
-
-    /// <summary>Whether the trace was full, and has dropped events.</summary>
-    public bool HasGaps { get; }
 
     /// <summary>The event at which the scenario began to wait; null if it is unknown.</summary>
     public TraceEvent? Expected { get; }
@@ -55,6 +56,9 @@ internal sealed class StalledRun
     public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
         _activities[(happened.Node, happened.Activity)].Where(other => other.Incarnation == happened.Incarnation);
 
+    /// <summary>Returns the events that an event has led to at its own node.</summary>
+    public IEnumerable<TraceEvent> EffectsAtNode(TraceEvent begin) => Index.EffectsOf(begin).Where(effect => effect.Node == begin.Node);
+
     /// <summary>Returns the calls that some events have sent.</summary>
     public TracedCall[] CallsOf(IEnumerable<TraceEvent> events) =>
         [.. events.Where(happened => happened.Event == EventKind.Send).Select(Index.CallOf).OfType<TracedCall>()];
@@ -72,14 +76,21 @@ internal sealed class StalledRun
     public IEnumerable<string> GroupOf(string node) =>
         Index.Nodes.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).Order(Wording.ByNumber);
 
-    /// <summary>Whether the nodes of a node's group call each other. Only then does a role mean that one of them leads the rest.</summary>
+    /// <summary>Whether the nodes of a node's group call each other. The servers of a model make no calls.</summary>
     public bool HasPeers(string node) => _talking.Contains(TracedEvents.GroupOf(node));
+
+    /// <summary>Whether a running server believes at the end that it leads a group of several.</summary>
+    public bool Leads(string node) => AtEnd(node)?.Role == StateRole.Leads && IsRunning(node)
+        && !_clients.Contains(TracedEvents.GroupOf(node)) && GroupOf(node).Count() > 1;
+
+    /// <summary>Whether a node can't reach a majority of its group at the end.</summary>
+    public bool IsInMinority(string node) => GroupOf(node).Count(other => AreConnected(node, other)) * 2 <= GroupOf(node).Count();
 
     /// <summary>Returns the newest leader of a node's group that can be reached; null if there is none.</summary>
     /// <param name="node">The node.</param>
     /// <param name="from">The node that must reach the leader; by default the first one.</param>
     public string? LeaderOf(string node, string? from = null) => GroupOf(node)
-        .Where(other => HasPeers(other) && AtEnd(other)?.Role == StateRole.Leads && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
+        .Where(other => Leads(other) && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
 
     /// <summary>Returns the number of the event with which a leader has got its role.</summary>
     public int LeadsSince(string leader) =>

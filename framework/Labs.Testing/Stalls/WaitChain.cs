@@ -7,23 +7,24 @@ namespace Labs.Testing;
 /// <summary>Begins at what was late in a stalled run, and follows what it waits for: an operation waits for its calls, a call for its
 /// handler, and a handler for a task, a lock or more calls.</summary>
 /// <remarks>Each step looks only at what the previous one waits for. So an oddity elsewhere in the run is never blamed.</remarks>
-internal sealed partial class WaitChain
+internal sealed class WaitChain
 {
     private readonly StalledRun _run;
     private readonly Wording _words;
     private readonly TraceEvent? _pending;
-
-    // The activities on the chain. If it meets one again, they wait for each other.
-    private readonly HashSet<(string Node, int Activity)> _followed = [];
+    private readonly ActivityClues _activities;
+    private readonly ServerClues _servers;
 
     public WaitChain(StalledRun run)
     {
-        (_run, _words) = (run, new Wording(run));
+        (_run, _words) = (run, new Wording(run.Index));
         var demand = run.Expected?.Wait;
         // If the suite has not said what the servers lack, a call of one of them is the first thing to be late.
         _pending = demand?.State is null && AwaitedCall() is { } call && demand?.Nodes?.Contains(call.Node) != false ? call : null;
         string[] key = OperationOf(_pending)?.Type is { } name ? [name, $"\"{name}\""] : [];
         State = new AwaitedState(run, _words, demand?.State ?? key, demand?.Nodes is [var first, ..] ? first : null);
+        _activities = new ActivityClues(run, _words);
+        _servers = new ServerClues(run, _words, _activities, State);
     }
 
     /// <summary>The state that the failure is about.</summary>
@@ -39,10 +40,10 @@ internal sealed partial class WaitChain
         if (_pending is not null && _run.End - _pending.At >= _run.Long)
             return FromCall(_pending);
         if (_run.Expected is not { } expected)
-            return FromEndedLeadership();
+            return new LeaderClues(_run, _words).FromEndedLeadership();
         if (expected.Wait is null && (_pending?.Node ?? LastAsked()) is { } asked)
-            return FromQuestions(expected, asked);
-        return FromServers(expected);
+            return _servers.FromQuestions(expected, asked);
+        return _servers.FromServers(expected);
     }
 
     // If the scenario waits for several calls, it waits for the oldest. A client that can reach no server is excused.
@@ -71,42 +72,34 @@ internal sealed partial class WaitChain
             { Type: [_, ..] key } => $"its operation on {TraceText.Excerpt(key, 0)}",
             _ => "its operation",
         };
+        var entry = _run.Index.EffectsOf(call).FirstOrDefault(step => step.Event == EventKind.Enter && step.Iteration == call.Iteration);
         string text = operation is null
-            ? $"The scenario has waited for its call of {_words.Name(call.Node)} since {When(call)}"
+            ? $"The scenario has waited for {entry?.Type ?? "its call"} of {_words.Name(call.Node)} since {When(call)}"
             : $"{_words.Name(call.Node)} has waited for {what} since {When(call)}";
-        StallClue[] chain = [.. Activity(operation is null ? _words.Name(call.Node) : "It", call)];
+        StallClue[] chain = [.. _activities.Activity(operation is null ? _words.Name(call.Node) : "It", call)];
         // The calls often come from a shared method. The pause between two of them shows the loop that doesn't end.
         var pause = _run.ActivityOf(call).LastOrDefault(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null }
             && _run.IsRecent(wait) && chain.All(clue => clue.Source != wait.Source));
         return chain.Prepend(new StallClue(text, operation ?? call) { Source = pause?.Source, Caller = pause?.Caller });
     }
 
-    // The scenario's calls return, but not with the result that it waits for, or too slowly.
-    private IEnumerable<StallClue> FromQuestions(TraceEvent expected, string asked)
+    // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.
+    private IEnumerable<StallClue> FromDemand(TraceEvent demand, string late)
     {
-        TracedCall[] calls = [.. _run.Calls.Where(call => call.Caller == asked && _run.IsDue(call))];
-        if (calls.Length == 0)
-            return FromServers(expected);
-        var begin = new StallClue($"The scenario has waited since {When(expected)}, although its single calls return", expected);
-        return Questions(calls).Prepend(begin with { IsAside = true });
-    }
+        string source = _words.Name(demand.Node);
+        var made = new StallClue($"At {When(demand)}, {source} {demand.Text}", demand);
+        if (_run.AtEnd(demand.Node) is { IsDown: true } stopped)
+        {
+            // The picture opens at the last link, and this event has often come too early.
+            string text = $"{source} stopped for good at {When(stopped.Since)}, but what it did before still counts";
+            return [new(text, stopped.Since) { Source = null }, made];
+        }
 
-    private StallClue[] Questions(TracedCall[] calls)
-    {
-        StallClue[] chain = [.. Calls(_words.Name(calls[0].Caller), calls)];
-        if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
-            return chain;
-        var told = Informant(answer.Event.Node, calls[0].Caller);
-        return told is [.., var last] && last.Source == answer.Source ? [question, .. told] : [.. chain, .. told];
-    }
-
-    // A server's answer depends on what the others tell it. Of these, the one that has fallen silent matters, or else the one that leads.
-    private StallClue[] Informant(string server, string asked)
-    {
-        var last = _run.Calls.Where(call => call.Target == server && call.Caller != asked && _run.IsCurrent(call.Send)
-                && _run.AtEnd(call.Caller)?.Role is not (null or StateRole.Plain) && _run.AreConnected(call.Caller, server))
-            .GroupBy(call => call.Caller, (_, link) => link.Last()).ToList();
-        var chosen = last.Find(call => !_run.IsRecent(call.Send)) ?? last.Find(call => _run.AtEnd(call.Caller)!.Role == StateRole.Leads);
-        return chosen is null ? [] : [.. Link($"Meanwhile, {_words.Name(chosen.Caller)}", chosen.Caller, [server])];
+        if (demand.Node == late)
+            return _run.Index.CauseOf(demand) is { Event: EventKind.Pending } open ? [made, .. _activities.Activity("It", open)] : [made];
+        // A running server was right to do this, so its line would mislead. If its link works, the last message is about something else.
+        made = made with { Source = null };
+        bool isHeard = _run.Calls.LastOrDefault(call => call.Caller == demand.Node && call.Target == late)?.Answer is not null;
+        return isHeard ? [made] : [made, .. _servers.Link("It", demand.Node, [late])];
     }
 }

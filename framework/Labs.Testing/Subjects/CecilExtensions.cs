@@ -12,6 +12,14 @@ internal static class CecilExtensions
     public static MethodReference ImportMethod(this ModuleDefinition module, Type type, string name) =>
         module.ImportReference(type.GetMethod(name));
 
+    public static VariableDefinition AddVariable(this MethodBody body, TypeReference type)
+    {
+        var variable = new VariableDefinition(type);
+        body.Variables.Add(variable);
+        body.InitLocals = true;
+        return variable;
+    }
+
     public static void CallBefore(this MethodBody body, Instruction instruction, MethodReference called) =>
         body.InsertBefore(instruction, [Instruction.Create(OpCodes.Call, called)]);
 

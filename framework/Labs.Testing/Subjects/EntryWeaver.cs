@@ -6,7 +6,7 @@ using Mono.Cecil.Rocks;
 namespace Labs.Testing;
 
 /// <summary>Marks the methods of a submission that implement a lab's contract, so that each call by the suite becomes an event.</summary>
-/// <remarks>The submission's own calls of such methods get another mark, which leaves them out.</remarks>
+/// <remarks>Calls within one lab's assembly get another mark, which leaves them out.</remarks>
 internal sealed class EntryWeaver(ModuleDefinition module)
 {
     // The types of the namespace System that can't be boxed, or whose content may be the student's own code.
@@ -22,10 +22,11 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     public void Weave()
     {
         var methods = module.MethodsWithBody().ToList();
-        foreach (var method in methods)
-            MarkOwnCalls(method.Body);
+        // The entries come first, because their lines are found by offset.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
+        foreach (var method in methods)
+            MarkOwnCalls(method.Body);
     }
 
     private static IEnumerable<TypeDefinition> ContractsOf(TypeDefinition type) =>
@@ -72,18 +73,25 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         foreach (var call in body.Instructions.Where(CallsContract).ToList())
         {
             body.SimplifyMacros();
-            var name = Instruction.Create(OpCodes.Ldstr, NameOf((MethodReference)call.Operand));
+            var name = LoadName((MethodReference)call.Operand);
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
     private void MarkEntry(MethodDefinition method)
     {
+        var isShown = method.Body.AddVariable(module.TypeSystem.Boolean);
+        var result = method.ReturnType;
+        if (ReturnWeaver.IsTask(result) || (result.MetadataType != MetadataType.Void && IsShown(result)))
+            new ReturnWeaver(module).MarkExits(method, NameOf(method), isShown);
+
         var instructions = method.Body.Instructions;
         List<Instruction> marks =
         [
-            Instruction.Create(OpCodes.Ldstr, NameOf(method)),
+            LoadName(method),
             Call(nameof(SourceMarks.BeginsEntry)),
+            Instruction.Create(OpCodes.Dup),
+            Instruction.Create(OpCodes.Stloc, isShown),
             Instruction.Create(OpCodes.Brfalse, instructions[0]),
         ];
         foreach (var parameter in method.Parameters.Where(parameter => IsShown(parameter.ParameterType)))
@@ -98,6 +106,9 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         for (int i = 0; i < marks.Count; i++)
             instructions.Insert(i, marks[i]);
     }
+
+    private Instruction LoadName(MethodReference method) =>
+        Instruction.Create(OpCodes.Ldstr, $"{module.Assembly.Name.Name}:{NameOf(method)}");
 
     private Instruction Call(string mark) => Instruction.Create(OpCodes.Call, module.ImportMethod(typeof(SourceMarks), mark));
 }

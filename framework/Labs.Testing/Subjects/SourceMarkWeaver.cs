@@ -10,6 +10,7 @@ namespace Labs.Testing;
 internal sealed class SourceMarkWeaver
 {
     private const string Tasks = "System.Threading.Tasks";
+    private const string Channels = "System.Threading.Channels";
 
     private static readonly string[] Acting =
         [typeof(IPeer).FullName!, typeof(IFifoLinks).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
@@ -20,10 +21,11 @@ internal sealed class SourceMarkWeaver
     private SourceMarkWeaver(ModuleDefinition module, IEnumerable<Site> sites)
     {
         _module = module;
+        var generics = sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().ToList();
+        var serialized = generics.Where(Serializes).Select(call => call.GenericArguments[0]).Where(type => type is TypeDefinition);
         _replies =
         [
-            .. sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().Where(IsHandle)
-                .Select(handle => handle.GenericArguments[1])
+            .. generics.Where(IsHandle).Select(handle => handle.GenericArguments[1]).Concat(serialized)
                 .Concat(module.GetTypes().SelectMany(type => type.Interfaces).Select(implemented => implemented.InterfaceType)
                     .OfType<GenericInstanceType>().Where(type => type.ElementType.FullName == typeof(IRequest<>).FullName)
                     .Select(request => request.GenericArguments[0]))
@@ -38,7 +40,8 @@ internal sealed class SourceMarkWeaver
     {
         Site[] sites = [.. module.GetTypes().SelectMany(type => type.Methods).SelectMany(SitesOf)];
         var weaver = new SourceMarkWeaver(module, sites);
-        var marked = sites.Where(site => weaver.Acts(site) || weaver.MakesReply(site)).Select(site => site.Owner).ToHashSet();
+        var marked = sites.Where(site => weaver.Acts(site) || weaver.MakesReply(site) || weaver.AsksContract(site) || Completes(site))
+            .Select(site => site.Owner).ToHashSet();
         // A mark changes its instruction, so all waits are found first.
         var waits = sites.Select((site, i) => (site, Marks: weaver.WaitMarks(site, i > 0 ? sites[i - 1] : null)))
             .Where(wait => wait.Marks is not ([], [])).ToDictionary();
@@ -65,6 +68,10 @@ internal sealed class SourceMarkWeaver
             site.Body.InsertAfter(site.Instruction, [Dup(), .. Line(nameof(SourceMarks.Makes), site, site.Owner)]);
         else if (Acts(site))
             site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Acts), site, site.Owner));
+        else if (AsksContract(site))
+            Surround(site, Line(nameof(SourceMarks.Acts), site, site.Owner), Asked(site));
+        else if (Completes(site))
+            Surround(site, Line(nameof(SourceMarks.Completes), site, site.Owner), [Call(nameof(SourceMarks.Completed))]);
         else if (marked.Contains(callee))
             site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Calls), site, callee));
     }
@@ -110,6 +117,21 @@ internal sealed class SourceMarkWeaver
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
         && method.DeclaringType.Scope != _module && EntryWeaver.IsOfContract(method.DeclaringType);
 
+    // The suite may act on behalf of such a call, and its answer may be an event.
+    private bool AsksContract(Site site) => site.Instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference method }
+        && method.DeclaringType.Scope != _module && EntryWeaver.IsOfContract(method.DeclaringType)
+        && !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.DeclaringType.Resolve() is { IsInterface: true };
+
+    private Instruction[] Asked(Site site)
+    {
+        var method = (MethodReference)site.Instruction.Operand;
+        var task = ReturnWeaver.IsTask(method.ReturnType) ? Dup() : Instruction.Create(OpCodes.Ldnull);
+        return [task, .. Line(nameof(SourceMarks.Asked), site, method.Name)];
+    }
+
+    private static bool Completes(Site site) =>
+        site.Instruction.Operand is MethodReference { Name: "SetResult" or "TrySetResult", DeclaringType.Namespace: Tasks };
+
     private bool MakesReply(Site site) => site.Instruction.Operand switch
     {
         MethodReference method =>
@@ -119,6 +141,10 @@ internal sealed class SourceMarkWeaver
     };
 
     private bool IsReply(TypeReference type) => _replies.Contains(type.GetElementType().FullName);
+
+    // A state machine's answer travels as bytes, but is made like a reply.
+    private static bool Serializes(MethodReference method) => ReturnWeaver.IsBytes(method.ReturnType)
+        || method.ReturnType.FullName == "System.Byte[]" || method.Name.StartsWith("Serialize", StringComparison.Ordinal);
 
     private static bool IsHandle(MethodReference method) =>
         method.Name == nameof(INode.Handle) && method.DeclaringType.FullName == typeof(INode).FullName;
@@ -148,8 +174,12 @@ internal sealed class SourceMarkWeaver
         return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
         {
             (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when isPlain => ([Dup(), .. Line(nameof(SourceMarks.Awaits), site)], []),
-            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when IsOfChannel(previous) =>
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when Uses(previous, "ChannelReader`1") =>
                 (Line(nameof(SourceMarks.AwaitsChannel), site), []),
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when Uses(previous, "ChannelWriter`1") =>
+                (Line(nameof(SourceMarks.AwaitsRoom), site), []),
+            (Channels, "ChannelReader", "ReadAsync") when isPlain => (Reads(site, method), []),
+            (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) => ([], [Dup(), .. Line(nameof(SourceMarks.Wrote), site)]),
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
                 (Line(nameof(SourceMarks.Resumes), site), []),
             (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) => ([], Combines(method.Name == nameof(Task.WhenAll))),
@@ -162,8 +192,20 @@ internal sealed class SourceMarkWeaver
 
     private static Instruction Dup() => Instruction.Create(OpCodes.Dup);
 
-    private static bool IsOfChannel(Site? site) =>
-        site?.Instruction.Operand is MethodReference { DeclaringType.Namespace: "System.Threading.Channels" };
+    private static bool Uses(Site? site, string channelEnd) =>
+        site?.Instruction.Operand is MethodReference { DeclaringType: { Namespace: Channels } type } && type.Name == channelEnd;
+
+    // A channel of Booleans or numbers usually only wakes a loop, and is meant to refuse a second signal.
+    private static bool IsSignal(MethodReference write) =>
+        write.DeclaringType is GenericInstanceType { GenericArguments: [{ IsPrimitive: true }] };
+
+    // The reader lies below the cancellation token on the stack.
+    private Instruction[] Reads(Site site, MethodReference read)
+    {
+        var token = site.Body.AddVariable(read.Parameters[0].ParameterType);
+        var mark = Line(nameof(SourceMarks.Reads), site);
+        return [Instruction.Create(OpCodes.Stloc, token), Dup(), .. mark, Instruction.Create(OpCodes.Ldloc, token)];
+    }
 
     private Instruction[] Combines(bool isAll) =>
     [

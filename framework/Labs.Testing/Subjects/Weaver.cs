@@ -54,6 +54,7 @@ internal sealed class Weaver(ModuleDefinition target)
     private static SubmissionAssembly Rewrite(ModuleDefinition module)
     {
         SourceMarkWeaver.Weave(module);
+        new ReturnWeaver(module).MarkAsyncMethods();
         new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
         foreach (var method in module.MethodsWithBody())

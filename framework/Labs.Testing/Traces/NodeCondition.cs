@@ -1,3 +1,4 @@
+using System.Globalization;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -25,6 +26,12 @@ public sealed record NodeCondition(TraceEvent Since)
     /// <summary>Whether it follows, stands or leads; <see cref="StateRole.Plain"/> if the suite shows no role.</summary>
     public StateRole Role { get; init; }
 
+    /// <summary>The suite's word for its role, such as <c>primary</c>; null if the suite shows no role.</summary>
+    internal string? RoleName { get; init; }
+
+    /// <summary>Its term or view as a number; null if it is not one.</summary>
+    internal long? EpochNumber => long.TryParse(Epoch?.Text, CultureInfo.InvariantCulture, out long number) ? number : null;
+
     /// <summary>Returns the condition after an event of the node. It is this object if nothing has changed.</summary>
     internal NodeCondition After(TraceEvent happened)
     {
@@ -34,7 +41,7 @@ public sealed record NodeCondition(TraceEvent Since)
             EventKind.Start => this with { Start = happened, IsDown = false },
             EventKind.Crash => this with { IsDown = true, IsPaused = false },
             EventKind.Pause or EventKind.Resume => this with { IsPaused = happened.Event == EventKind.Pause },
-            EventKind.Other or EventKind.Enter
+            EventKind.Other or EventKind.Enter or EventKind.Exit
                 or EventKind.Send or EventKind.Receive or EventKind.Reply or EventKind.Answer or EventKind.Late
                 or EventKind.Lost or EventKind.Timeout or EventKind.Save or EventKind.Call or EventKind.Log or EventKind.Throw
                 or EventKind.State or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Cut or EventKind.Join
@@ -50,7 +57,7 @@ public sealed record NodeCondition(TraceEvent Since)
             if (value.Role == StateRole.Epoch)
                 next = next with { Epoch = value };
             else if (value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads)
-                next = next with { Role = value.Role };
+                next = next with { Role = value.Role, RoleName = value.Text };
         }
 
         return next == this ? this : next with { Since = happened };

@@ -95,6 +95,13 @@ public sealed class RunIndex
         return _conditions.GetValueOrDefault(happened.Node)?.FindLast(condition => condition.Since.Id <= happened.Id);
     }
 
+    /// <summary>Returns the events of an activity, from one of them up to a later event.</summary>
+    internal List<TraceEvent> StepsBetween(TraceEvent first, TraceEvent last) =>
+    [
+        .. Events.Skip(first.Id - Events[0].Id).TakeWhile(step => step.Id <= last.Id)
+            .Where(step => step.Node == first.Node && step.Activity == first.Activity),
+    ];
+
     private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);
 
     private void AddToOperation(TraceEvent happened)

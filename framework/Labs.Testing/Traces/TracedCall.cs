@@ -51,5 +51,17 @@ public sealed class TracedCall
 
     internal void Add(TraceEvent happened) => _events.Add(happened);
 
+    /// <summary>Returns the call with only the arrival and the reply that led to its answer; null if the trace lacks them.</summary>
+    internal TracedCall? AsAnswered(RunIndex index)
+    {
+        if (Answer is not { } answer || index.CauseOf(answer) is not { Event: EventKind.Reply } reply)
+            return null;
+        if (_events.Find(happened => happened.Event == EventKind.Receive && happened.Activity == reply.Activity) is not { } receive)
+            return null;
+        var answered = new TracedCall(Send);
+        answered._events.AddRange(receive, reply, answer);
+        return answered;
+    }
+
     private TraceEvent? First(EventKind kind) => _events.Find(happened => happened.Event == kind);
 }

@@ -34,7 +34,7 @@ public static class TracedEvents
         Pause or Cut or Join or Latency => ByScenario | EventRoles.Fault,
         Crash => EventRoles.Fault,
         Partition or Heal or Drift or Clock or Deviates or Pending or Called => ByScenario,
-        Late or Lost or Log or Throw or State or Order or Conflict or Returned or Note or Expects or Waits or Enter => None,
+        Late or Lost or Log or Throw or State or Order or Conflict or Returned or Note or Expects or Waits or Enter or Exit => None,
         EventKind.Explanation or EventKind.Failure or Other => None,
     };
 #pragma warning restore CS8524

@@ -25,6 +25,7 @@ internal sealed record EventLook(
         EventKind.Start => new("ring"),
         EventKind.State => new("disc"),
         EventKind.Waits => new(Code: "Waits in"),
+        EventKind.Exit => new(Code: "Returned in"),
         EventKind.Latency => new(IsSetting: true),
         EventKind.Note or EventKind.Story or EventKind.Deviates or EventKind.Explanation or EventKind.Failure => new(HasLabel: false),
         EventKind.Lost or EventKind.Call or EventKind.Read or EventKind.Write or EventKind.Rename or EventKind.Pause or EventKind.Resume

@@ -84,7 +84,7 @@ internal sealed partial class Wording
             EventKind.Late or EventKind.Lost or EventKind.Log or EventKind.Throw or EventKind.State or EventKind.Cut or EventKind.Join
                 or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Order
                 or EventKind.Conflict or EventKind.Called or EventKind.Returned or EventKind.Note or EventKind.Expects or EventKind.Waits
-                or EventKind.Pending or EventKind.Explanation or EventKind.Failure or EventKind.Enter
+                or EventKind.Pending or EventKind.Explanation or EventKind.Failure or EventKind.Enter or EventKind.Exit
                 or EventKind.Other => Named(happened.Text),
         },
         most: 1000);

@@ -17,6 +17,9 @@ public sealed record Command(Server Server, string Text)
     /// langword="null"/>.</summary>
     public string? Answer { get; private set; }
 
+    /// <summary>The scenario's call of the server; <see langword="null"/> until it has begun.</summary>
+    internal Task? Call { get; set; }
+
     /// <summary>Formats the text of a command for a message.</summary>
     internal static string Show(string text) => text.Length == 0 ? "the empty command" : text;
 

@@ -177,10 +177,23 @@ public sealed class MachineCluster : ServiceCluster
     /// <summary>Returns the number of commands that a server's machine contains; 0 while the server is down.</summary>
     internal int Count(Server server) => server.IsUp ? _machines[server.Id]?.Count ?? 0 : 0;
 
+    /// <summary>Lets the report of the failure that follows name the line that has answered a command.</summary>
+    internal static void NoteWrongResult(Command command)
+    {
+        if (command.Call is { } call)
+            command.Server.Node.NoteWrongResult(call);
+    }
+
+    private protected override string DescribeProgress(Server server) =>
+        $"{base.DescribeProgress(server)}; commands executed: {Count(server)}";
+
     private FailureException RefusedWithoutFaults(Command command)
     {
         var seen = $"{command.Server} was the leader and there were no faults, but it returned null to {Command.Show(command.Text)}";
-        return new(Rules.Answer.Kind, Rules.Answer.Describe($"{seen}: {Describe()}")) { DependsOnEarlierFaults = true };
+        NoteWrongResult(command);
+        // A server that has lost its leadership for no reason may return null, but then the answer is late.
+        var rule = command.Server.Leads ? Rules.KeepsCallers : Rules.Answer;
+        return new(Rules.Answer.Kind, rule.Describe($"{seen}: {Describe()}")) { DependsOnEarlierFaults = true };
     }
 
     private async Task RunAsync(Command command)
@@ -191,8 +204,10 @@ public sealed class MachineCluster : ServiceCluster
         try
         {
             var bytes = Machine.Bytes(text);
-            answer = await server.Node.InvokeAsync<IReplicatedStateMachine, string?>(
+            var call = server.Node.InvokeAsync<IReplicatedStateMachine, string?>(
                 async machine => await machine.SubmitAsync(bytes) is { } told ? Machine.Text(told) : null);
+            command.Call = call;
+            answer = await call;
         }
         catch (NodeDownException)
         {

@@ -133,9 +133,12 @@ public abstract class ServiceCluster : Cluster<Server>
     public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
     {
         null => server.IsUp ? $"{server} has no Raft" : $"{server} is down",
-        { IsLeader: true } status => $"{server} leads in term {status.Term} and applied up to index {server.LastApplied}",
-        var status => $"{server} is in term {status.Term} and applied up to index {server.LastApplied}",
+        { IsLeader: true } status => $"{server} leads in term {status.Term} ({DescribeProgress(server)})",
+        var status => $"{server} is in term {status.Term} ({DescribeProgress(server)})",
     }));
+
+    /// <summary>Says how far a server has come. A service that queues its commands may be behind its Raft.</summary>
+    private protected virtual string DescribeProgress(Server server) => $"Raft delivered up to index {server.LastApplied}";
 
     private static Server? AgreedLeader(IReadOnlyList<Server> among)
     {

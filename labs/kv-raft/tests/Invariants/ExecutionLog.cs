@@ -52,6 +52,8 @@ internal sealed class ExecutionLog(World world)
         if (position <= Count)
         {
             var first = _executed[position - 1];
+            if (first.Command != command && first.By == server)
+                throw Rules.SameCommands.Fail(world, $"{server} executed {Command.Show(first.Command)} as command {position} before a restart, and {Command.Show(command)} as command {position} after it");
             if (first.Command != command)
                 throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}");
             return;

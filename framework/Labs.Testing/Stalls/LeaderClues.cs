@@ -3,8 +3,8 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <content>Follows the end of a leadership back to the message that caused it, or that didn't come.</content>
-internal sealed partial class WaitChain
+/// <summary>Follows the end of a leadership back to the message that caused it, or that didn't come.</summary>
+internal sealed class LeaderClues(StalledRun run, Wording words)
 {
     private const int UpsetsMin = 3;
 
@@ -12,23 +12,23 @@ internal sealed partial class WaitChain
     private static readonly TimeSpan JustNow = TimeSpan.FromSeconds(1);
 
     // A check has failed at once, without a wait.
-    private IEnumerable<StallClue> FromEndedLeadership() =>
-        Upsets().ToList() is [.., var (change, leader)] && _run.End - change.At <= JustNow ? Upset(change, leader) : [];
+    public IEnumerable<StallClue> FromEndedLeadership() =>
+        Upsets().ToList() is [.., var (change, leader)] && run.End - change.At <= JustNow ? Upset(change, leader) : [];
 
     // If no leader lasts, the calls of the last one say nothing.
-    private IEnumerable<StallClue>? Elections(string[] late)
+    public IEnumerable<StallClue>? Elections(string[] late)
     {
-        var upsets = Upsets().Where(upset => upset.Change.At >= _run.Begin && _run.GroupOf(late[0]).Contains(upset.Leader)).ToList();
-        if (upsets.Count < UpsetsMin || !_run.IsRecent(upsets[^1].Change))
+        var upsets = Upsets().Where(upset => upset.Change.At >= run.Begin && run.GroupOf(late[0]).Contains(upset.Leader)).ToList();
+        if (upsets.Count < UpsetsMin || !run.IsRecent(upsets[^1].Change))
             return null;
-        return Upset(upsets[^1].Change, upsets[^1].Leader, $"A leadership has ended {_words.Times(upsets.Count)}. ");
+        return Upset(upsets[^1].Change, upsets[^1].Leader, $"A leadership has ended {words.Times(upsets.Count)}. ");
     }
 
     // Returns the events in which an unchallenged leader stepped down, or a server that it can reach became a candidate.
     private IEnumerable<(TraceEvent Change, string Leader)> Upsets()
     {
         var leaders = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var happened in _run.Events.Where(happened => _run.HasPeers(happened.Node)))
+        foreach (var happened in run.Events.Where(happened => run.HasPeers(happened.Node)))
         {
             string group = TracedEvents.GroupOf(happened.Node);
             string? leader = leaders.GetValueOrDefault(group);
@@ -39,7 +39,7 @@ internal sealed partial class WaitChain
             else if (role == StateRole.Leads)
                 leaders[group] = happened.Node;
             else if (leader is not null && role is not null
-                && (happened.Node == leader || (role == StateRole.Stands && _run.AreConnected(leader, happened.Node))))
+                && (happened.Node == leader || (role == StateRole.Stands && IsChallenge(happened, leader))))
             {
                 leaders.Remove(group);
                 yield return (happened, leader);
@@ -47,42 +47,46 @@ internal sealed partial class WaitChain
         }
     }
 
+    // A server that gets its role from outside its group, as a backup does, begins no election.
+    private bool IsChallenge(TraceEvent change, string leader) =>
+        run.AreConnected(leader, change.Node) && (InputOf(change)?.Peer is not { } sender || run.GroupOf(leader).Contains(sender));
+
     private IEnumerable<StallClue> Upset(TraceEvent change, string leader, string before = "")
     {
-        string at = $"{before}At {When(change)}, {_words.Name(change.Node)}";
-        string did = change.Node == leader ? "stopped leading" : $"began an election against {_words.Name(leader)}, the leader";
+        string at = $"{before}At {When(change)}, {words.Name(change.Node)}";
+        string did = change.Node == leader ? "stopped leading" : $"began an election against {words.Name(leader)}, the leader";
         var news = InputOf(change) is { Peer: not null } message ? message : null;
         string why = news is not null ? $", when it got {Message(news)}" : change.Node == leader ? " by itself" : "";
         var upset = new StallClue($"{at} {did}{why}", change) { Source = LineOf(change) };
-        if (news is not null && _run.Index.CauseOf(news) is { } sent)
-            return [upset, new($"{_words.Name(sent.Node)} had sent that at {When(sent)}", sent)];
+        if (news is not null && run.Index.CauseOf(news) is { } sent)
+            return [upset, new($"{words.Name(sent.Node)} had sent that at {When(sent)}", sent)];
         return change.Node == leader ? [upset] : LastHeard(change, leader).Prepend(upset);
     }
 
     private IEnumerable<StallClue> LastHeard(TraceEvent change, string leader)
     {
-        var last = _run.Calls.Where(call => (call.Caller, call.Target) == (leader, change.Node) && call.Receive?.Id < change.Id)
+        var last = run.Calls.Where(call => (call.Caller, call.Target) == (leader, change.Node) && call.Receive?.Id < change.Id)
             .MaxBy(call => call.Receive!.Id);
         if (last is null)
             yield break;
-        string heard = $"Its last request from {_words.Name(leader)} had arrived {Span(change.At - last.Receive!.At)} earlier: ";
+        string heard = $"Its last request from {words.Name(leader)} had arrived {Span(change.At - last.Receive!.At)} earlier: ";
         yield return new StallClue(heard + Message(last.Send), last.Send);
         if (last.Reply is { } reply)
             yield return new StallClue($"It had answered {Message(reply)}", reply);
         var silence = change.At - last.Send.At;
-        var wait = _run.ActivityOf(last.Send).FirstOrDefault(one => one.Event == EventKind.Waits && _run.LengthOf(one) * 2 >= silence
+        var wait = run.ActivityOf(last.Send).FirstOrDefault(one => one.Event == EventKind.Waits && run.LengthOf(one) * 2 >= silence
             && (one.Variant == EventVariant.ForDelay ? one.At == last.End?.At : one.At >= last.Send.At && one.At < change.At));
         if (wait is not null)
-            yield return new StallClue(Waited(Then(wait), wait), wait);
+            yield return new StallClue(words.Waited(words.Then(wait), wait), wait);
     }
 
     // Returns the message or the start that has changed a node's state at once; null for a timer or a call of the scenario.
-    private TraceEvent? InputOf(TraceEvent change) => _run.Index.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
+    private TraceEvent? InputOf(TraceEvent change) => run.Index.CausesOf(change).Prepend(change).TakeWhile(cause => cause.At == change.At)
         .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer or EventKind.Start);
 
     // A change has no line itself, but the save or the reply that follows it is usually in the same method.
-    private SourceLine? LineOf(TraceEvent change) => change.Source ?? EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)
+    private SourceLine? LineOf(TraceEvent change) => change.Source ?? run.EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)
         .Where(effect => effect.Event != EventKind.Waits)
         .Select(effect => effect.Event == EventKind.Save ? effect.Caller ?? effect.Source : effect.Source)
-        .FirstOrDefault(line => line is not null) ?? _run.Index.CallOf(change)?.Send.Source;
+        .FirstOrDefault(line => line is not null) ?? run.Index.CallOf(change)?.Send.Source;
 }
