@@ -70,7 +70,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         {
             Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name), .. DroppedParts.Gaps(Catalog, suite.Suite)],
         };
-        using var run = new GradingRun(request, progress.Finished);
+        using var run = new GradingRun(request, progress.Finished, FirstFailureOf(request, detail, report));
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
@@ -78,12 +78,12 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         }
         catch (OperationCanceledException)
         {
-            report.Print(run.Result, isComplete: false);
+            report.PrintInterrupted(run.Result);
             throw;
         }
 
         var result = run.Result;
-        report.Print(result, isComplete: true, run.Traced);
+        report.Print(result, run.Traced);
         if (parsed.GetValue(_mine))
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
         if (choice.IsOwnWork && check is null && request.Secret is null)
@@ -93,6 +93,17 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (check is not null) return check.PrintComparison(request, result);
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
+
+    private FirstFailure? FirstFailureOf(GradeRequest request, GradeDetail detail, GradeReport report)
+    {
+        // A secret seed must not get into a picture or another file.
+        if (detail == GradeDetail.Quiet || request.Secret is not null || !FirstFailure.IsUsefulFor(request)) return null;
+        return new FirstFailure(request, new RememberedSeeds(Catalog.Root)) { Show = report.PrintEarly };
+    }
+
+    // With these options, somebody asks for a number of trials, or a script reads their counts.
+    private bool NeedsAllTrials(ParseResult parsed) =>
+        Inputs.FirstGiven(parsed, [_trials, _quiet, _verify, _journal, _shard, _seedSecret, .. _files.Options]) is not null;
 
     private GradeDetail DetailOf(ParseResult parsed) => (parsed.GetValue(_quiet), parsed.GetValue(_verbose)) switch
     {
@@ -164,6 +175,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Secret = secret,
             ReferenceHash = SubmissionCheck.HashOfReferences(choice.Catalog, choice.WithReference),
             Trials = parsed.GetValue(_trials),
+            EndsLostScenarios = choice.IsOwnWork && !NeedsAllTrials(parsed),
             Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory)

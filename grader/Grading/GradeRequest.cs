@@ -35,6 +35,13 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>The journal that stores finished trials, so that an interrupted grading can resume; null for none.</summary>
     public TrialJournal? Journal { get; init; }
 
+    /// <summary>Whether a scenario ends once its points are lost, and a result would list no more of its failures.</summary>
+    public bool EndsLostScenarios { get; init; }
+
+    /// <summary>Whether some trials cost a scenario its points, even if all others pass.</summary>
+    public bool HasLost(Scenario scenario, TrialTally finished) =>
+        VerdictRule.OfGrade(scenario).Judge(finished, trialsLeft: TrialsOf(scenario) - finished.Count) != Verdict.Passed;
+
     /// <inheritdoc/>
     public override int TrialsOf(Scenario scenario) =>
         TrialsByScenario is not null && scenario.Plan is null ? TrialsByScenario[scenario.Name] : base.TrialsOf(scenario);

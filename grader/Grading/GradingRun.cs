@@ -12,21 +12,38 @@ internal sealed class GradingRun : IDisposable
     private readonly Action<Scenario, TrialResult?> _finished;
     private readonly Stopwatch _watch = new();
     private readonly WorkerPool _pool;
+    private readonly FirstFailure? _first;
+    private readonly Dictionary<string, Scenario> _scenarios;
 
     /// <summary>Prepares the run, without starting it.</summary>
     /// <param name="request">The submission and the options.</param>
     /// <param name="finished">Called when a trial ends, one call at a time, with its scenario and result. The result is null if an earlier
-    /// trial was repeated.</param>
-    public GradingRun(GradeRequest request, Action<Scenario, TrialResult?> finished)
+    /// trial was repeated, or if the trial was skipped.</param>
+    /// <param name="first">Finds a failure to show early; null to show none.</param>
+    public GradingRun(GradeRequest request, Action<Scenario, TrialResult?> finished, FirstFailure? first = null)
     {
         _request = request;
         _finished = finished;
+        _first = first;
+        _scenarios = request.Scenarios.ToDictionary(scenario => scenario.Name);
         _queue = new TrialQueue(
             request.Submission.Job with { RequiredSandbox = request.RequiredSandbox },
             [.. request.Scenarios.SelectMany(Orders)],
             Finish,
-            order => request.Journal?.Find(order, isAgain: false));
-        var limits = request.Limits.TotalTime == TimeBudget.Unlimited
+            order => request.Journal?.Find(order, isAgain: false))
+        {
+            Skipped = Skip,
+        };
+        if (request.EndsLostScenarios)
+        {
+            foreach (var scenario in request.Scenarios)
+                _queue.Ends[scenario.Name] = new ScenarioEnd(failures => AreEnough(scenario, failures));
+        }
+
+        // Under the user's own total limit, a single slow trial of a later scenario might leave no time for the earlier ones.
+        bool hasDefaultBudget = request.Limits.TotalTime == TimeBudget.Unlimited;
+        if (first is not null && hasDefaultBudget) _queue.Reorder(first.RoundOf);
+        var limits = hasDefaultBudget
             ? request.Limits with { TotalTime = TimeBudget.For(request.Suite.Suite.Lab, Trials, request.Limits.Time) }
             : request.Limits;
         _pool = new WorkerPool(request.Jobs, limits, Trials);
@@ -69,8 +86,8 @@ internal sealed class GradingRun : IDisposable
             throw new GraderException($"isolation is required, and the compiler lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
         _watch.Start();
         for (int index = 0; index < _queue.Orders.Count; index++)
-            if (_queue.Results[index] is { } known) _finished(ScenarioOf(index), known);
-        _pool.Run(_queue, cancel);
+            if (_queue.Results[index] is { } known) Count(index, known);
+        _pool.Run(_queue, cancel, ShowFirstFailure);
         new RepeatCheck(_pool, cancel).Run(_queue, FinishAgain, order => _request.Journal?.Find(order, isAgain: true));
         ExactLines.Correct(_queue, _pool, cancel);
         if (choose?.Invoke(Result) is { } order) Traced = _pool.RunWithRetry(place: 0, _queue.Job, order, cancel);
@@ -83,7 +100,31 @@ internal sealed class GradingRun : IDisposable
     private void Finish(int index, TrialResult result)
     {
         _request.Journal?.Keep(_queue.Orders[index], isAgain: false, result);
+        Count(index, result);
+    }
+
+    private void Count(int index, TrialResult result)
+    {
+        _first?.Add(ScenarioOf(index), result);
         _finished(ScenarioOf(index), result);
+    }
+
+    private void Skip(int index)
+    {
+        _finished(ScenarioOf(index), null);
+        if (RepeatCheck.IsDue(_queue.Orders[index])) _finished(ScenarioOf(index), null);
+    }
+
+    private bool AreEnough(Scenario scenario, IReadOnlyList<TrialResult> failures) =>
+        failures.Count >= TestResult.FailuresMax && _request.HasLost(scenario, TrialTally.Of(failures));
+
+    private void ShowFirstFailure(int place, CancellationToken cancel)
+    {
+        var failed = _first?.Take();
+        if (failed is null) return;
+        var order = FailureReport.Of(failed.Scenario, failed.Result).OrderForPicture();
+        var traced = order is null ? null : _pool.RunWithRetry(place, _queue.Job, order, cancel);
+        _first?.Show(failed with { Traced = traced });
     }
 
     private void FinishAgain(int index, TrialResult result)
@@ -100,7 +141,7 @@ internal sealed class GradingRun : IDisposable
                 Probing = trial == 0 ? Probing.Always : Probing.AfterFailure,
             });
 
-    private Scenario ScenarioOf(int index) => _request.Scenarios.Single(scenario => scenario.Name == _queue.Orders[index].Scenario);
+    private Scenario ScenarioOf(int index) => _scenarios[_queue.Orders[index].Scenario];
 
     private TestResult Combine(Scenario scenario)
     {

@@ -9,6 +9,7 @@ internal static class Screen
     public const int Width = 80;
 
     private const int PlainWidth = 160;
+    private const string EraseBelow = "\e[0J";
 
     /// <summary>Opens the standard output, with colours and progress bars on a terminal, and plain lines anywhere else.</summary>
     public static IAnsiConsole Open(CommandContext context)
@@ -28,6 +29,16 @@ internal static class Screen
 
     /// <summary>Prints a line as it is. The console's own layout would wrap long lines.</summary>
     public static void Print(this IAnsiConsole console, string line) => console.Profile.Out.Writer.WriteLine(line);
+
+    /// <summary>Prints lines as they are, while <see cref="Watch"/> runs. Any thread may call this.</summary>
+    public static void PrintAboveBar(this IAnsiConsole console, IEnumerable<string> lines)
+    {
+        string newLine = console.Profile.Out.Writer.NewLine;
+        string text = string.Join(newLine, lines);
+        // The console moves its bar only below what it writes itself, and a control code is the only text that it doesn't wrap.
+        if (console.Profile.Capabilities is { Interactive: true, Ansi: true }) console.Write(new ControlCode(EraseBelow + text + newLine));
+        else console.Print(text);
+    }
 
     /// <summary>Breaks a line between its words if the output is a terminal.</summary>
     public static string Fit(this IAnsiConsole console, string line) =>

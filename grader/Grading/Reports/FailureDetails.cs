@@ -44,13 +44,25 @@ internal static class FailureDetails
     /// <param name="submission">The submission.</param>
     /// <param name="scenario">The scenario.</param>
     /// <param name="traced">The trial, if possible with its events; null if it was not run again.</param>
+    /// <param name="path">The picture's path from the repository's root; null for that of the scenario.</param>
     public static FailureReport Show(
-        this FailureReport report, LabCatalog catalog, LoadedSubmission submission, Scenario scenario, TrialResult? traced)
+        this FailureReport report,
+        LabCatalog catalog,
+        LoadedSubmission submission,
+        Scenario scenario,
+        TrialResult? traced,
+        string? path = null)
     {
         string lab = submission.Replay.Lab;
         if (traced is null or { Verdict: Verdict.Passed })
             traced = TrialResult.WithoutRun(report.Seed, new Failure(FailureKind.Worker, report.Reason, TimeSpan.Zero));
-        string? picture = PictureFile.Write(catalog.Root, lab, scenario, traced, report.Commands, report.PathFor);
+        path ??= PictureFile.PathOf(lab, scenario, isShrunk: false);
+        var page = new RunPage(scenario.Title, traced)
+        {
+            Replays = report.Commands,
+            PathFor = source => Path.GetFullPath(report.PathFor(source)),
+        };
+        string? picture = traced.Run.Trace.Count == 0 ? null : PictureFile.Write(catalog.Root, path, page);
         new ShownTrials(catalog.Root).Show(ShownTrial.Of(lab, scenario, traced) with { Picture = picture, Models = submission.Job.Models });
         if (submission.Replay.Submission is null && scenario.Plan is null && !report.IsUnwritten)
             new RememberedSeeds(catalog.Root).Update(lab, scenario.SeedName, failed: [report.Seed], passed: []);

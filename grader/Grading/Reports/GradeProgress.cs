@@ -40,7 +40,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         });
     }
 
-    /// <summary>Updates the progress when a trial ends; the result is null for a repetition.</summary>
+    /// <summary>Updates the progress when a trial ends; the result is null for a repetition or a skipped trial.</summary>
     public void Finished(Scenario scenario, TrialResult? result)
     {
         _done++;
@@ -49,12 +49,12 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
         {
-            _bar.Description = $"Part {scenario.Part}, {Count(_failures, "failure")}";
+            _bar.Description = Count(_failures, "failure");
         }
         else if (detail != GradeDetail.Quiet && _watch.Elapsed is var now && now >= _nextLine)
         {
             _nextLine = now + (now < SilenceMax ? now : SilenceMax);
-            console.Print($"... {100L * _done / Math.Max(_done, _trials)} % done, now in part {scenario.Part}, {Count(_failures, "failure")}");
+            console.Print($"... {100L * _done / Math.Max(_done, _trials)} % done, {Count(_failures, "failure")}");
         }
     }
 

@@ -23,32 +23,60 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly Dictionary<string, int> _planned =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
+    private bool _hasShownFailure;
+
     /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
 
     private bool IsVerbose => detail == GradeDetail.Verbose;
 
+    /// <summary>Prints the whole report of a failure while the grade goes on.</summary>
+    public void PrintEarly(FailedTrial failed)
+    {
+        var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
+        var report = Report(test) with { Count = "" };
+        // The grade may end with another trial of this scenario, whose picture must not replace the one that the student is reading.
+        string picture = $".labs/{request.Suite.Suite.Lab.Name}/first-failure.html";
+        var lines = report.Show(catalog, request.Submission, failed.Scenario, failed.Traced, picture).Lines();
+        string[] block = ["", $"First failure: {lines[0]}", .. lines.Skip(1), "", "The grade goes on. Press Ctrl-C to stop here."];
+        console.PrintAboveBar(block.Select(console.Fit));
+        _hasShownFailure = true;
+    }
+
+    /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
+    public void PrintInterrupted(LabResult result)
+    {
+        result = Shown(result);
+        if (detail != GradeDetail.Quiet)
+        {
+            Print("");
+            PrintWarnings();
+            if (_hasShownFailure) Print("Start here: the first failure, above.");
+            else PrintFailures(result, traced: null);
+        }
+
+        Print($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
+    }
+
     /// <summary>Prints the result.</summary>
     /// <param name="result">The result.</param>
-    /// <param name="isComplete">Whether all trials were run.</param>
     /// <param name="traced">The trial of <see cref="TrialToShow"/>; null if it was not run.</param>
-    public void Print(LabResult result, bool isComplete, TrialResult? traced = null)
+    public void Print(LabResult result, TrialResult? traced)
     {
         result = Shown(result);
         var summary = new GradeSummary(result, _isMine);
         if (detail != GradeDetail.Quiet)
         {
             PrintPoints(result);
-            PrintBlock(WarningLines.Of(request.Submission, IsVerbose ? VerboseWarningsMax : WarningsMax));
-            PrintBlock(Edits);
+            PrintWarnings();
             PrintFailures(result, traced);
             foreach (string line in Advice.Lines(result, DemandOf, ReplayOf)) Print(line);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
+            PrintEnded(result);
         }
 
-        if (!isComplete) Print($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
-        else if (detail != GradeDetail.Normal) Print(summary.Line());
+        if (detail != GradeDetail.Normal) Print(summary.Line());
         else foreach (string line in summary.ShortLines()) Print(line);
     }
 
@@ -67,6 +95,19 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var lines = tables.PartLines();
         foreach (var line in lines) console.Write(line);
         if (lines.Count > 0) Print("");
+    }
+
+    private void PrintWarnings()
+    {
+        PrintBlock(WarningLines.Of(request.Submission, IsVerbose ? VerboseWarningsMax : WarningsMax));
+        PrintBlock(Edits);
+    }
+
+    private void PrintEnded(LabResult result)
+    {
+        int ended = result.Tests.Count(test => test.Failed >= TestResult.FailuresMax && test.Trials < _planned[test.Name]);
+        if (request.EndsLostScenarios && ended > 0)
+            Print($"{Quantity.Count(ended, "failed scenario")} ended early. With --trials N, all N trials run.");
     }
 
     private void PrintBlock(IEnumerable<string> lines)

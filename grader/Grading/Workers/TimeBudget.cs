@@ -19,6 +19,8 @@ internal sealed class TimeBudget(TimeSpan total)
 
     private const int ShareOfLargeTrials = 3;
 
+    private const int ShareOfFirstTrials = 20;
+
     private long _spent;
     private long _spentByLargeTrials;
 
@@ -27,6 +29,16 @@ internal sealed class TimeBudget(TimeSpan total)
 
     /// <summary>Whether the time of the large trials is used up, so that each ends as soon as it becomes large.</summary>
     public bool IsSpentForLargeTrials => Interlocked.Read(ref _spentByLargeTrials) >= total.Ticks / ShareOfLargeTrials;
+
+    /// <summary>Whether more than a twentieth of either time is used, so that the rest may not be enough.</summary>
+    public bool MayRunOut
+    {
+        get
+        {
+            long spent = Math.Max(Interlocked.Read(ref _spent), Interlocked.Read(ref _spentByLargeTrials) * ShareOfLargeTrials);
+            return spent > total.Ticks / ShareOfFirstTrials;
+        }
+    }
 
     /// <summary>Calculates the budget of a submission.</summary>
     /// <param name="lab">The lab.</param>

@@ -4,9 +4,9 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The trials of a grading with their results, shared by several workers.</summary>
-/// <remarks>A scenario is abandoned after three costly trials. Later trials don't count, even if another worker has already run them, so
-/// the result doesn't depend on the number of workers. While workers run, only <see cref="Next"/> and <see cref="Finish"/> may be
-/// called.</remarks>
+/// <remarks>A scenario is abandoned after three costly trials, or at its <see cref="ScenarioEnd"/>. Later trials don't count, even if
+/// they have already run, so the result depends neither on the order nor on the number of workers. While workers run, only
+/// <see cref="Next"/>, <see cref="Finish"/> and <see cref="RestoreOrder"/> may be called.</remarks>
 internal sealed class TrialQueue
 {
     /// <summary>The number of costly trials after which a scenario is abandoned.</summary>
@@ -14,12 +14,13 @@ internal sealed class TrialQueue
 
     private readonly Lock _lock = new();
     private readonly Action<int, TrialResult> _finished;
-    private readonly LinkedList<int> _waiting = [];
     private readonly WorkerProcess?[] _ranIn;
     private readonly Func<int, WorkerProcess?> _excluded;
     private readonly SortedDictionary<int, TrialResult> _ended = [];
     private readonly SortedSet<int> _costly = [];
     private readonly List<int> _heldBack = [];
+    private LinkedList<int> _waiting = [];
+    private bool _isReordered;
 
     /// <summary>Creates the queue.</summary>
     /// <param name="job">The submission to run.</param>
@@ -56,6 +57,12 @@ internal sealed class TrialQueue
     /// <summary>The trials' results; null if a trial was not run, or does not count.</summary>
     public TrialResult?[] Results { get; }
 
+    /// <summary>The ends of the scenarios that may stop early, by name.</summary>
+    public Dictionary<string, ScenarioEnd> Ends { get; } = [];
+
+    /// <summary>Called for each trial that is not run because its scenario has ended, one call at a time.</summary>
+    public Action<int>? Skipped { get; init; }
+
     /// <summary>Whether there are trials to run.</summary>
     public bool IsWaiting => _waiting.Count > 0;
 
@@ -64,6 +71,23 @@ internal sealed class TrialQueue
 
     /// <summary>Returns the worker that ran a trial; null if it was replaced.</summary>
     public WorkerProcess? RanIn(int index) => _ranIn[index];
+
+    /// <summary>Lets the trials run in rounds, the lowest first.</summary>
+    public void Reorder(Func<TrialOrder, int> roundOf)
+    {
+        _waiting = new LinkedList<int>(_waiting.OrderBy(index => roundOf(Orders[index])));
+        _isReordered = true;
+    }
+
+    /// <summary>Lets the remaining trials run in the order of <see cref="Orders"/>.</summary>
+    public void RestoreOrder()
+    {
+        lock (_lock)
+        {
+            if (_isReordered) _waiting = new LinkedList<int>(_waiting.Order());
+            _isReordered = false;
+        }
+    }
 
     /// <summary>Takes the next trial from the queue.</summary>
     /// <param name="worker">The worker that will run the trial; null for a new one.</param>
@@ -74,8 +98,9 @@ internal sealed class TrialQueue
         {
             while (TryTake(worker, out int index))
             {
-                if (Costly(index).Count() + _ended.Keys.Count(ended => IsSameScenario(ended, index)) < CostlyMax) return index;
-                _heldBack.Add(index);
+                if (IsAfterEnd(index)) Skipped?.Invoke(index);
+                else if (CountBefore(index, _costly) + CountBefore(index, _ended.Keys) >= CostlyMax) _heldBack.Add(index);
+                else return index;
             }
 
             return null;
@@ -99,20 +124,24 @@ internal sealed class TrialQueue
     /// <param name="retry">Gets a trial with its first result, and returns the final one.</param>
     public void RetryEnded(Func<TrialOrder, TrialResult, TrialResult> retry)
     {
-        foreach (var (index, first) in _ended) Note(index, retry(Orders[index], first));
+        foreach (var (index, first) in _ended)
+        {
+            if (!IsAfterEnd(index)) Note(index, retry(Orders[index], first));
+        }
+
         _ended.Clear();
     }
 
-    /// <summary>Resumes held-back scenarios whose costly trials passed on their second run, and abandons the others.</summary>
+    /// <summary>Puts back the trials that have waited for second runs. If there are none, drops the results that don't count.</summary>
     /// <remarks>All other trials must have ended.</remarks>
     /// <returns>Whether there are more trials to run.</returns>
     public bool ResumeHeldBack()
     {
-        foreach (int index in _heldBack.Where(index => Costly(index).Count() < CostlyMax)) _waiting.AddLast(index);
+        foreach (int index in _heldBack.Order()) _waiting.AddLast(index);
         _heldBack.Clear();
         if (_waiting.Count > 0) return true;
         for (int index = 0; index < Results.Length; index++)
-            if (Costly(index).Skip(CostlyMax - 1).Take(1).Any(last => last < index)) Results[index] = null;
+            if (IsAfterEnd(index)) Results[index] = null;
         return false;
     }
 
@@ -151,10 +180,16 @@ internal sealed class TrialQueue
         // Only runs with events show what the submission printed, and the output of thousands of trials would need much memory.
         Results[index] = result.Run.Trace.Count > 0 ? result : result with { Console = "" };
         if (IsCostly(result)) _costly.Add(index);
+        Ends.GetValueOrDefault(Orders[index].Scenario)?.Add(Orders[index].Trial, result);
     }
 
-    // Returns the costly trials in order.
-    private IEnumerable<int> Costly(int index) => _costly.Where(costly => IsSameScenario(costly, index));
+    private bool IsAfterEnd(int index)
+    {
+        int lastTrial = Ends.GetValueOrDefault(Orders[index].Scenario)?.LastTrial ?? int.MaxValue;
+        return Orders[index].Trial > lastTrial || CountBefore(index, _costly) >= CostlyMax;
+    }
+
+    private int CountBefore(int index, IEnumerable<int> trials) => trials.Count(other => other < index && IsSameScenario(other, index));
 
     private bool IsSameScenario(int a, int b) => Orders[a].Scenario == Orders[b].Scenario;
 }

@@ -22,8 +22,10 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     // The number of failed starts and crashes of the runtime in one trial after which the command gives up.
     private const int CrashesMax = 3;
 
-    // Starting a worker costs more than this many trials. So one worker runs them alone, unless it needs longer than its head start.
+    // Starting a worker costs more than this many trials. So the two workers that the repeat check needs anyway run them alone, unless
+    // they need longer than their head start.
     private const int FewTrials = 20;
+    private const int FirstWorkers = 2;
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(5);
 
     private readonly WorkerProcess?[] _workers = new WorkerProcess?[size];
@@ -39,12 +41,13 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     /// <remarks>If the host ends a trial, it runs once more, alone and with twice the limits.</remarks>
     /// <param name="queue">The trials. It keeps the results, even if the run is canceled.</param>
     /// <param name="cancel">Cancels the run.</param>
-    public void Run(TrialQueue queue, CancellationToken cancel)
+    /// <param name="afterTrial">Called after each trial with the place of its worker, which is free for another order.</param>
+    public void Run(TrialQueue queue, CancellationToken cancel, Action<int, CancellationToken>? afterTrial = null)
     {
         do
         {
-            using var mayStart = new ManualResetEventSlim(queue.Orders.Count > FewTrials);
-            Threads.Run(size, (place, stop) => Work(queue, place, mayStart, stop), cancel);
+            using var firstAtWork = new CountdownEvent(FirstWorkers);
+            Threads.Run(size, (place, stop) => Work(queue, place, firstAtWork, afterTrial, stop), cancel);
             // Runs after all others, because the trial may have been slow only because the machine was busy.
             queue.RetryEnded((order, first) => Retry(first, queue.Job, order, cancel));
             // The current workers must not run the remaining trials, so new ones replace them.
@@ -105,12 +108,20 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
         Array.Clear(_workers);
     }
 
-    private void Work(TrialQueue queue, int place, ManualResetEventSlim mayStart, CancellationToken cancel)
+    private void Work(
+        TrialQueue queue, int place, CountdownEvent firstAtWork, Action<int, CancellationToken>? afterTrial, CancellationToken cancel)
     {
-        if (place > 0 && _workers[place] is null) mayStart.Wait(HeadStart, cancel);
+        bool isFirst = place < FirstWorkers;
+        if (!isFirst && _workers[place] is null && queue.Orders.Count <= FewTrials) firstAtWork.Wait(HeadStart, cancel);
         while (queue.Next(_workers[place]) is { } index)
+        {
             queue.Finish(index, Run(place, queue.Job, queue.Orders[index], cancel), _workers[place]);
-        mayStart.Set();
+            // If the time ran out between two rounds, every scenario would fail, and not only the last ones.
+            if (_budget.MayRunOut) queue.RestoreOrder();
+            afterTrial?.Invoke(place, cancel);
+        }
+
+        if (isFirst) firstAtWork.Signal();
     }
 
     private TrialResult Run(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>

@@ -80,7 +80,7 @@ public sealed class DebugTests
         Assert.That(course.PathOf(".labs"), Does.Not.Exist);
     }
 
-    private static KeeperCourse Forgetful()
+    internal static KeeperCourse Forgetful()
     {
         var course = new KeeperCourse();
         string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));

@@ -234,7 +234,7 @@ public sealed class HostileTests
     [Test]
     [Platform(Exclude = "Win")]
     [Category("Thorough")]
-    public void Ctrl_C_shows_partial_results_and_leaves_no_process_behind()
+    public void Ctrl_C_shows_no_points_and_leaves_no_process_behind()
     {
         using var submission = EchoSubmission.Saying(SlowAnswer);
         using var labs = LabsProcess.Start(submission.Folder, "grade", "echo", "--submission", EchoSubmission.Name, "--trials", "10000");
@@ -244,7 +244,7 @@ public sealed class HostileTests
         var outcome = labs.End();
 
         Assert.That(outcome.Status, Is.EqualTo(130), outcome.Error);
-        Assert.That(outcome.Output, Does.Contain("Saying back").And.Contains("this is not a grade"));
+        Assert.That(outcome.Output, Does.Contain("this is not a grade").And.Not.Contain("3 of 3"));
         Assert.That(workers.Where(IsAlive), Is.Empty);
     }
 

@@ -16,4 +16,16 @@ public sealed class TimeBudgetTests
 
         Assert.That(TimeBudget.For(lab, trials: 1000, TimeSpan.FromSeconds(30)), Is.EqualTo(TimeSpan.FromSeconds(seconds)));
     }
+
+    [TestCase(30, false, false)]
+    [TestCase(31, false, true)]
+    [TestCase(11, true, true)]
+    public void The_time_may_run_out_once_a_twentieth_is_used(int seconds, bool isLarge, bool expected)
+    {
+        var budget = new TimeBudget(TimeSpan.FromSeconds(600));
+
+        budget.Charge(TimeSpan.FromSeconds(seconds), isLarge);
+
+        Assert.That(budget.MayRunOut, Is.EqualTo(expected));
+    }
 }

@@ -1,0 +1,71 @@
+using System.Numerics;
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Finds a failure to show long before a grade ends: the first one that is certain to cost points.</summary>
+/// <remarks>Which one that is depends on the order in which trials finish. The grade's result does not.</remarks>
+internal sealed class FirstFailure
+{
+    // The report of a short grade follows within moments, and would only repeat the failure.
+    private const int TrialsOfShortGrade = 150;
+
+    private readonly GradeRequest _request;
+    private readonly Dictionary<string, TrialTally> _tallies = [];
+    private readonly HashSet<ulong> _failedLastTime = [];
+    private bool _isFound;
+    private FailedTrial? _toShow;
+
+    /// <summary>Prepares the search.</summary>
+    /// <param name="request">The submission and the options.</param>
+    /// <param name="remembered">The seeds that failed in earlier commands.</param>
+    public FirstFailure(GradeRequest request, RememberedSeeds remembered)
+    {
+        _request = request;
+        // A student who grades only an optional part, or only own tests, wants to see their failures.
+        bool givesPoints = request.Scenarios.Any(scenario => scenario.Points > 0);
+        foreach (var scenario in request.Scenarios)
+        {
+            if (scenario.IsHidden || (givesPoints && scenario.Points == 0)) continue;
+            _tallies[scenario.Name] = TrialTally.Empty;
+            _failedLastTime.UnionWith(remembered.Of(request.Suite.Suite.Lab.Name, scenario.SeedName));
+        }
+    }
+
+    /// <summary>Prints the failure, while other trials go on.</summary>
+    public required Action<FailedTrial> Show { get; init; }
+
+    /// <summary>Whether a grade is long enough to show a failure early.</summary>
+    public static bool IsUsefulFor(GradeRequest request) => request.Scenarios.Sum(request.TrialsOf) > TrialsOfShortGrade;
+
+    /// <summary>Returns the round in which a trial should run. Each round has twice as many trials of every scenario.</summary>
+    public int RoundOf(TrialOrder order)
+    {
+        if (!_tallies.ContainsKey(order.Scenario)) return int.MaxValue;
+        if (_failedLastTime.Contains(order.Seed)) return 0;
+        return 1 + BitOperations.Log2((uint)order.Trial + 1);
+    }
+
+    /// <summary>Records a finished trial. Only one thread at a time may call this.</summary>
+    public void Add(Scenario scenario, TrialResult result)
+    {
+        if (_isFound || !_tallies.TryGetValue(scenario.Name, out var before)) return;
+        var tally = before.Add(result);
+        _tallies[scenario.Name] = tally;
+
+        // A part that is not written yet fails at once, and would hide the bug in the part that the student works on.
+        if (result.Verdict != Verdict.Failed || result.IsUnwritten() || !_request.HasLost(scenario, tally)) return;
+        _isFound = true;
+        _toShow = new FailedTrial(scenario, result);
+    }
+
+    /// <summary>Returns the failure to the first thread that asks after it was found; otherwise null.</summary>
+    public FailedTrial? Take() => Interlocked.Exchange(ref _toShow, null);
+}
+
+/// <summary>A trial that has failed, and its scenario.</summary>
+internal sealed record FailedTrial(Scenario Scenario, TrialResult Result)
+{
+    /// <summary>The same trial with its events; null if it was not run again.</summary>
+    public TrialResult? Traced { get; init; }
+}

@@ -1,0 +1,151 @@
+using CsCheck;
+using Labs.Grader.Commands;
+using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
+using Labs.Simulation;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that a grade answers early, and that this changes no result.</summary>
+public sealed class FirstFailureTests
+{
+    [Test]
+    public void A_long_grade_shows_its_first_failure_once_and_goes_on()
+    {
+        using var course = DebugTests.Forgetful();
+
+        var outcome = course.Grade("--trials", "80");
+        var quiet = course.Grade("--trials", "80", "--quiet");
+
+        Assert.That(outcome.Output.Split("\nFirst failure: "), Has.Length.EqualTo(2));
+        Assert.That(outcome.Output, Does.Match(@"(?s)First failure: .*lab replay .*Start here: .* of 160 trials failed\.\n$"));
+        Assert.That(quiet.Output.TrimEnd(), Does.StartWith("keeper, labs: 0 of 100 points").And.Not.Contain("\n"));
+    }
+
+    [Test]
+    public void Ctrl_C_leaves_the_failure_with_its_picture_and_no_score()
+    {
+        using var course = DebugTests.Forgetful();
+        using var cancel = new CancellationTokenSource();
+        using var screen = new ImpatientReader(cancel);
+        var context = CommandHost.Silent(cancel.Token) with
+        {
+            Output = screen,
+            Folder = course.Root,
+            Variable = name => name == "LABS_ROOT" ? course.Root : null,
+        };
+
+        int status = CommandLine.Run(["grade", "keeper", "--trials", "1000", "--jobs", "1"], context);
+
+        Assert.That(status, Is.EqualTo(ExitStatus.Interrupted));
+        Assert.That(screen.ToString(), Does.Contain("first-failure.html").And.Contain("this is not a grade").And.Not.Contain(" of 100"));
+        Assert.That(File.ReadAllText(course.PathOf(".labs/keeper/first-failure.html")), Does.Contain("A written value survives a crash"));
+        Assert.That(course.PathOf(".labs/keeper/part-A.json"), Does.Not.Exist);
+    }
+
+    [Test]
+    public void The_trial_that_failed_last_time_runs_first()
+    {
+        const string Scenario = "A_written_value_survives_a_crash";
+        using var course = DebugTests.Forgetful();
+        ulong seed = Seeds.Derive(Seeds.OfLab("keeper"), Scenario, 70);
+        new RememberedSeeds(course.Root).Update("keeper", Scenario, failed: [seed], passed: []);
+
+        string early = course.Grade("--trials", "80").Output.Split("The grade goes on")[0];
+
+        Assert.That(early, Does.Contain(Seeds.Format(seed)).And.Not.Contain("Start here"));
+    }
+
+    [Test]
+    public void A_lost_scenario_ends_early_unless_a_result_file_is_written()
+    {
+        using var course = DebugTests.Forgetful();
+
+        string own = course.Grade().Output;
+        string whole = course.Grade("--json", "result.json").Output;
+
+        Assert.That(own, Does.Contain("10 of 10 trials failed (the other 10 were not run)").And.Contain("2 failed scenarios ended early"));
+        Assert.That(whole, Does.EndWith(" of 120 trials failed.\n").And.Not.Contain("ended early"));
+        Assert.That(new[] { own, whole }, Is.All.Contains(": 0 of 100 points;"));
+    }
+
+    [TestCase("echo", "It_comes_back_within_a_second", FailureKind.Safety, 1)]
+    [TestCase("echo", "It_comes_back_within_a_second", FailureKind.Liveness, 21)]
+    [TestCase("vault", "Thirteen_is_doubled_too", FailureKind.Safety, null)]
+    public void Neither_a_tolerated_nor_a_hidden_failure_is_shown(string lab, string scenario, FailureKind kind, int? expected)
+    {
+        using var folder = new ScratchFolder();
+        var request = Request(lab);
+        var first = new FirstFailure(request, new RememberedSeeds(folder.Path)) { Show = _ => { } };
+        List<int?> shownAfter = [];
+
+        for (int failures = 1; failures <= request.Trials; failures++)
+        {
+            first.Add(request.Suite.Suite.Find(scenario)!, Result(kind));
+            if (first.Take() is not null) shownAfter.Add(failures);
+        }
+
+        Assert.That(shownAfter.SingleOrDefault(), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public void The_trials_that_count_depend_neither_on_the_order_nor_on_the_jobs()
+    {
+        const int Trials = 30;
+        const int Enough = 6;
+        var job = Request("echo").Submission.Job;
+        TrialOrder[] orders = [.. Enumerable.Range(0, Trials).Select(trial => new TrialOrder("One", trial, 0))];
+        FailureKind?[] choices = [null, null, null, FailureKind.Safety, FailureKind.Safety, FailureKind.Hang];
+        var kind = Gen.Int[0, choices.Length - 1].Select(index => choices[index]);
+        Seeded.Check(Gen.Select(kind.Array[Trials], Gen.Int.Array[Trials], Gen.Int[1, 8]), given =>
+        {
+            var (kinds, rounds, jobs) = given;
+            var queue = new TrialQueue(job, orders, (_, _) => { });
+            queue.Ends["One"] = new ScenarioEnd(failures => failures.Count >= Enough);
+            queue.Reorder(order => rounds[order.Trial]);
+
+            while (queue.IsWaiting || queue.ResumeHeldBack())
+            {
+                var running = Enumerable.Range(0, jobs).Select(_ => queue.Next(worker: null)).OfType<int>().Reverse().ToList();
+                running.ForEach(index => queue.Finish(index, Result(kinds[index]), worker: null));
+                if (!queue.IsWaiting) queue.RetryEnded((_, first) => first);
+            }
+
+            var counts = orders.Select(order => kinds[..order.Trial].OfType<FailureKind>().ToList())
+                .Select(before => before.Count < Enough && before.Count(one => one == FailureKind.Hang) < TrialQueue.CostlyMax);
+            Assert.That(queue.Results.Select(result => result is not null), Is.EqualTo(counts));
+        });
+    }
+
+    private static TrialResult Result(FailureKind? kind)
+    {
+        var failed = TrialResult.WithoutRun(0, new Failure(kind ?? FailureKind.Safety, "wrong", TimeSpan.Zero));
+        return kind is null ? failed with { Verdict = Verdict.Passed, Run = failed.Run with { Failure = null } } : failed;
+    }
+
+    private static GradeRequest Request(string lab)
+    {
+        var suite = new LabCatalog(LabsProcess.Root).Open(lab);
+        return new GradeRequest
+        {
+            Suite = suite,
+            Scenarios = suite.Suite.Scenarios,
+            Submission = new LoadedSubmission("theirs", 0, "", new WorkerJob(suite.Files, []), new ReplayLine(lab, null, [])),
+            BaseSeed = 1,
+            Trials = 200,
+            Jobs = 1,
+            Limits = WorkerLimits.Default,
+        };
+    }
+
+    /// <summary>A screen whose reader presses Ctrl-C at the first failure.</summary>
+    private sealed class ImpatientReader(CancellationTokenSource cancel) : StringWriter
+    {
+        public override void WriteLine(string? value)
+        {
+            base.WriteLine(value);
+            if (ToString().Contains("First failure", StringComparison.Ordinal)) cancel.Cancel();
+        }
+    }
+}
