@@ -8,7 +8,9 @@ starts, also the build servers that outlive it. Packages that are not in NuGet's
 import argparse
 import contextlib
 import ctypes
+import hashlib
 import os
+import re
 import resource
 import shutil
 import signal
@@ -23,12 +25,27 @@ from dataclasses import dataclass
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-RELEASE = "1c7e609f"
+RELEASE = "8a44a2fa"
 SET_CHILD_SUBREAPER = 36
 LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
 GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
 EDITS = 5
+MUTANT_LABS = ("kv-server", "paxos", "raft")
+PLAIN_FILES = {
+    "Plain.slnx": '<Solution><Project Path="src/Code.csproj" /><Project Path="tests/Tests.csproj" /></Solution>',
+    "Directory.Build.props": """<Project><PropertyGroup>
+        <TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit>
+        </PropertyGroup></Project>""",
+    "src/Code.csproj": '<Project Sdk="Microsoft.NET.Sdk" />',
+    "src/Code.cs": "public static class Code { public static int One() => 1; }\n",
+    "tests/Tests.csproj": """<Project Sdk="Microsoft.NET.Sdk"><ItemGroup>
+        <ProjectReference Include="../src/Code.csproj" />
+        <PackageReference Include="Microsoft.NET.Test.Sdk;NUnit;NUnit3TestAdapter;NUnit.Analyzers" />
+        </ItemGroup></Project>""",
+    "tests/Tests.cs": "using NUnit.Framework;\n"
+    f"public class Tests {{ [Test] public void {SCENARIO}() => Assert.That(Code.One(), Is.EqualTo(1)); }}",
+}
 # The caller's tuning of the runtime would hide that of the commands.
 TUNING = ("DOTNET_Tiered", "DOTNET_TC_", "DOTNET_gc", "DOTNET_GC", "DOTNET_EnableWriteXorExecute", "LABS_")
 
@@ -39,6 +56,29 @@ class Cost:
 
     processor: float
     elapsed: float
+
+
+def median(costs: list[Cost]) -> Cost:
+    """Returns the median of each time."""
+    return Cost(statistics.median(cost.processor for cost in costs), statistics.median(cost.elapsed for cost in costs))
+
+
+@dataclass(frozen=True)
+class Sample:
+    """The mutants to grade, and whether to stop each grade at its first failure."""
+
+    size: int
+    seed: str
+    stops: bool
+
+    def draw(self, clone: Path) -> list[tuple[str, str]]:
+        """Returns labs and mutants. The labs take turns, and a smaller sample is the start of a larger one."""
+        banks = []
+        for lab in MUTANT_LABS:
+            names = [path.stem for path in (clone / "solutions-private" / lab / "mutants").glob("*.mutant")]
+            names.sort(key=lambda name: hashlib.sha256(f"{self.seed} {name}".encode()).digest())
+            banks.append([(lab, name) for name in names])
+        return [mutant for turn in zip(*banks, strict=False) for mutant in turn][: self.size]
 
 
 def descendants() -> dict[int, float]:
@@ -74,8 +114,10 @@ def end_servers() -> None:
 class Side:
     """One of the two commits, with its folders."""
 
-    def __init__(self, commit: str, folder: Path) -> None:
+    def __init__(self, commit: str, folder: Path, sample: Sample) -> None:
         self.commit = commit
+        self.sample = sample
+        self.points: dict[str, str] = {}
         self.folder = folder
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith(TUNING)}
         # Build servers that somebody else has started would not be counted.
@@ -127,9 +169,9 @@ class Side:
         return handout
 
 
-def edit(handout: Path) -> None:
+def edit(root: Path, sources: str = f"labs/{LAB}/src") -> None:
     """Makes a change to the solved lab that no cache has seen."""
-    with min((handout / "labs" / LAB / "src").glob("*.cs")).open("a") as source:
+    with min((root / sources).glob("*.cs")).open("a") as source:
         source.write(f"// {uuid.uuid4()}\n")
 
 
@@ -164,7 +206,80 @@ def watch(side: Side) -> Cost:
         edit(handout)
         wait_for("One trial of each scenario passes")
         costs.append(Cost(processor_time() - before, time.monotonic() - start))
-    return Cost(statistics.median(cost.processor for cost in costs), statistics.median(cost.elapsed for cost in costs))
+    return median(costs)
+
+
+def grade_mutant(side: Side, handout: Path, lab: str, name: str) -> Cost:
+    """Returns the times until a grade shows a failure, or until its end if it shows none. Records its points."""
+    before, start = processor_time(), time.monotonic()
+    first = None
+    command = ["./lab", "grade", lab]
+    with subprocess.Popen(
+        command, cwd=handout, env=side.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+    ) as process:
+        for line in process.stdout or []:
+            points = re.match(rf"{lab}, .*: (\d+ of \d+) points", line)
+            if points:
+                side.points[f"{lab}/{name}"] = points[1]
+            if first is None and line.startswith(("First failure", "Start here")):
+                first = Cost(processor_time() - before, time.monotonic() - start)
+            if side.sample.stops and line.startswith("First failure"):
+                process.terminate()
+    if process.returncode not in (0, 1, 130):
+        sys.exit(f"The grade of {lab}/{name} ended with {process.returncode} at {side.commit}.")
+    return first or Cost(processor_time() - before, time.monotonic() - start)
+
+
+def first_failure(side: Side) -> Cost:
+    """Grades each mutant of the sample as a student's own work. Returns the median time to the first failure."""
+    handout = side.fresh_handout()
+    clone, written = side.folder / "clone", side.folder / "mutant"
+    # A student who is at work has a running compiler.
+    side.run(handout, GRADE)
+    costs = []
+    for lab, name in side.sample.draw(clone):
+        shutil.rmtree(written, ignore_errors=True)
+        side.run(clone, ["./lab", "mutants", lab, "--mutant", name, "--write", str(written)])
+        sources = handout / "labs" / lab / "src"
+        shutil.rmtree(sources)
+        shutil.copytree(next(written.rglob(f"{lab}/src")), sources)
+        # The failures of other mutants would run first.
+        (handout / ".labs" / "failures").unlink(missing_ok=True)
+        cost = grade_mutant(side, handout, lab, name)
+        print(f"  {lab}/{name}: {cost.processor:.1f} s of processor time, {cost.elapsed:.1f} s", file=sys.stderr)
+        costs.append(cost)
+    return median(costs)
+
+
+def compare_points(old: Side, new: Side) -> None:
+    """Checks the points of the mutants that were graded to the end at both commits."""
+    graded = sorted(old.points.keys() & new.points.keys())
+    for mutant in graded:
+        if old.points[mutant] != new.points[mutant]:
+            sys.exit(f"{mutant} had {old.points[mutant]} points, and now has {new.points[mutant]}.")
+    if graded:
+        print(f"Mutants that were graded to the end at both commits: {len(graded)}, all with equal points.")
+
+
+def filtered_test(side: Side, root: Path, sources: str, *project: str) -> Cost:
+    """Runs one test with dotnet test. Returns the median of several edits after the first build."""
+    command = ["dotnet", "test", *project, "--filter", SCENARIO]
+    side.run(root, command)
+    costs = []
+    for _ in range(EDITS):
+        edit(root, sources)
+        costs.append(side.run(root, command))
+    return median(costs)
+
+
+def plain_test(side: Side) -> Cost:
+    """Runs one test in a solution with one library and one NUnit project, which shows the SDK's own share."""
+    root = side.folder / "plain"
+    for name, text in PLAIN_FILES.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+    shutil.copy(REPOSITORY / "Directory.Packages.props", root)
+    return filtered_test(side, root, "src")
 
 
 def first_command(side: Side) -> Cost:
@@ -177,6 +292,11 @@ ROWS: dict[str, Callable[[Side], Cost]] = {
     "grade": lambda side: side.run(side.edited_handout(), GRADE),
     "replay": replay,
     "watch": watch,
+    "first-failure": first_failure,
+    "passing-grade": lambda side: side.run(side.edited_handout(), ["./lab", "grade", LAB]),
+    "test-filter": lambda side: filtered_test(side, side.fresh_handout(), f"labs/{LAB}/src"),
+    "test-project": lambda side: filtered_test(side, side.fresh_handout(), f"labs/{LAB}/src", f"labs/{LAB}/tests"),
+    "plain-test": plain_test,
     "handout-test": lambda side: side.run(side.fresh_handout(), ["dotnet", "test", "-e", "LABS_TRIALS=1"]),
     "first-command": first_command,
     "clone-test": lambda side: side.run(side.fresh_clone(), ["dotnet", "test"]),
@@ -212,22 +332,30 @@ def main() -> None:
     """Runs the rows that the command line names."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rows", nargs="*", metavar="ROW", help=f"{', '.join(ROWS)} (default: all)")
-    parser.add_argument("--old", default=RELEASE, help="the commit to compare with (default: release 1.2.0)")
+    parser.add_argument("--old", default=RELEASE, help="the commit to compare with (default: release 1.5.0)")
     parser.add_argument("--new", default="HEAD", help="the commit to measure (default: HEAD)")
     parser.add_argument("--rounds", type=int, default=1, help="the runs of each row at each commit (default: 1)")
+    parser.add_argument("--mutants", type=int, default=20, help="the mutants of first-failure (default: 20)")
+    parser.add_argument("--seed", default="1", help="the seed that draws them (default: 1)")
+    parser.add_argument("--stop", action="store_true", help="stop their grades at the first failure, without points")
     options = parser.parse_args()
     if unknown := [row for row in options.rows if row not in ROWS]:
         parser.error(f"there is no row '{unknown[0]}'; the rows are {', '.join(ROWS)}")
-    if options.rounds < 1:
-        parser.error("--rounds must be at least 1")
+    if options.rounds < 1 or options.mutants < 1:
+        parser.error("--rounds and --mutants must be at least 1")
     # A server whose parent has ended becomes a child of this process, so its time is still counted.
     ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory(prefix="labs-times-") as work:
-        sides = [Side(commit_of(options.old), Path(work, "old")), Side(commit_of(options.new), Path(work, "new"))]
+        sample = Sample(options.mutants, options.seed, options.stop)
+        sides = [
+            Side(commit_of(options.old), Path(work, "old"), sample),
+            Side(commit_of(options.new), Path(work, "new"), sample),
+        ]
         print(f"{'seconds':<12}{'processor: old':>14}{'new':>8}{'ratio':>7}{'clock: old':>12}{'new':>8}{'ratio':>7}")
         try:
             for row in options.rows or ROWS:
                 measure(row, sides, options.rounds)
+            compare_points(*sides)
         finally:
             end_servers()
 
