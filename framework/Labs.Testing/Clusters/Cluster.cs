@@ -11,6 +11,7 @@ namespace Labs.Testing;
 /// </remarks>
 public abstract partial class Cluster
 {
+    private readonly AnswerSpy? _spy;
     private TimeRule? _patienceRule;
 
     private protected Cluster(Trial trial, NetworkProfile reliable, NetworkProfile unreliable)
@@ -18,6 +19,7 @@ public abstract partial class Cluster
         ArgumentNullException.ThrowIfNull(trial);
         (World, Subject, Reliable, Unreliable) = (trial.World, trial.Subject, reliable, unreliable);
         World.Network.Profile = reliable;
+        _spy = trial.Spy;
     }
 
     /// <summary>Creates a cluster without nodes, on labrpc's reliable network.</summary>
@@ -83,6 +85,10 @@ public abstract partial class Cluster
     /// <summary>Returns the random numbers for one round of faults. Each round has its own sequence, so a change in one round doesn't
     /// change the others.</summary>
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
+
+    /// <summary>Runs a declared operation, request or view on the submission's object.</summary>
+    private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
+        _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
 
     // ---- Time ----------------------------------------------------------------------------------------------------------------
 

@@ -50,17 +50,18 @@ public abstract partial class Protocol<TServer>
     /// <param name="name">The name in reports and pictures.</param>
     /// <param name="read">Reads the value, without any effect.</param>
     /// <returns>The value after each start of a server, and each change of it.</returns>
-    protected EventLog<T> View<T>(string name, Func<TServer, T> read) => _declared.Recorder.AddView(name, server => read((TServer)server));
+    protected EventLog<T> View<T>(string name, Func<TServer, T> read) =>
+        _declared.Recorder.AddView(name, server => CallSubmission("view", name, server, read));
 
     private static (T1 First, T2 Second) Pair<T1, T2>(object?[] inputs) => ((T1)inputs[0]!, (T2)inputs[1]!);
 
     private EventLog<T> AddPlain<T>(string name, IStepWord[] words, Func<object?[], T> join, Action<TServer, T> call, Func<int, bool>? when)
     {
-        return _declared.AddRequest(name, words, join, CallAsync, when);
+        return AddRequest(name, words, join, CallAsync, when);
 
-        Task CallAsync(object server, T value)
+        Task CallAsync(TServer server, T value)
         {
-            call((TServer)server, value);
+            call(server, value);
             return Task.CompletedTask;
         }
     }
@@ -69,6 +70,14 @@ public abstract partial class Protocol<TServer>
         string name, IStepWord[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
         _declared.AwaitsRequests = true;
-        return _declared.AddRequest(name, words, join, (server, value) => call((TServer)server, value), when);
+        return AddRequest(name, words, join, call, when);
+    }
+
+    private EventLog<T> AddRequest<T>(
+        string name, IStepWord[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
+    {
+        return _declared.AddRequest(name, words, join, CallAsync, when);
+
+        Task CallAsync(object server, T value) => CallSubmission("request", name, server, (TServer own) => call(own, value));
     }
 }

@@ -110,8 +110,21 @@ internal sealed class ServiceHistory
         call.Entry = call.Entry with { Return = _world.NextMoment().Ticks, Value = answer!.Text };
         _open.Remove(call);
         // The lab's function may throw, and this task may never be awaited.
-        _world.RunAsTester(() => Known.Learn(call.Client.Id, call.Operation, call.Input, answer));
+        _world.RunAsTester(() => Learn(call, answer));
         call.Returned = Note(call, EventKind.Return);
+    }
+
+    private void Learn(ServiceCall call, ServiceAnswer answer)
+    {
+        try
+        {
+            Known.Learn(call.Client.Id, call.Operation, call.Input, answer);
+        }
+        catch (Exception error)
+        {
+            SuiteErrors.NotePlace(error, $"ResultOf, after the operation '{call.Operation.Name}' returned {ContentText.Short(answer.Text)}");
+            throw;
+        }
     }
 
     // Shows the evidence in the trace: the place of each operation in the longest legal order, and the operation that doesn't fit.

@@ -10,4 +10,7 @@ public sealed record Trial(World World, Subject Subject, int Servers)
 {
     /// <summary>The part of the lab to which the scenario belongs; null outside a scenario.</summary>
     internal string? Part { get; init; }
+
+    /// <summary>The recorder of the submission's answers; null unless this run repeats one in which the suite has thrown.</summary>
+    internal AnswerSpy? Spy { get; init; }
 }

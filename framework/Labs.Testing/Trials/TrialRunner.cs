@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -79,7 +78,22 @@ public static class TrialRunner
 
     private static TrialResult Run(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
     {
-        using var console = new CappedWriter { NewLine = "\n" };
+        var trial = Prepare(scenario, subject, seed, options, isProbed);
+        var result = RunOnce(scenario, trial);
+        // Real processes can't repeat a run.
+        if (trial.World.Kernel.Judge.End is not RunEnd.Aborted(var error) || subject.StandIns is not null)
+            return result;
+
+        // The suite has thrown. A second run shows what the submission had returned to it.
+        var again = Prepare(scenario, subject, seed, options with { Stop = null }, isProbed);
+        var spy = new AnswerSpy(again.World);
+        var spied = RunOnce(scenario, again with { Spy = spy });
+        bool isSameError = again.World.Kernel.Judge.End is RunEnd.Aborted(var second) && second.Message == error.Message;
+        return spy.HasFoundNull || isSameError ? spied : result;
+    }
+
+    private static Trial Prepare(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
+    {
         var settings = new WorldOptions
         {
             Seed = seed,
@@ -95,13 +109,21 @@ public static class TrialRunner
             IsFullSize = options.IsFullSize,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
+        return new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed));
+    }
+
+    private static TrialResult RunOnce(Scenario scenario, Trial trial)
+    {
+        using var console = new CappedWriter { NewLine = "\n" };
+        var world = trial.World;
+        ulong seed = world.Seed;
         try
         {
             var run = world.Run(() =>
             {
                 StudentConsole.Current = console;
-                subject.StandIns?.Begin(world);
-                return scenario.RunAsync(new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed)));
+                trial.Subject.StandIns?.Begin(world);
+                return scenario.RunAsync(trial);
             });
             var judge = world.Kernel.Judge;
             return Outcome.Of(seed, judge.End!, judge.Rules, run) with { Console = console.ToString() };
@@ -116,18 +138,14 @@ public static class TrialRunner
         }
         catch (SuiteException broken)
         {
-            string reason = $"the scenario itself failed; this is not the submission's fault: {OneLine(broken.GetBaseException())}";
+            string reason = SuiteErrors.Describe(broken.GetBaseException());
             var nothing = new RunResult(null, reason, world.Now, 0, 0, 0, 0, [], []);
-            return new TrialResult(seed, Verdict.Inconclusive, nothing, console.ToString());
+            return new TrialResult(seed, Verdict.Inconclusive, nothing, console.ToString())
+            {
+                UncheckedCause = UncheckedCause.SuiteException,
+            };
         }
     }
-
-    // Reports print a reason as one line, and full paths would make it depend on the machine. The framework's frames are left out.
-    private static string OneLine(Exception error) => $"{error.GetType().Name}: {error.Message.ReplaceLineEndings(" ").TrimEnd('.')}"
-        + string.Concat(new StackTrace(error, fNeedFileInfo: true).GetFrames()
-            .Where(frame => StudentFrames.Has(frame) && frame.GetFileName() is not null)
-            .Take(3)
-            .Select((frame, i) => $"{(i == 0 ? ", at" : ", from")} {frame.GetFileName()!.Split('/', '\\')[^1]}:{frame.GetFileLineNumber()}"));
 
     /// <summary>Repeats a trial with its events, and compares the two runs.</summary>
     /// <param name="scenario">The scenario.</param>

@@ -15,6 +15,9 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>The trials of each scenario, by its name.</summary>
     public IReadOnlyDictionary<string, TrialTally> Tallies { get; init; } = new Dictionary<string, TrialTally>();
 
+    /// <summary>The trials in which the suite has thrown an exception. They cost the points, but tell a student no rule.</summary>
+    public IReadOnlyList<(string Scenario, TrialResult Trial)> SuiteExceptions { get; init; } = [];
+
     /// <summary>Whether the suite detected the bug, so that the mutant failed a scenario. A missing optional part doesn't count.</summary>
     public bool IsDead => Killers.Count > 0;
 

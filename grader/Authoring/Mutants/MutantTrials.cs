@@ -72,9 +72,15 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private MutantResult Combine()
     {
         var tests = plan.Scenarios.Select((scenario, i) => Scoring.Combine(scenario, _results[i], mutant.Submission.Replay));
+        var exceptions =
+            from scenario in plan.Scenarios.Index()
+            from trial in _results[scenario.Index]
+            where trial.Result.UncheckedCause == UncheckedCause.SuiteException
+            select (scenario.Item.Name, trial.Result);
         return new MutantResult(mutant.Mutant, [.. tests], [.. _ticks.Select(TimeSpan.FromTicks)])
         {
             Tallies = plan.Scenarios.Select(scenario => scenario.Name).Zip(_tallies).ToDictionary(),
+            SuiteExceptions = [.. exceptions],
         };
     }
 }

@@ -93,6 +93,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         foreach (var result in matrix.Results.Where(result => result.IsDead && !result.IsAsExpected))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
         PrintReferenceFailures(matrix);
+        PrintSuiteExceptions(matrix);
         int dead = matrix.Results.Count - matrix.Survivors.Count;
         string mutants = Count(matrix.Results.Count, "mutant");
         console.Print($"{lab}: {dead:N0} of {mutants} die{(matrix.Results.Count == 1 ? "s" : "")}, in {time.TotalSeconds:0.0} s.");
@@ -108,6 +109,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             PrintFailures(result.Unexpected);
         }
 
+        PrintSuiteExceptions(matrix);
         var vacuous = matrix.Results.Where(result => result.Mutant.IsVacuous).ToList();
         var variants = matrix.Results.Except(vacuous).ToList();
         console.Print(
@@ -124,6 +126,20 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         console.Print("The reference solution fails these trials, too, so they kill no mutant. Correct the reference or the suite.");
         foreach (var (scenario, result) in failures)
             console.Print($"  {scenario}, seed {Testing.Seeds.Format(result.Seed)}: {PlainText.Line(result.Run.Failure!.Reason)}");
+    }
+
+    private void PrintSuiteExceptions(KillMatrix matrix)
+    {
+        var results = matrix.Results.Where(result => result.SuiteExceptions.Count > 0).ToList();
+        if (results.Count == 0) return;
+        console.Print("An exception of the suite costs the points, but names no rule, and kills no mutant. Let a check refuse the value instead.");
+        foreach (var result in results)
+        {
+            var (scenario, first) = result.SuiteExceptions[0];
+            string trials = Count(result.SuiteExceptions.Count, "trial");
+            console.Print($"  {result.Mutant.Name}, in {trials}, such as {scenario}, seed {Testing.Seeds.Format(first.Seed)}:");
+            console.Print($"    {PlainText.Line(first.Run.Inconclusive!)}");
+        }
     }
 
     private void PrintScenario(KillMatrix matrix, int index)

@@ -119,7 +119,7 @@ public sealed class TrialRunnerTests
         Assert.That(broken.Verdict, Is.EqualTo(Verdict.Inconclusive));
         Assert.That(
             broken.Run.Inconclusive,
-            Does.StartWith("the scenario itself failed; this is not the submission's fault").And.Contains("a bug in the suite"));
+            Does.StartWith("the suite threw an exception; ").And.Contains("a bug in the suite"));
         Assert.That(broken.Run.Inconclusive, Does.Match(@"a bug in the suite, at [^/\n]+:\d+").And.Not.Contains("\n"));
         Assert.That(undecided.Verdict, Is.EqualTo(Verdict.Inconclusive));
         Assert.That(undecided.Run.Inconclusive, Is.EqualTo("too many states"));
