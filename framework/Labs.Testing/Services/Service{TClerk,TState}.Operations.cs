@@ -1,3 +1,4 @@
+using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -223,15 +224,32 @@ public abstract partial class Service<TClerk, TState>
         Func<TState, object?[], IReadOnlyList<(TResult Result, TState Next)>> model)
     {
         var defined = _model.Define<Arguments, TResult>(
-            name, (state, input) => model(state, input.Values), input => input.KeysFor(words), role == OperationRole.Read);
+            name, (state, input) => Outcomes(state, input.Values), input => input.KeysFor(words), role == OperationRole.Read);
         var operation = new ServiceOperation(name, role, words, typeof(TResult))
         {
             Begin = (client, input, time) => defined.Pending(client, new Arguments(input), time),
-            CallAsync = async (clerk, input) => Answer(await SimulatedNode.NotNull(call((TClerk)clerk, input))),
+            CallAsync = async (clerk, input) => Answer(await SimulatedNode.NotNull(CallClerk(clerk, input))),
             Outcomes = (state, input) => [.. model((TState)state!, input).Select(one => (Answer(one.Result), (object?)one.Next))],
         };
         _declared.Add(operation);
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
+
+        Task<TResult> CallClerk(object clerk, object?[] input) =>
+            CallSubmission("operation", name, clerk, (TClerk own) => call(own, input));
+
+        IReadOnlyList<(TResult, TState)> Outcomes(TState state, object?[] input)
+        {
+            try
+            {
+                return model(state, input);
+            }
+            catch (Exception error)
+            {
+                // An input may be an earlier result of the submission.
+                SuiteErrors.NotePlace(error, $"the model of '{name}', with the inputs {ContentText.Short(ContentText.Of(input))}");
+                throw;
+            }
+        }
 
         ServiceAnswer Answer(TResult result) => new(result, _model.Equality.TextOfResult(result, typeof(TResult)));
     }
