@@ -129,8 +129,8 @@ internal sealed class SuiteSession
     private TrialResult RunTrial(Scenario scenario, ulong seed)
     {
         var watch = Stopwatch.StartNew();
-        var options = new TrialOptions { IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit };
-        return TrialRunner.Run(scenario, _subject, seed, options);
+        var options = new TrialOptions { IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull() };
+        return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));
     }
 
     // Editors jump to the frames of this text. Without an exception, the last line of a stall's chain is all that is known.
@@ -156,7 +156,8 @@ internal sealed class SuiteSession
     private (FailureReport Report, ShownTrial Trial) Report(Scenario scenario, List<TrialResult> results, TrialResult shown, int left)
     {
         // A trial that never ended would not end the second time either.
-        bool canReplay = shown.Run.Failure is not { Kind: FailureKind.Hang } && shown.Run.Search?.EarlyEnd != EarlyEnd.HostLimit;
+        bool canReplay = shown.Run.Failure is not { Kind: FailureKind.Hang or FailureKind.Memory }
+            && shown.Run.Search?.EarlyEnd != EarlyEnd.HostLimit;
         string lab = _suite.Lab.Name;
         var traced = canReplay ? TrialRunner.Replay(scenario, _subject, shown) : shown;
         var report = FailureReport.Of(scenario, traced);

@@ -22,26 +22,18 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<Worker> _workers = [];
     private Exception? _error;
     private int _next;
+    private int _threads;
+    private bool _isCrowded;
     private TrialTally _tally = TrialTally.Empty;
 
     /// <summary>Runs the trials.</summary>
     /// <returns>The results in order, up to the last trial that was needed.</returns>
     public List<TrialResult> Run()
     {
-        lock (_gate)
-        {
-            for (int i = 0; i < Math.Min(Environment.ProcessorCount, seeds.Count); i++)
-                StartWorker();
-            while (_workers.Count > 0)
-            {
-                if (Monitor.Wait(_gate, WatchInterval))
-                    continue;
-                // A clock would also count the time in which the process was stopped, or the computer slept.
-                _workers.ForEach(worker => worker.Age += WatchInterval);
-                foreach (var overdue in _workers.FindAll(worker => worker.Trial >= 0 && worker.Age > hangLimit))
-                    Abandon(overdue);
-            }
-        }
+        RunOn(Math.Min(Environment.ProcessorCount, seeds.Count));
+        // The threads share one heap, so a trial may have lacked the memory that another one took.
+        if (_isCrowded)
+            RunOn(threads: 1);
 
         if (_error is not null)
             ExceptionDispatchInfo.Throw(_error);
@@ -54,6 +46,30 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
 
         return results;
+    }
+
+    private void RunOn(int threads)
+    {
+        lock (_gate)
+        {
+            _threads = threads;
+            _isCrowded = false;
+            // After a crowded run, this goes on from its first trial without a result.
+            var finished = _results.TakeWhile(result => result is not null).ToList();
+            _next = finished.Count;
+            _tally = TrialTally.Of(finished!);
+            for (int i = 0; i < threads; i++)
+                StartWorker();
+            while (_workers.Count > 0)
+            {
+                if (Monitor.Wait(_gate, WatchInterval))
+                    continue;
+                // A clock would also count the time in which the process was stopped, or the computer slept.
+                _workers.ForEach(worker => worker.Age += WatchInterval);
+                foreach (var overdue in _workers.FindAll(worker => worker.Trial >= 0 && worker.Age > hangLimit))
+                    Abandon(overdue);
+            }
+        }
     }
 
     private bool HasEnough() =>
@@ -93,7 +109,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_workers.Contains(worker))
                 return false;
-            if (_error is null && !HasEnough() && _next < seeds.Count)
+            if (_error is null && !_isCrowded && !HasEnough() && _next < seeds.Count)
             {
                 worker.Begin(_next++);
                 return true;
@@ -111,6 +127,14 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_workers.Contains(worker))
                 return;
+            bool hasMetLimit = error is OutOfMemoryException
+                || result?.Run is { Failure.Kind: FailureKind.Memory } or { Search.EarlyEnd: EarlyEnd.HostLimit };
+            if (hasMetLimit && _threads > 1)
+            {
+                _isCrowded = true;
+                return;
+            }
+
             _error ??= error;
             _results[worker.Trial] = result;
             Count(result);
