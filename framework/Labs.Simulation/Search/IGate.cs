@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 
 // The search in Labs.Testing is the only user of what is in this folder.
+[assembly: InternalsVisibleTo("Labs.Simulation.Tests")]
 [assembly: InternalsVisibleTo("Labs.Testing")]
 
 namespace Labs.Simulation;

@@ -7,6 +7,28 @@ namespace Labs.Testing.Tests.Clusters;
 /// <summary>Tests the methods that a cluster offers to its scenarios.</summary>
 public sealed class ClusterTests
 {
+    [Test]
+    public void The_end_of_faults_includes_clients_but_no_other_group()
+    {
+        var run = SmallCluster.Run(1, async cluster =>
+        {
+            var clients = cluster.World.AddClients("caller", 2, (_, _) => new object());
+            var other = cluster.World.AddGroup("other", 1, (_, _) => new object())[0];
+            await cluster.PassAsync(1.Milliseconds());
+            clients[0].SetClockDrift(500);
+            clients[0].Pause();
+            clients[1].Crash();
+            other.Crash();
+
+            cluster.EndFaults();
+
+            Expect.Safety(clients.All(client => client is { IsUp: true, IsPaused: false, ClockDrift: 0 }), "a client has a fault");
+            Expect.Safety(!other.IsUp, "the other group was started");
+        });
+
+        Assert.That(run.Failure, Is.Null);
+    }
+
     [TestCase("nothing", true)]
     [TestCase("one of five is down", false)]
     [TestCase("three of five are down", false)]

@@ -18,13 +18,14 @@ public sealed class CostlyLargeTrialTests
             .First(seed => TrialRunner.Run(lab.Suite.Find(Search)!, lab.Subject, seed).Run is { Search.IsLarge: true, Calls: > 1500 });
     });
 
-    [TestCase("for (int i = 0; i < 300; i++) Array.Reverse(_kept[0]);", 1, TestVerdict.Inconclusive)]
-    [TestCase("_kept.Add(new byte[1_000_000]);", 2, TestVerdict.Passed)]
-    public void A_costly_trial_is_not_checked_and_the_grade_says_so(string cost, int trials, TestVerdict verdict)
+    [TestCase("for (int i = 0; i < 300; i++) Array.Reverse(_kept[0]);", 1)]
+    [TestCase("_kept.Add(new byte[1_000_000]);", 2)]
+    public void A_costly_trial_is_not_checked_and_the_grade_says_so(string cost, int trials)
     {
         var (outcome, test) = Grade(cost, trials);
 
-        Assert.That((test.Verdict, test.Passed, test.NotChecked), Is.EqualTo((verdict, trials - 1, 1)), outcome.Output);
+        // It is the only large trial, so it is not tolerated.
+        Assert.That((test.Verdict, test.Passed, test.NotChecked), Is.EqualTo((TestVerdict.Inconclusive, trials - 1, 1)), outcome.Output);
         Assert.That(outcome.Output, Does.Contain("1 not checked"));
     }
 
