@@ -43,6 +43,7 @@ public sealed class SuiteExceptionTests
 
             public Library(Trial trial) : base(trial, 0, "/course/labs/toy/tests/Library.cs")
             {
+                Parts = ("B", "B", "B");
                 AddServers(Harm.None, node => new object());
                 AddClients(Harm.None, node => new Book(node));
                 _read = Read("read", StepWord.Text, async (book, bug) => Sum(await book.ReadAsync(bug)), (_, bug) => 1 / bug.CompareTo("4711"));
@@ -71,6 +72,7 @@ public sealed class SuiteExceptionTests
 
             public Shelf(Trial trial) : base(trial, "/course/labs/toy/tests/Shelf.cs")
             {
+                Parts = ("B", "B", "B");
                 AddServers(Harm.None, node => new Book(node));
                 var shown = View("size", book => _look(book));
                 Always("known", "It is known.", shown, now => Require(new[] { true }[now.Value], "it is not"));
