@@ -133,12 +133,13 @@ internal sealed class SuiteSession
         return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));
     }
 
-    // Editors jump to the frames of this text. Without an exception, the last line of a stall's chain is all that is known.
+    // Editors jump to the frames of this text. Without an exception, they get the lines of a wrong answer or of a stall.
     private static string? StackTraceOf(FailureReport report)
     {
         if (CodePlace.In(report.Details) is not null)
             return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
-        return report.Why?.Source is { } seen ? $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}" : null;
+        string[] frames = [.. report.ClueLines.Select(seen => $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}")];
+        return frames.Length == 0 ? null : string.Join('\n', frames);
     }
 
     private static void LeaveOut(Scenario scenario, TestResult test) =>
