@@ -95,6 +95,7 @@ public abstract class ServiceCluster : Cluster<Server>
     }
 
     /// <summary>Ends all faults, including those of clients.</summary>
+    /// <remarks>The base class does the same in another order, which would change the released trials.</remarks>
     public override void EndFaults()
     {
         Profile = Reliable;
@@ -102,7 +103,7 @@ public abstract class ServiceCluster : Cluster<Server>
         foreach (var server in Servers)
             server.ClockDrift = 0;
         foreach (var node in World.Nodes)
-            Recover(node);
+            EndFaultsOf(node);
     }
 
     // ---- What must come ------------------------------------------------------------------------------------------------------
