@@ -76,9 +76,9 @@ internal static class Submissions
         [.. HostReferences.Select(type => MetadataReference.CreateFromFile(type.Assembly.Location))]);
 
     /// <summary>Compiles and loads a suite for the toy lab whose lab.json lists these scenarios.</summary>
-    public static Suite LoadSuite(string source, string[] listed, string demands = "")
+    public static Suite LoadSuite(string source, string[] listed, string demands = "", string assembly = "Suite")
     {
-        var image = CompileSuite("Suite", source);
+        var image = CompileSuite(assembly, source);
         string path = Path.Combine(Directory.CreateTempSubdirectory("labs-").FullName, Lab.FileName);
         string scenarios = string.Join(',', listed.Select(name => $$"""{ "name": "{{name}}", "points": 1, "trials": 20 }"""));
         File.WriteAllText(path, $$"""

@@ -101,11 +101,12 @@ public sealed class SuiteExceptionTests
         }
         """;
 
-    private static readonly Suite ServiceSuite =
-        Submissions.LoadSuite(Contract + ServiceSource, ["Null_result", "Null_property", "Null_item", "Odd_result", "Odd_input"]);
+    // A proxy refers to its contract by the name of the assembly, so these names must be unique.
+    private static readonly Suite ServiceSuite = Submissions.LoadSuite(
+        Contract + ServiceSource, ["Null_result", "Null_property", "Null_item", "Odd_result", "Odd_input"], assembly: "Library");
 
-    private static readonly Suite ProtocolSuite =
-        Submissions.LoadSuite(Contract + ProtocolSource, ["Null_view", "Allowed_null", "Odd_view", "Cast", "Own_wait"]);
+    private static readonly Suite ProtocolSuite = Submissions.LoadSuite(
+        Contract + ProtocolSource, ["Null_view", "Allowed_null", "Odd_view", "Cast", "Own_wait"], assembly: "Shelf");
 
     private static readonly Subject Toy = Submissions.Load(Submissions.Toy());
 
