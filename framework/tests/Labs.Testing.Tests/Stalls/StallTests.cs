@@ -22,6 +22,8 @@ public sealed class StallTests
     [TestCase("reads-channel", "calls reads")]
     [TestCase("holds-lock", "calls enters holds")]
     [TestCase("keeps-lock", "calls enters takes")]
+    [TestCase("asks-cut-off", "calls calls")]
+    [TestCase("fills", "fills")]
     [TestCase("refuses", "pushes refuses")]
     [TestCase("blocks", "pushes blocks")]
     [TestCase("throws", "pushes accepts throws")]

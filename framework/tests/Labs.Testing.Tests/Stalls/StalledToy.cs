@@ -35,7 +35,7 @@ internal static class StalledToy
                 (_node, _bug) = (node, bug);
                 node.Handle((Put put) => OnPutAsync(put));
                 node.Handle((Push push) => OnPushAsync(push));
-                foreach (var peer in node.Id == 0 && bug != "tells-once" ? node.Others : [])
+                foreach (var peer in node.Id == 0 && bug is not ("tells-once" or "asks-follower") ? node.Others : [])
                     _ = PushAsync(peer);
                 if (bug is "holds-lock" or "keeps-lock" && node.Id == 0)
                     node.Start(HoldAsync);
@@ -43,7 +43,7 @@ internal static class StalledToy
 
             public string Ask(string question) => $"{_number}";
 
-            public Task PutAsync() => _bug == "drops" ? new TaskCompletionSource().Task : RetryAsync(); // drops
+            public Task PutAsync() => _bug == "drops" ? new TaskCompletionSource().Task : Begin(); // drops
 
             private async Task RetryAsync()
             {
@@ -70,11 +70,11 @@ internal static class StalledToy
                     await _lock.EnterAsync(); // enters
                 if (_bug == "reads-channel")
                     await Channel.CreateUnbounded<int>().Reader.ReadAsync(); // reads
-                if (_bug == "awaits-any")
+                if (_bug is "awaits-any" or "asks-cut-off")
                     await Task.WhenAny(new TaskCompletionSource().Task, _node.Delay(60.Seconds())); // any
                 if (_bug == "awaits-all")
                     await Task.WhenAll(_node.Others.Select(peer => peer.CallAsync(new Push(7, 0)))); // all
-                if (_bug == "declines")
+                if (_bug is "declines" or "asks-follower")
                     return new PutReply(false); // declines
                 _number = put.Number;
                 if (_bug == "tells-once")
@@ -103,6 +103,19 @@ internal static class StalledToy
                     _number = push.Number;
                 return new Pushed(true); // accepts
             }
+
+            private Task Begin() => _bug is "selects" or "fills" or "overflows" ? LoseAsync() : RetryAsync();
+
+            private async Task LoseAsync()
+            {
+                var box = Channel.CreateBounded<string>(1);
+                while (_bug == "selects")
+                    await Task.WhenAny(box.Reader.ReadAsync().AsTask(), _node.Delay(10.Milliseconds())); // selects
+                while (_bug == "fills")
+                    await box.Writer.WriteAsync("item"); // fills
+                if (_bug == "overflows" && box.Writer.TryWrite("first") && !box.Writer.TryWrite("second")) // overflows
+                    await new TaskCompletionSource().Task;
+            }
         }
         """;
 
@@ -110,7 +123,8 @@ internal static class StalledToy
     public static readonly string[] Bugs =
     [
         "declines", "hurries", "asks-dead", "sleeps", "polls", "drops", "awaits-all", "awaits-any", "reads-channel", "holds-lock",
-        "keeps-lock", "refuses", "ignores", "blocks", "forgets", "throws", "tells-once",
+        "keeps-lock", "asks-follower", "asks-cut-off", "selects", "fills", "overflows",
+        "refuses", "ignores", "blocks", "forgets", "throws", "tells-once",
     ];
 
     private static readonly Subject Toy = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [Source]));
@@ -136,9 +150,13 @@ internal static class StalledToy
             Server[] servers = [.. World.AddGroup("toy", 3, (node, _) => Subject.Create<IToy>(node, bug)).Select(node => new Server(node))];
             var client = World.AddClients("client", 1, (node, _) => Subject.Create<IToy>(node, bug))[0];
             World.ShowState(node => [new("number", new Server(node).Number), new("unrelated", node.Address)]);
+            if (bug is "asks-follower" or "asks-cut-off")
+                World.ShowState(node => node.Id == 1 ? [new("role", "leader", StateRole.Leads)] : null);
             await PassAsync(520.Milliseconds());
             if (bug is "asks-dead" or "awaits-all")
                 servers[2].Crash();
+            foreach (var other in bug == "asks-cut-off" ? servers[1..] : [])
+                Network.Cut(servers[0].Node, other.Node);
 
             World.NoteOperation(client, "invoke", "client 0 puts 7", "k");
             var put = client.InvokeAsync((IToy toy) => (Task)toy.GetType().GetMethod("PutAsync")!.Invoke(toy, null)!);

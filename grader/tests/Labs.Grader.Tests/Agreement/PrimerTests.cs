@@ -21,6 +21,12 @@ public sealed class PrimerTests
                 Expect.Safety(await client.InvokeAsync((CounterClient one) => one.AddOrGiveUpAsync(0, 1.Seconds())) is null, "gives up");
                 server.Start();
                 Expect.Safety(await queued.InvokeAsync((OneAtATime one) => one.AddAsync(4)) == 10, "queued");
+                var inbox = World.AddClients("inbox", 1, (node, _) => new Inbox(node))[0];
+                Expect.Safety(await inbox.InvokeAsync((Inbox one) => one.TakeOrGiveUpAsync(1.Seconds())) is null, "empty");
+                var taken = inbox.InvokeAsync((Inbox one) => one.TakeOrGiveUpAsync(1.Seconds()));
+                await PassAsync(10.Milliseconds());
+                await inbox.InvokeAsync((Inbox one) => one.Add("item"));
+                Expect.Safety(await taken == "item", "loses no item");
             }
         }
 

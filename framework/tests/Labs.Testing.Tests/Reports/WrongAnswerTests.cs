@@ -1,0 +1,165 @@
+using Labs.Framework;
+using Labs.Simulation;
+using Labs.Toy;
+using Microsoft.CodeAnalysis;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.Reports;
+
+/// <summary>Checks the report's line about a wrong answer. A clerk answers each question in another way, and the scenario refuses
+/// all answers.</summary>
+[TestFixture(OptimizationLevel.Debug)]
+[TestFixture(OptimizationLevel.Release)]
+public sealed class WrongAnswerTests(OptimizationLevel level)
+{
+    private const string Contract = """
+        using System;
+        using System.Threading.Tasks;
+        using Labs.Framework;
+        public sealed record Entry(ReadOnlyMemory<byte> Command);
+        public interface IClerk { Task<object> GetAsync(string way); }
+        public interface IGroup { Task<ReadOnlyMemory<byte>?> SubmitAsync(); ReadOnlyMemory<byte> Apply(); }
+        public interface IStore { Task<string> PutAsync(); }
+        public sealed class Store(INode node) : IStore
+        {
+            public async Task<string> PutAsync() { await node.Delay(5.Milliseconds()); return "Maybe"; }
+        }
+        """;
+
+    private const string Source = """
+        using System;
+        using System.Linq;
+        using System.Text.Json;
+        using System.Threading.Tasks;
+        using Labs.Framework;
+        public sealed record Get(string Way, int Number) : IRequest<Got>;
+        public sealed record Got(string Value);
+        public sealed record Result(int Code);
+        public sealed class Toy : Labs.Toy.IToy, IClerk, IGroup
+        {
+            private readonly INode _node;
+            private readonly AsyncLock _lock = new();
+            public Toy(INode node) { _node = node; node.Handle((Get get) => OnGetAsync(get)); }
+            public string Ask(string question)
+            {
+                if (question == "early")
+                {
+                    return "no"; // early
+                }
+                return "yes";
+            }
+            public Task<object> GetAsync(string way)
+            {
+                if (way == "at-once")
+                    return Task.FromResult<object>(null); // at-once
+                if (way != "promised")
+                    return WorkAsync(way);
+                var promise = new TaskCompletionSource<object>();
+                _node.Start(async () => promise.SetResult(7)); // promised
+                return promise.Task;
+            }
+            private async Task<object> WorkAsync(string way)
+            {
+                using var turn = await _lock.EnterAsync();
+                await _node.Delay(10.Milliseconds());
+                if (way == "locked")
+                    return null; // locked
+                if (way == "stored")
+                    return await ((IStore)new Store(_node)).PutAsync(); // stored
+                if (way == "text")
+                    return new Entry("put k"u8.ToArray()); // text
+                if (way == "lazy")
+                    return Enumerable.Range(0, 1).Select(zero => 1 / zero); // lazy
+                var server = _node.Connect("toy/0");
+                if (way == "retried")
+                    await server.CallAsync(new Get(way, 1), TimeSpan.FromTicks(1));
+                await _node.Delay(100.Milliseconds());
+                return (await server.CallAsync(new Get(way, 2))).Value;
+            }
+            private async Task<Got> OnGetAsync(Get get)
+            {
+                if (get.Way == "applied")
+                    await SubmitAsync();
+                return new Got("old"); // retried
+            }
+            public async Task<ReadOnlyMemory<byte>?> SubmitAsync() { await _node.Delay(1.Milliseconds()); return Apply().ToArray(); }
+            public ReadOnlyMemory<byte> Apply() => JsonSerializer.SerializeToUtf8Bytes(Execute());
+            static Result Execute() => new Result(3); // applied
+        }
+        """;
+
+    private readonly Subject _toy = Load(level);
+
+    [TestCase("at-once", "GetAsync of client 0 returned null at once")]
+    [TestCase("promised", "returned 7")]
+    [TestCase("locked", "returned null after 10 ms")]
+    [TestCase("stored", "Its last call of the tests, PutAsync, had returned \"Maybe\" after 5 ms")]
+    [TestCase("text", "returned (Command=\"put k\")")]
+    [TestCase("lazy", "returned ... after")]
+    [TestCase("retried", "It had sent Get twice, and last got Got(Value=\"old\") from server 0")]
+    [TestCase("retried", "Another attempt, with Number=1 instead of 2, had reached server 0")]
+    [TestCase("applied", "SubmitAsync had passed on a result of Apply")]
+    public void A_wrong_answer_has_its_line_and_keeps_the_hash(string way, string words)
+    {
+        var run = Run(client => GetAsync(client, way));
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(AnswerOf(run), Does.Contain(words).And.Contain($"({SourceLines.Of(Source, way)} `"));
+        Assert.That(run.TraceHash, Is.EqualTo(Run(client => GetAsync(client, way), keepsTrace: false).TraceHash));
+    }
+
+    [Test]
+    public void A_return_is_quoted_with_its_condition() => Assert.That(
+        AnswerOf(Run(client => client.InvokeAsync((IToy toy) => toy.Ask("early")))),
+        Does.Contain("`if (question == \"early\") return \"no\";"));
+
+    [Test]
+    public void A_later_failure_is_about_a_result_only_if_the_suite_says_so([Values] bool isNoted)
+    {
+        var run = Run(async client =>
+        {
+            var call = GetAsync(client, "locked");
+            await call;
+            await client.World.Tester.Delay(1.Seconds());
+            if (isNoted)
+                client.NoteWrongResult(call);
+        });
+
+        Assert.That(AnswerOf(run), isNoted ? Does.Contain("returned null") : Is.Null);
+    }
+
+    [Test]
+    public void A_call_of_a_plain_object_is_named_by_its_class() => Assert.That(
+        Run(client => client.InvokeAsync((object _) => Task.FromException(new FormatException()))).Failure?.Reason,
+        Does.Contain("from a call of Toy:"));
+
+    private static Subject Load(OptimizationLevel level)
+    {
+        var contract = Submissions.Compile("Clerk.Api", level, [Contract]);
+        var reference = MetadataReference.CreateFromImage(contract.Assembly);
+        return Subject.Load([Submissions.Compile("Labs.Toy", level, [Source], reference), contract]);
+    }
+
+    private static Task GetAsync(SimulatedNode client, string way) =>
+        client.InvokeAsync((IToy toy) => (Task)toy.GetType().GetMethod("GetAsync")!.Invoke(toy, [way])!);
+
+    private static string? AnswerOf(RunResult run)
+    {
+        var report = new FailureReport("A", "Gets", "safety", "") { TextOf = place => Source.Split('\n')[place.Line - 1] };
+        return report.WithEventsOf(new TrialResult(1, Verdict.Failed, run)).Lines()
+            .SingleOrDefault(line => line.StartsWith("  answer", StringComparison.Ordinal));
+    }
+
+    private RunResult Run(Func<SimulatedNode, Task> ask, bool keepsTrace = true)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        world.AddGroup("toy", 1, (node, _) => _toy.Create<IToy>(node));
+        var client = world.AddClients("client", 1, (node, _) => _toy.Create<IToy>(node))[0];
+        return world.Run(async () =>
+        {
+            await world.Tester.Delay(1.Milliseconds());
+            await ask(client);
+            throw new FailureException(FailureKind.Safety, "the answer is wrong");
+        });
+    }
+}
