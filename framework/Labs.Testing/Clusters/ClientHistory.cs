@@ -138,7 +138,7 @@ public class ClientHistory
     }
 
     /// <summary>Describes the last answer that one of these clients got, and marks it in the picture of the run.</summary>
-    /// <remarks>Call it for the message of a failure in which no answer could be right.</remarks>
+    /// <remarks>Call it for the message of a failure about that answer.</remarks>
     /// <param name="clients">The clients.</param>
     public string LastAnswer(params IReadOnlyList<NodeHandle> clients)
     {
@@ -146,7 +146,7 @@ public class ClientHistory
             .MaxBy(operation => operation.Returned);
         if (last is null)
             return "the answer is not known";
-        NoteFinding(last, EventKind.Conflict, "no server could know this answer");
+        NoteFinding(last, EventKind.Conflict, "this answer can't be right");
         return $"{last} and is told {last.ResultText}";
     }
 

@@ -100,7 +100,7 @@ public sealed class ServiceFaultScenarios
             if (cluster.World.Now <= arrival)
                 await cluster.PassAsync(arrival - cluster.World.Now + 10.Milliseconds());
             cluster.Network.Heal();
-            await IsNotRefusedAsync(cluster, put, "a put with the right version");
+            await IsNotRefusedAsync(cluster, client, put, "a put with the right version");
             cluster.EndFaults();
             await client.GetsAsync("k", $"round {round}", found.Version + 1);
             // The clerk sends this put only once, so it must be sure.
@@ -139,11 +139,13 @@ public sealed class ServiceFaultScenarios
         var result = await put;
         Rules.Maybe.Check(
             result == PutResult.Ok,
-            $"a put that reached no server for three seconds, and then one, was told {result}, but no other client puts this key");
-        Rules.Maybe.Check(await tooEarly == PutResult.NoKey, $"a put with version 2 was told {await tooEarly}, but the key did not exist");
+            $"a put that reached no server for three seconds, and then one, was told {result}, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
+        Rules.Maybe.Check(
+            await tooEarly == PutResult.NoKey,
+            $"a put with version 2 was told {await tooEarly}, but the key did not exist: {cluster.History.LastAnswer(clients[2])}");
         Rules.Maybe.Check(
             await tooLate is PutResult.Maybe or PutResult.VersionMismatch,
-            $"a put that came after an equal one of another client was told {await tooLate}");
+            $"a put that came after an equal one of another client was told {await tooLate}: {cluster.History.LastAnswer(clients[3])}");
 
         cluster.CrashAll();
         cluster.Patience = null;
@@ -413,16 +415,18 @@ public sealed class ServiceFaultScenarios
         cluster.Network.Cut(leader.Node, client.Node);
         await cluster.PassAsync(late - 6.Milliseconds());
         cluster.Network.Heal();
-        await IsNotRefusedAsync(cluster, put, "the first request of a put arrived after the next one, and the put");
+        await IsNotRefusedAsync(cluster, client, put, "the first request of a put arrived after the next one, and the put");
         await client.GetsAsync("overtaken", "once", 1);
     }
 
-    private static async Task IsNotRefusedAsync(KvCluster cluster, Task<PutResult> put, string what)
+    private static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)
     {
         cluster.PatienceRule = Rules.AfterFaults;
         await cluster.WithinAsync(Rules.AfterFaults, "the end of an operation", "one client", put);
         var result = await put;
-        Rules.Maybe.Check(result is PutResult.Ok or PutResult.Maybe, $"{what} was told {result}, but no other client puts this key");
+        Rules.Maybe.Check(
+            result is PutResult.Ok or PutResult.Maybe,
+            $"{what} was told {result}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
     }
 
     // When the clerk continues, there is another leader, which is one of the first servers that it asks.

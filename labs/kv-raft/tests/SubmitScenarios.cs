@@ -126,6 +126,8 @@ public sealed class SubmitScenarios
         await cluster.LeaderAsync(others);
         CheckUnanswered(commands);
         // A Raft may also step down because it hears of no majority. Then its callers may be told.
+        if (leader.Leads && commands.FirstOrDefault(command => command.IsOver) is { } told)
+            MachineCluster.NoteWrongResult(told);
         Rules.KeepsCallers.Check(
             !leader.Leads || commands.All(command => !command.IsOver),
             $"{leader} is still the leader, but told a waiting caller that it is not");

@@ -20,7 +20,7 @@ public sealed class ControllerScenarios
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
             // The first time, this is too long for a controller that gives up after many attempts, or that pauses longer and longer.
             await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer);
-            Rules.OneOwner.Check(!change.IsCompleted, $"{down} {(isLeaving ? "has left" : "has joined")}, but all of its servers are down");
+            controller.CheckUnfinished(change, $"{down} {(isLeaving ? "has left" : "has joined")}, but all of its servers are down");
             var now = await cluster.AddController().QueryAsync();
             Rules.RightConfiguration.Check(
                 now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
@@ -245,8 +245,7 @@ public sealed class ControllerScenarios
             if (isDown)
             {
                 await cluster.PassAsync(100.Milliseconds());
-                Rules.OneOwner.Check(
-                    !completion.IsCompleted, $"{successor} says that {joining} has joined, but all of its servers are down");
+                successor.CheckUnfinished(completion, $"{successor} says that {joining} has joined, but all of its servers are down");
             }
 
             joining.RestartAll();

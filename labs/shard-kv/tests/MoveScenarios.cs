@@ -191,7 +191,7 @@ public sealed class MoveScenarios
             await cluster.FinishAsync("one client", put);
             Rules.Maybe.Check(
                 await put is PutResult.Ok or PutResult.Maybe,
-                $"a put with the right version was told {await put}, but no other client puts this key");
+                $"a put with the right version was told {await put}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
             cluster.PatienceRule = Rules.Operation;
             var now = await cluster.Clients[1].GetAsync(key);
             Rules.OneCopy.WithHints("done-twice").Check(
@@ -238,7 +238,7 @@ public sealed class MoveScenarios
             };
             load.Start(cluster.Clients);
             await cluster.PassAsync(2.Seconds());
-            Rules.OneOwner.Check(!change.IsCompleted, $"{joining} has joined, but its servers are down, so it can't serve its shards");
+            controller.CheckUnfinished(change, $"{joining} has joined, but its servers are down, so it can't serve its shards");
             joining.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);
             await load.StopAsync();

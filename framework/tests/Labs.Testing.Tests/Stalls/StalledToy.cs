@@ -110,11 +110,13 @@ internal static class StalledToy
             {
                 var box = Channel.CreateBounded<string>(1);
                 while (_bug == "selects")
-                    await Task.WhenAny(box.Reader.ReadAsync().AsTask(), _node.Delay(10.Milliseconds())); // selects
+                    await Task.WhenAny(TakeAsync(), _node.Delay(10.Milliseconds()));
                 while (_bug == "fills")
                     await box.Writer.WriteAsync("item"); // fills
                 if (_bug == "overflows" && box.Writer.TryWrite("first") && !box.Writer.TryWrite("second")) // overflows
                     await new TaskCompletionSource().Task;
+
+                async Task TakeAsync() => await box.Reader.ReadAsync();
             }
         }
         """;

@@ -34,4 +34,12 @@ public sealed class Controller : NodeHandle
 
     /// <summary>Lets the controller complete a change that another one has begun.</summary>
     public Task RecoverAsync() => Node.InvokeAsync((IShardController controller) => controller.RecoverAsync());
+
+    /// <summary>Checks that a change which needs a group that is down has not returned.</summary>
+    internal void CheckUnfinished(Task change, string seen)
+    {
+        if (change.IsCompleted)
+            Node.NoteWrongResult(change);
+        Rules.OneOwner.Check(!change.IsCompleted, $"{seen}");
+    }
 }
