@@ -40,6 +40,6 @@ public sealed class Controller : NodeHandle
     {
         if (change.IsCompleted)
             Node.NoteWrongResult(change);
-        Rules.OneOwner.Check(!change.IsCompleted, $"{seen}");
+        Rules.OneOwner.Check(!change.IsCompleted, seen);
     }
 }
