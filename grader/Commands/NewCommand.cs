@@ -14,7 +14,10 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
         Description = "The name of the lab and its folder: lower-case words joined by '-'",
     };
 
-    protected override Symbol[] Symbols => [_name];
+    private readonly Option<bool> _protocol = Inputs.Flag(
+        "--protocol", "Declare a protocol (servers with events and properties) instead of a service (clients with operations)");
+
+    protected override Symbol[] Symbols => [_name, _protocol];
 
     protected override int Run(ParseResult parsed)
     {
@@ -25,7 +28,8 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
             Context.Print($"{Catalog.Root} is now a course that uses the packages of Labs, with these files of its first lab:");
         }
 
-        foreach (string path in new Scaffold(Catalog with { BuiltIn = null }).Write(lab)) Context.Print($"  {path}");
+        string kind = parsed.GetValue(_protocol) ? "protocol" : "service";
+        foreach (string path in new Scaffold(Catalog with { BuiltIn = null }).Write(lab, kind)) Context.Print($"  {path}");
         Context.Print($"""
 
             labs/README.md and Labs.sln list it. See it work, then make it yours (framework/LAB-AUTHORS.md says how):
@@ -33,6 +37,7 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
               dotnet test labs/{lab.Folder}/tests
               {ShellWord.Launcher} grade {lab.Folder} --submission {Path.GetFileName(Catalog.SolutionsFolder)}
               {ShellWord.Launcher} mutants {lab.Folder}
+              {ShellWord.Launcher} mutants {lab.Folder} --variants
               {ShellWord.Launcher} run {lab.Folder} --submission {Path.GetFileName(Catalog.SolutionsFolder)}
             """);
         return ExitStatus.Passed;

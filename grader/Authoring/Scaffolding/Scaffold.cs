@@ -4,16 +4,18 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Creates a new lab with a declared service that works, including contract, skeleton, solution and handout.</summary>
+/// <summary>Creates a new lab with a declaration that works, including contract, skeleton, solution and handout.</summary>
 /// <param name="catalog">The repository.</param>
 internal sealed partial class Scaffold(LabCatalog catalog)
 {
     private const string Extension = ".template";
 
     /// <summary>Writes the files, and adds the lab to all lists of labs.</summary>
+    /// <param name="name">The lab's name.</param>
+    /// <param name="kind">The folder of the template, <c>service</c> or <c>protocol</c>. Both use the same project files.</param>
     /// <returns>The new and changed files, relative to the repository's root.</returns>
     /// <exception cref="InputException">The lab already exists, or a file can't be written.</exception>
-    public IReadOnlyList<string> Write(LabName name)
+    public IReadOnlyList<string> Write(LabName name, string kind)
     {
         if (!Directory.Exists(catalog.SolutionsFolder))
         {
@@ -30,7 +32,8 @@ internal sealed partial class Scaffold(LabCatalog catalog)
 
         return InputException.OnFileError<IReadOnlyList<string>>("the lab can't be written", () =>
         {
-            List<string> students = [.. Fill("lab", lab, name)], own = [.. Fill("solution", solution, name)];
+            List<string> students = [.. Fill($"{kind}/lab", lab, name), .. Fill("lab", lab, name)];
+            List<string> own = [.. Fill($"{kind}/solution", solution, name), .. Fill("solution", solution, name)];
             AddToReadme(name);
             if (CourseLayout.VersionIn(catalog.Root) is not null) own.AddRange(Fill("course", "", name));
             AddToSolution(lab, students);

@@ -50,7 +50,11 @@ internal sealed class LayoutTests
     {
         string[] headings = ["## What failures mean", "### Budget"];
         string[] handouts =
-            [.. WorkingTree.Labs.Select(lab => $"labs/{lab}/README.md"), "grader/Authoring/Scaffolding/Template/lab/README.md.template"];
+        [
+            .. WorkingTree.Labs.Select(lab => $"labs/{lab}/README.md"),
+            "grader/Authoring/Scaffolding/Template/service/lab/README.md.template",
+            "grader/Authoring/Scaffolding/Template/protocol/lab/README.md.template",
+        ];
         var missing =
             from path in handouts
             from heading in headings.Except(File.ReadLines(WorkingTree.FullPath(path)))
