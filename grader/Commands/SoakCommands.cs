@@ -45,7 +45,10 @@ internal sealed class SoakCommands(CommandContext context)
                 .Where(scenario => count is null || count < scenario.Servers)
                 .ToList();
             if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");
-            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
+            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count)
+            {
+                SeedOfGrade = Seeds.OfLab(suite.Lab.Name),
+            };
             return Status(() =>
             {
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));

@@ -13,6 +13,10 @@ public sealed record SearchNotes
     /// <summary>The ids of a declared protocol's properties that have demanded something in the run.</summary>
     public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
 
+    /// <summary>For each kind of fault or size that a declaration allows, the kinds that began during it or just after it; empty unless
+    /// the run read the probes.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> Pairs { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
+
     /// <summary>The steps by which an exhaustive search can continue the run's plan; empty unless the schedule asks for them.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 

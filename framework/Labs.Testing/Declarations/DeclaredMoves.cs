@@ -4,6 +4,18 @@ namespace Labs.Testing;
 /// <remarks>The strategies know no algorithm. They aim most faults at the server that seems busiest.</remarks>
 internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
 {
+    /// <summary>Defines the large steps, if the scenario has any. Call it at the end of the search's constructor.</summary>
+    public void AllowLargeSteps()
+    {
+        if (!Rung.HasPairs)
+            return;
+        var dimensions = Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses;
+        Scale.Allow(dimensions, Rung.IsSearch ? DeclaredOdds.Large : 0);
+    }
+
+    /// <summary>Notes the pairs of stresses that have met, for a soak. Call it when the plan has ended.</summary>
+    public void NotePairs() => new PairLog(Context).Note();
+
     /// <summary>Draws the plan.</summary>
     public void Draw()
     {
@@ -34,6 +46,11 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
 
     private IStrategy ChooseStrategy()
     {
+        // This choice has its own dice, so that its odds don't change the plans of the other trials.
+        var pairDice = new Dice(Context.Search.World.RandomFor("pairs"));
+        if (Rung.HasPairs && pairDice.Chance(DeclaredOdds.Pairs))
+            return new Pairs(Context);
+
         // If no server makes calls, there is no leader that could change. Then the order of the clients' messages matters most.
         bool haveRoles = Messages.All.Any(message => !message.Caller.IsClient);
         bool canFailOver = HasClients && Servers.Count > 1;

@@ -40,6 +40,13 @@ internal static class DeclaredOdds
     public const int ChurnFaultsMax = 150;
     public const int PartialWrites = 20;
 
+    // The trials in which two stresses meet in a calm run. After this number of events, such a trial begins no further pair.
+    public const int Pairs = 30;
+    public const int EventsOfPairs = 2000;
+    public const int SecondDuringFirst = 60;
+    public const int SecondOnSameNode = 50;
+    public const int StressDuringWork = 35;
+
     public const int RoundsMax = 3;
     public const int MovesMax = 6;
 
@@ -74,6 +81,12 @@ internal static class DeclaredOdds
 
     // Operations that begin in the middle of other work. The scenario with concurrent clients has nothing else.
     public static readonly int[] RaceWithoutFaults = [10, 30, 70];
+
+    // A later pair can repair the damage of an earlier one, so some trials have only a few.
+    public static readonly int[] PairsInTrial = [1, 3, 6, 6];
+
+    // The work for which a long stress lasts.
+    public static readonly int[] EventsOfLongTime = [600, 1000, 1500, 5000];
 
     // Servers that take equal requests of two clients for one.
     public static readonly int[] SameCallAgain = [0, 0, 15, 40];

@@ -12,8 +12,6 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>The faults that keep a node away.</summary>
     public const Harm Absences = Harm.Crash | Harm.Pause | Harm.Cut;
 
-    private const int ServersMax = 9;
-
     private static readonly string[] PromptCommands =
         ["kill", "start", "pause", "resume", "cut", "heal", "status", "scenarios", "wait", "help", "quit", "exit"];
 
@@ -52,6 +50,9 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
     public (string WithoutFaults, string OneFault, string AllFaults) Parts { get; set; } = ("A", "B", "C");
 
+    /// <summary>The largest number of servers.</summary>
+    protected virtual int ServersMax => 9;
+
     public IReadOnlyList<NodeHandle> AddServers(Harm faults, Func<INode, object> start) =>
         HandlesOf(Add("server", faults, start, () => cluster.World.AddGroup("server", size, (node, _) => start(node))));
 
@@ -82,7 +83,7 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     {
         Demand(_kinds.Exists(kind => kind.Name == "server"), $"the {Noun} has no servers; call AddServers");
         Demand(
-            GroupSizes is [_, ..] && GroupSizes.All(servers => servers is >= 1 and <= ServersMax),
+            GroupSizes is [_, ..] && GroupSizes.All(servers => servers >= 1 && servers <= ServersMax),
             $"GroupSizes must list numbers from 1 to {ServersMax}");
         Demand(
             Timeout >= 10.Milliseconds() && ProgressLimit >= 4 * Timeout && ProgressLimit <= 1000.Seconds(),

@@ -17,11 +17,17 @@ internal interface ICallDraw
     /// <summary>A client whose call has not returned; null if there is none.</summary>
     NodeHandle? Waiting { get; }
 
+    /// <summary>Whether the declaration has any operation or request.</summary>
+    bool HasCalls { get; }
+
+    /// <summary>Whether any call has a text as an input.</summary>
+    bool HasTexts { get; }
+
     /// <summary>The number of calls that have been drawn. It stays 0 in a protocol without requests.</summary>
     int Drawn { get; }
 
     /// <summary>Whether a client's call has not returned.</summary>
-    bool IsWaiting(NodeHandle client) => Waiting == client;
+    bool IsWaiting(NodeHandle client);
 
     /// <summary>Lets the calls in a scope use a key of the last change, so that they show its effect.</summary>
     Scope FollowKey();

@@ -75,4 +75,7 @@ internal sealed record Rung(Harm Faults, int Clients = int.MaxValue)
 
     /// <summary>Whether trials can be large, and can have any ending.</summary>
     public bool IsSearch { get; init; }
+
+    /// <summary>Whether some trials let two stresses meet. The scenarios with one kind of fault stay simple.</summary>
+    public bool HasPairs => IsSearch || BitOperations.PopCount((uint)Faults) > 1;
 }

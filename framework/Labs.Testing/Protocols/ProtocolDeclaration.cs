@@ -46,6 +46,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public IReadOnlyList<Goal> Goals =>
         FaultRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
+    protected override int ServersMax => 50;
+
     public int StopsOf(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
 
     /// <summary>Creates another handle for each server. A search gives each handle one request at a time.</summary>
@@ -101,6 +103,9 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         Demand(
             !Faults.HasFlag(Harm.Stop) || StopsOf(GroupSizes[0]) > 0,
             $"Harm.Stop is allowed, but none of {GroupSizes[0]} servers may stop; set MayStop, or begin GroupSizes with a larger number");
+        Demand(
+            !Properties.HasCutRules || (Faults.HasFlag(Harm.Cut) && GroupSizes.Max() > 1),
+            "WhileCut needs a link that can be cut; allow Harm.Cut in AddServers, and have at least two servers");
         var ladder = new Ladder(this, (declared, rung) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, rung).RunAsync());
         ladder.AddWithoutFaults("The_protocol_works_without_faults", clients: 1);
         if (Requests.Count > 0)
@@ -120,6 +125,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
             text += $"Up to {stops} servers can stop for good, and their last messages can be lost. The others are *correct*. ";
         if (Properties.Rules.OfType<TimeRule>().Any())
             text += $"Each time limit begins after the last fault{(Requests.Count > 0 ? ", and the tests' last request" : "")}. ";
+        if (Properties.HasCutRules)
+            text += "A cut of any links can also last. The rules about such a cut count their time from its start. ";
         const string Table = ProtocolProperties.CommonTable;
         var rule = AwaitsRequests
             ? Rule.Within("faults", Table, text + "After the last fault, each request returns within {}.", ProgressLimit, path: Path)

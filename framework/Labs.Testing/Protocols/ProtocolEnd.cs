@@ -4,15 +4,18 @@ namespace Labs.Testing;
 
 /// <summary>Demands what must hold eventually, and the budgets. It is created when the last fault has ended.</summary>
 /// <remarks>A goal can hold by chance before the servers have settled. So it may break again until its limit, and must then last.</remarks>
-internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
+/// <param name="protocol">The protocol.</param>
+/// <param name="cut">A cut that stays, and has its own goals; null if the network works.</param>
+internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cut = null)
 {
     private const int PollsPerTimeout = 5;
     private const int StableTimeouts = 10;
     private const int HealthyTimeouts = 20;
+    private const int SilentTimeouts = 240;
 
     private readonly World _world = protocol.Cluster.World;
     private readonly ProtocolProperties _properties = protocol.Properties;
-    private readonly IReadOnlyList<Goal> _goals = protocol.Goals;
+    private readonly IReadOnlyList<Goal> _goals = GoalsOf(protocol, cut);
     private readonly TimeSpan _start = protocol.Cluster.World.Now;
     private readonly HashSet<Goal> _unmet = [];
     private TimeSpan _lastUnmet = protocol.Cluster.World.Now;
@@ -20,14 +23,13 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
     private bool _isWatching;
 
     /// <summary>Waits until all goals have held for a while.</summary>
-    public async Task SettleAsync()
+    public Task SettleAsync() => SettleAsync(_start);
+
+    /// <summary>Waits until all goals have held for a while after their limits.</summary>
+    public Task OutlastLimitsAsync()
     {
-        _world.Kernel.ExtraTime += 2 * (_properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout)).Ticks;
-        var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
-        using var wait = protocol.Cluster.BeginWait("what must hold eventually", usualLimit, timedOut: null);
-        _unmet.UnionWith(_goals);
-        _world.AddInvariant(_ => CheckAfterChange());
-        await WatchUntilAsync(_start);
+        var longest = _goals.Select(goal => goal.Rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max();
+        return SettleAsync(_start + longest + (StableTimeouts * protocol.Timeout));
     }
 
     /// <summary>Goes on past all limits, to find a goal that breaks only now and then, and checks the budgets of idle servers.</summary>
@@ -41,15 +43,48 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
         var totals = budgets.ConvertAll(budget => budget.Total());
         var begin = _world.Now;
         await WatchUntilAsync(begin + (HealthyTimeouts * protocol.Timeout));
+        // A trial without faults goes on, to find even a slow heartbeat.
+        if (_properties.Faults?.Allowed == Harm.None && budgets.Exists(budget => budget.Rule.Limit == 0))
+        {
+            var silence = SilentTimeouts * protocol.Timeout;
+            _world.Kernel.ExtraTime += silence.Ticks;
+            await protocol.Cluster.PassAsync(silence);
+        }
+
         foreach (var (budget, before) in budgets.Zip(totals))
-            Check(budget, (budget.Total() - before) * TimeSpan.TicksPerSecond / (_world.Now - begin).Ticks, "per second");
+            CheckWhileIdle(budget, budget.Total() - before, _world.Now - begin);
     }
 
     /// <summary>Checks the budgets of a whole trial without faults.</summary>
     public void CheckBudgetsPerRequest()
     {
+        // The word "request" would be read as a message.
+        string requests = TraceText.List([.. protocol.Requests.Select(request => $"'{request.Name}'")], "or");
         foreach (var budget in _properties.Budgets.Where(budget => !budget.IsPerSecond && protocol.RequestCount > 0))
-            Check(budget, (long)Math.Ceiling((decimal)budget.Total() / protocol.RequestCount), "per request");
+            Check(budget, (long)Math.Ceiling((decimal)budget.Total() / protocol.RequestCount), $"in all for each {requests}");
+    }
+
+    private static IReadOnlyList<Goal> GoalsOf(ProtocolDeclaration protocol, Reachability? cut) =>
+        cut is null ? protocol.Goals : protocol.Properties.CutGoals.ConvertAll(goal => goal.During(cut));
+
+    private async Task SettleAsync(TimeSpan earliest)
+    {
+        _world.Kernel.ExtraTime += 2 * (_properties.RecoveryTime + protocol.ProgressLimit + (HealthyTimeouts * protocol.Timeout)).Ticks;
+        string awaited = cut is null ? "what must hold eventually" : "what must hold while the cut lasts";
+        var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
+        using var wait = protocol.Cluster.BeginWait(awaited, usualLimit, timedOut: null);
+        _unmet.UnionWith(_goals);
+        _world.AddInvariant(_ => CheckAfterChange());
+        await WatchUntilAsync(earliest);
+    }
+
+    // An average is rounded down, because a periodic message may fall into the time once more. But a budget of zero allows nothing.
+    private void CheckWhileIdle(Budget budget, long used, TimeSpan time)
+    {
+        if (budget.Rule.Limit == 0)
+            Check(budget, used, "while the servers were idle");
+        else
+            Check(budget, used * TimeSpan.TicksPerSecond / time.Ticks, "per second");
     }
 
     private void Check(Budget budget, long used, string per)
@@ -118,6 +153,9 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol)
         _world.Kernel.Trace.BeginPart(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds((_world.Now - _start).Ticks / TimeSpan.TicksPerMillisecond));
         string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
-        return goal.Rule.Broken($"server {server.Id} has had {time} without new faults or requests, but {wrong}{ProtocolProperties.Cite(cause)}");
+        string situation = cut is null
+            ? $"server {server.Id} has had {time} without new faults or requests"
+            : $"the cut has lasted for {time}, and server {server.Id} reaches {cut.Describe(server.Id)}";
+        return goal.Rule.Broken($"{situation}, but {wrong}{ProtocolProperties.Cite(cause)}");
     }
 }

@@ -11,11 +11,17 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     private const string SafetyHints = "The failure names the event that broke this rule. Shrink the run, and follow the causes of that event in the picture.";
     private const string GoalHints = "The failure names a server at which this didn't hold in time, or didn't last. Shrink the run, and find the message that\nshould have reached that server.";
+    private const string CutHints = "This must hold although some links stay cut. Shrink the run, and look at the cut in the plan's last steps. Which\nservers could still reach each other, directly or through others?";
     private const string BudgetHints = "The servers have used too much although nothing was wrong. Look for messages that are sent more often than needed.";
 
     public List<Rule> Rules { get; } = [];
 
     public List<Goal> Goals { get; } = [];
+
+    public List<CutGoal> CutGoals { get; } = [];
+
+    /// <summary>Whether any part demands something while a cut lasts.</summary>
+    public bool HasCutRules { get; private set; }
 
     public List<Budget> Budgets { get; } = [];
 
@@ -63,10 +69,17 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     public void AddGoal(string id, string sentence, TimeSpan limit, Action<int> check)
     {
-        DeclaredSystem.Demand(limit > TimeSpan.Zero && limit <= 1000.Seconds(), $"the limit of '{id}' must be above 0, and at most 1,000 s");
-        var rule = Add(Rule.Within(id, Table, sentence, limit, path: protocol.Path), GoalHints);
+        var rule = AddTimeRule(id, sentence, limit, GoalHints);
         if (IsChecked)
             Goals.Add(new Goal(rule, check));
+    }
+
+    public void AddCutGoal(string id, string sentence, TimeSpan limit, Action<int, Reachability> check)
+    {
+        var rule = AddTimeRule(id, sentence, limit, CutHints);
+        HasCutRules = true;
+        if (IsChecked)
+            CutGoals.Add(new CutGoal(rule, check));
     }
 
     public void AddBudget(string id, string sentence, long limit, string unit, Func<long> total, bool isPerSecond)
@@ -97,7 +110,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     public void Require(bool holds, string otherwise, ProtocolEvent? because)
     {
-        var rule = Current ?? throw new InvalidOperationException("Require works only in the check of Always, WhileHealthy or Eventually");
+        var rule = Current ?? throw new InvalidOperationException("Require works only in the check of Always, WhileHealthy, Eventually or WhileCut");
         Applied.Add(rule.Id);
         if (!holds)
             throw new BreachException(otherwise, because);
@@ -106,6 +119,12 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <summary>Returns the end of a failure's sentence, which names an earlier event.</summary>
     public static string Cite(ProtocolEvent? earlier) =>
         earlier is null ? "" : FormattableString.Invariant($" (at {earlier.Time.TotalSeconds:0.000} s, {earlier})");
+
+    private TimeRule AddTimeRule(string id, string sentence, TimeSpan limit, string hints)
+    {
+        DeclaredSystem.Demand(limit > TimeSpan.Zero && limit <= 1000.Seconds(), $"the limit of '{id}' must be above 0, and at most 1,000 s");
+        return Add(Rule.Within(id, Table, sentence, limit, path: protocol.Path), hints);
+    }
 
     private TRule Add<TRule>(TRule rule, string hints)
         where TRule : Rule
@@ -123,6 +142,17 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
 /// <summary>A property that must hold eventually, and its check of one server.</summary>
 internal sealed record Goal(TimeRule Rule, Action<int> Check);
+
+/// <summary>A property that must hold eventually while a cut lasts, and its check of one server.</summary>
+internal sealed record CutGoal(TimeRule Rule, Action<int, Reachability> Check)
+{
+    /// <summary>Returns the goal for one cut. It demands nothing of a server that is down or paused.</summary>
+    public Goal During(Reachability cut) => new(Rule, server =>
+    {
+        if (cut.CanReach(server, server))
+            Check(server, cut);
+    });
+}
 
 /// <summary>A limit on the growth of a total, for each second or for each request.</summary>
 internal sealed record Budget(AmountRule Rule, string Unit, Func<long> Total, bool IsPerSecond);

@@ -14,10 +14,13 @@ internal sealed class ProtocolSearch : PlanSearch
     // A new request shows that the servers still work. But it can also repair the damage of a bug.
     private const int LastRequestPercent = 40;
 
+    private const int LastingCutPercent = 40;
+
     private readonly ProtocolDeclaration _protocol;
     private readonly ProtocolSteps _requests;
     private readonly DeclaredMoves _moves;
     private readonly PeerMoves _peers;
+    private readonly LastingCut? _lastingCut;
     private ProtocolEnd? _end;
 
     public ProtocolSearch(ProtocolDeclaration protocol, Rung rung)
@@ -33,12 +36,12 @@ internal sealed class ProtocolSearch : PlanSearch
         var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
         _moves = new DeclaredMoves(context);
         _peers = new PeerMoves(context);
+        if (Faults.Allowed.HasFlag(Harm.Cut) && protocol.Properties.HasCutRules)
+            _lastingCut = new LastingCut(context, protocol, _requests);
         DefineStart("a short run, with each kind of request", _requests.Example);
         Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : DeclaredOdds.HealthyAgain, () => _end!.StayHealthyAsync());
-        if (!rung.IsSearch)
-            return;
         Scale.RepetitionsMax = RepetitionsMax;
-        Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, DeclaredOdds.Large);
+        _moves.AllowLargeSteps();
     }
 
     protected override void Draw()
@@ -51,14 +54,25 @@ internal sealed class ProtocolSearch : PlanSearch
             _peers.Stop();
         if (Dice.Chance(LastRequestPercent))
             _requests.Draw(_requests.AnyReady());
+        if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(LastingCutPercent))
+            _lastingCut.Draw();
     }
 
     protected override void DrawAt(SearchPoint point) => _moves.DrawAt(point);
 
     protected override async Task FinishAsync()
     {
+        _moves.NotePairs();
         Repair();
         World.Search = (World.Search ?? new()) with { AppliedRules = _protocol.Properties.Applied };
+        if (_lastingCut is { IsPlanned: true })
+        {
+            // What happens during the cut must not be a late effect of the earlier faults.
+            await new ProtocolEnd(_protocol).OutlastLimitsAsync();
+            await _lastingCut.RunAsync();
+            Repair();
+        }
+
         _end = new ProtocolEnd(_protocol);
         await _end.SettleAsync();
         if (Faults.Allowed == Harm.None)

@@ -15,7 +15,7 @@ internal sealed class ProtocolSteps : ICallDraw
     private readonly WordDice _words;
     private readonly Random _numbers;
     private readonly HashSet<int> _usedNumbers = [];
-    private readonly Dictionary<string, Action<object?[]>> _steps = [];
+    private readonly IReadOnlyDictionary<string, Action<object?[]>> _steps;
     private IReadOnlyList<ProtocolRequest> _favourites = [];
     private NodeHandle? _lastAsked;
     private int _sameServerPercent;
@@ -30,13 +30,7 @@ internal sealed class ProtocolSteps : ICallDraw
         Texts = new TextDraw(dice);
         _words = new WordDice(dice, protocol.Timeout, keys => keys is null ? Texts.NextValue() : Texts.NextKey(isWrite: true));
         var server = StepWord.OneOf(Clients);
-        foreach (var request in protocol.Requests)
-        {
-            string sentence = $"ask {{}} to {request.Name}({string.Join(", ", request.Words.Select(_ => "{}"))})";
-            _steps[request.Name] = search.Steps.Define(
-                sentence, [server, .. request.Words], values => Ask((NodeHandle)values[0]!, request, values[1..]));
-        }
-
+        _steps = DefineSteps("", ask => ask());
         Await = search.Steps.Passive.Define("wait until {} can take a request, at most {}", server, StepWord.Time, (one, time) =>
             search.Time.WaitUntil(time, () => IsReady(one)));
     }
@@ -49,9 +43,33 @@ internal sealed class ProtocolSteps : ICallDraw
 
     public Action<NodeHandle, TimeSpan> Await { get; }
 
-    public NodeHandle? Waiting => Clients.FirstOrDefault(server => server.IsUp && !IsReady(server));
+    public NodeHandle? Waiting => Clients.FirstOrDefault(IsWaiting);
+
+    public bool HasCalls => _protocol.Requests.Count > 0;
+
+    public bool HasTexts => _protocol.Requests.Exists(request => request.Words.Any(word => word.HasTexts));
 
     public int Drawn { get; private set; }
+
+    public bool IsWaiting(NodeHandle client) => client.IsUp && !IsReady(client);
+
+    /// <summary>Defines a step for each request, and returns the steps by the names of their requests.</summary>
+    /// <param name="prefix">The beginning of each step's sentence.</param>
+    /// <param name="schedule">Gets the action that makes the request, and calls it now or later.</param>
+    public IReadOnlyDictionary<string, Action<object?[]>> DefineSteps(string prefix, Action<Action> schedule)
+    {
+        Dictionary<string, Action<object?[]>> steps = [];
+        foreach (var request in _protocol.Requests)
+        {
+            string sentence = $"{prefix}ask {{}} to {request.Name}({string.Join(", ", request.Words.Select(_ => "{}"))})";
+            steps[request.Name] = _search.Steps.Define(
+                sentence,
+                [StepWord.OneOf(Clients), .. request.Words],
+                values => schedule(() => Ask((NodeHandle)values[0]!, request, values[1..])));
+        }
+
+        return steps;
+    }
 
     // A protocol has no reads that could show a change.
     public Scope FollowKey() => new(static () => { });
@@ -73,7 +91,7 @@ internal sealed class ProtocolSteps : ICallDraw
     public void Draw(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         if (client is not null && IsReady(client) && Drawn < DeclaredOdds.OperationsMax)
-            DrawRequest(client);
+            DrawRequest(client, _steps);
         // No answer tells when the servers have reacted. And without requests, only time makes them work.
         bool waits = _protocol.Requests.Count == 0 || (within > TimeSpan.Zero && _dice.Chance(50));
         var longest = within > _protocol.Timeout ? 4 * _protocol.Timeout : _protocol.Timeout;
@@ -96,11 +114,8 @@ internal sealed class ProtocolSteps : ICallDraw
         _search.Time.Wait(_protocol.Timeout);
     }
 
-    private bool IsReady(NodeHandle server) => FreeCaller(server) is not null;
-
-    private NodeHandle? FreeCaller(NodeHandle server) => Array.Find(_callers, caller => caller.Id == server.Id && _isReady(caller));
-
-    private void DrawRequest(NodeHandle server)
+    /// <summary>Draws a request that a server may get now, and calls its step among those of <see cref="DefineSteps"/>.</summary>
+    public void DrawRequest(NodeHandle server, IReadOnlyDictionary<string, Action<object?[]>> steps)
     {
         var allowed = _protocol.Requests.Concat(_favourites).Concat(_favourites).Where(one => one.IsAllowed(server.Id)).ToList();
         if (allowed.Count == 0)
@@ -112,8 +127,12 @@ internal sealed class ProtocolSteps : ICallDraw
             inputs[place] = (server.Id + _dice.Between(1, Clients.Count - 1)) % Clients.Count;
         Drawn++;
         _lastAsked = server;
-        _steps[request.Name]([server, .. inputs]);
+        steps[request.Name]([server, .. inputs]);
     }
+
+    private bool IsReady(NodeHandle server) => FreeCaller(server) is not null;
+
+    private NodeHandle? FreeCaller(NodeHandle server) => Array.Find(_callers, caller => caller.Id == server.Id && _isReady(caller));
 
     private void Ask(NodeHandle server, ProtocolRequest request, object?[] inputs)
     {
@@ -121,6 +140,7 @@ internal sealed class ProtocolSteps : ICallDraw
             return;
         foreach (int place in PlacesOf(_protocol.NewNumber, request))
             inputs[place] = NextNumber();
+        _search.Faults.Timeline?.Add(TimelineEntry.OfCall(server.Node, _search.World.Now, inputs));
         _operate(caller, () => _protocol.BeginAsync(server, request, request.Join(inputs)));
     }
 

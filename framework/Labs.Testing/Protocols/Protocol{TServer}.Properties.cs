@@ -11,10 +11,14 @@ public abstract partial class Protocol<TServer>
     protected IReadOnlyList<int> Up =>
         [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
-    /// <summary>The numbers of the servers that never stop for good. They are known only in <see cref="Eventually"/>.</summary>
+    /// <summary>The numbers of the servers that never stop for good. They are known only in <see cref="Eventually"/> and
+    /// <see cref="WhileCut"/>.</summary>
     protected IReadOnlyList<int> Correct => _declared.Properties.Current is TimeRule
         ? Up
         : throw new InvalidOperationException("nobody knows yet which servers are correct; use Correct only in Eventually, and Up elsewhere");
+
+    /// <summary>Keeps the links as a staged scenario has just cut them, and demands the properties of <see cref="WhileCut"/>.</summary>
+    public Task KeepCutAsync() => new ProtocolEnd(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
 
     /// <summary>Lets the properties that are declared after this call count only in the scenarios of this part and of later ones. The
     /// handout lists them in the table with the part's name.</summary>
@@ -50,6 +54,16 @@ public abstract partial class Protocol<TServer>
     /// <param name="check">Calls <c>Require</c>. It gets the number of a correct server, and runs many times.</param>
     protected void Eventually(string id, string sentence, TimeSpan limit, Action<int> check) =>
         _declared.Properties.AddGoal(id, sentence, limit, check);
+
+    /// <summary>Declares what must hold at each correct server some time after a cut has begun, and for as long as the cut lasts.</summary>
+    /// <remarks>Some trials with <see cref="Harm.Cut"/> then end with a cut of any links, after the servers have recovered from all other
+    /// faults.</remarks>
+    /// <param name="id">The name of the rule.</param>
+    /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
+    /// <param name="limit">The virtual time until which the property may still be false, or become false again.</param>
+    /// <param name="check">Calls <c>Require</c>. It gets the number of a correct server, and which servers can reach each other.</param>
+    protected void WhileCut(string id, string sentence, TimeSpan limit, Action<int, Reachability> check) =>
+        _declared.Properties.AddCutGoal(id, sentence, limit, check);
 
     /// <summary>Declares how much a trial without faults may use for each request, on average.</summary>
     /// <param name="id">The name of the rule.</param>

@@ -24,6 +24,7 @@ public sealed class SearchFaults
     {
         (_world, _gate, _time) = (world, gate, time);
         _steps = steps;
+        Timeline = world.Kernel.Explains ? [] : null;
         var (node, duration) = (StepWord.OneOf(world.Nodes), StepWord.Duration);
         Crash = steps.As(StepRole.Crash).Define("crash {} {}", node, duration, DoCrash);
         Pause = steps.As(StepRole.Pause).Define("pause {} {}", node, duration, DoPause);
@@ -88,6 +89,9 @@ public sealed class SearchFaults
     public IEnumerable<(Harm Harm, SimulatedNode Node, TimeSpan Duration)> InForce =>
         _ongoing.Select(fault => (fault.Harm, fault.Node, fault.Duration));
 
+    /// <summary>All faults so far, and the calls that a declaration adds; null unless the run reads the probes.</summary>
+    internal List<TimelineEntry>? Timeline { get; }
+
     /// <summary>Adds faults of these nodes to the model. Faults of messages hit the calls that the nodes make.</summary>
     public void Allow(Harm harms, params IEnumerable<SimulatedNode> nodes)
     {
@@ -131,7 +135,7 @@ public sealed class SearchFaults
     /// <returns>The action that ends it earlier.</returns>
     internal Action Begin(Harm harm, SimulatedNode node, TimeSpan duration, Action end)
     {
-        var fault = new Ongoing(harm, node, duration, end);
+        var fault = new Ongoing(harm, node, duration, end, AddToTimeline(harm, node));
         _ongoing.Add(fault);
         Changed?.Invoke(harm, node, true);
         // With priority 0, a node that is down for a moment is back before any other event.
@@ -151,9 +155,22 @@ public sealed class SearchFaults
             SetDrift(node, 0);
     }
 
+    private TimelineEntry? AddToTimeline(Harm harm, SimulatedNode node, int amount = 0)
+    {
+        if (Timeline is null)
+            return null;
+        var entry = new TimelineEntry(harm, node, _world.Now, amount);
+        Timeline.Add(entry);
+        return entry;
+    }
+
     private void SetDrift(SimulatedNode node, int percent)
     {
         _lastTimes[Harm.Drift] = _world.Now;
+        var earlier = Timeline?.FindLast(entry => entry.Harm == Harm.Drift && entry.Node == node);
+        earlier?.End ??= _world.Now;
+        if (percent != 0)
+            AddToTimeline(Harm.Drift, node);
         node.SetClockDrift(percent * 10_000);
     }
 
@@ -162,6 +179,7 @@ public sealed class SearchFaults
         if (!_ongoing.Remove(fault))
             return;
         _lastTimes[fault.Harm] = _world.Now;
+        fault.Entry?.End = _world.Now;
         fault.End();
         _gate.Stir(fault.Node);
         Changed?.Invoke(fault.Harm, fault.Node, false);
@@ -188,6 +206,7 @@ public sealed class SearchFaults
         if (!Allows(Harm.Stop, node, Forever))
             return;
         node.Stop(isSilent);
+        AddToTimeline(Harm.Stop, node);
         _ongoing.FindAll(fault => fault.Harm == Harm.Pause && fault.Node == node).ForEach(End);
         Changed?.Invoke(Harm.Stop, node, true);
     }
@@ -237,8 +256,10 @@ public sealed class SearchFaults
         if (!Allows(Harm.Jump, node))
             return;
         _lastTimes[Harm.Jump] = _world.Now;
+        var entry = AddToTimeline(Harm.Jump, node, seconds);
+        entry?.End = _world.Now;
         node.JumpClock(TimeSpan.FromSeconds(seconds));
     }
 
-    private sealed record Ongoing(Harm Harm, SimulatedNode Node, TimeSpan Duration, Action End);
+    private sealed record Ongoing(Harm Harm, SimulatedNode Node, TimeSpan Duration, Action End, TimelineEntry? Entry);
 }

@@ -42,8 +42,7 @@ internal sealed class ServiceSearch : PlanSearch
                 service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
         DefineEndings();
         Scale.MayRepeat = service.History.Room.ForRepetition;
-        if (rung.IsSearch)
-            Scale.Allow(Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses, DeclaredOdds.Large);
+        _moves.AllowLargeSteps();
     }
 
     protected override void Draw()
@@ -60,6 +59,7 @@ internal sealed class ServiceSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
+        _moves.NotePairs();
         Repair();
         // The lab's own steps may have made faults that the search doesn't know.
         if (_hasOwnSteps)

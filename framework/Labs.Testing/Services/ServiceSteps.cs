@@ -39,6 +39,8 @@ internal sealed class ServiceSteps : ICallDraw
             _steps[operation] = search.Steps.Define(sentence, [word, .. operation.PlanWords], values =>
             {
                 var client = (NodeHandle)values[0]!;
+                if (isReady(client))
+                    search.Faults.Timeline?.Add(TimelineEntry.OfCall(client.Node, search.World.Now, values));
                 operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
             });
         }
@@ -64,6 +66,10 @@ internal sealed class ServiceSteps : ICallDraw
     public Action<NodeHandle, TimeSpan> Await { get; }
 
     public List<NodeHandle> Reserved { get; } = [];
+
+    public bool HasCalls => true;
+
+    public bool HasTexts => _service.Operations.Any(operation => operation.Words.Any(word => word.HasTexts));
 
     public int Drawn => _drawn.Count;
 

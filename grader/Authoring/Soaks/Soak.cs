@@ -17,6 +17,9 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
 
     private static readonly int[] Shares = [0, 10, 50, 90, 100];
 
+    /// <summary>The base seed of a default grade.</summary>
+    public ulong SeedOfGrade { get; init; }
+
     /// <summary>Runs the trials. If the work is canceled, it prints those that have ended.</summary>
     /// <returns>Whether all of them passed.</returns>
     public bool Run(IReadOnlyList<Scenario> scenarios, TrialThreads threads)
@@ -27,6 +30,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
             threads.Output.WriteLine($"Part {scenario.Part} was left out: it is optional, and no class implements {scenario.Needs!.Name}.");
         scenarios = [.. scenarios.Except(missing)];
         if (scenarios.Count == 0) throw new InputException("the solution has none of these parts, so there is nothing to run");
+        var pairs = new PairTable();
         foreach (var (index, scenario) in scenarios.Index())
         {
             var tally = new SoakTally();
@@ -39,6 +43,8 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
                     foreach (var result in Runs(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
                     {
                         tally.Add(result, Stopwatch.GetElapsedTime(begun));
+                        if (trial < scenario.Trials)
+                            pairs.Add(result.Run.Search);
                         begun = Stopwatch.GetTimestamp();
                     }
                 });
@@ -51,6 +57,8 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
             havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario));
         }
 
+        bool isGrade = Seed == SeedOfGrade && scenarios.All(scenario => TrialsOf(scenario) >= scenario.Trials);
+        pairs.Print(threads.Output, isGrade ? null : $"--grades 1 --seed {Seeds.Format(SeedOfGrade)}");
         return havePassed;
     }
 

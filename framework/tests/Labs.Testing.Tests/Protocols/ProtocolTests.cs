@@ -41,7 +41,7 @@ public sealed class ProtocolTests
     [TestCase("saves the last", "Search_in_crashes", "kept")]
     public void The_hand_written_suite_of_the_reference_works(string bug, string? name, string? rule)
     {
-        var suite = Load(Example("LAB-REFERENCE.md", "Maximum"), bug, ["An_offer_survives_a_crash", "Search_in_crashes"]);
+        var suite = Load(Example("LAB-SUITES.md", "Maximum"), bug, ["An_offer_survives_a_crash", "Search_in_crashes"]);
 
         Assert.That(FirstFailure(suite), Is.EqualTo((name, rule)));
     }
@@ -180,7 +180,7 @@ public sealed class ProtocolTests
         return Load(Read("tests/Labs.Testing.Tests/Protocols/Gossip.cs.txt"), bug, listed);
     }
 
-    private static Suite Load(string source, string bug, string[] listed)
+    internal static Suite Load(string source, string bug, string[] listed)
     {
         string inOnePart = source.Replace("AddServers(", """Parts = ("A", "A", "A"); AddServers(""", StringComparison.Ordinal);
         return Submissions.LoadSuite($$"""{{Head}}{{inOnePart}} static class Bug { public static string Name = "{{bug}}"; }""", listed);

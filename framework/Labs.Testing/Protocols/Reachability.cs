@@ -1,0 +1,69 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>A description of which servers can reach each other while a cut lasts. Servers are named by their numbers.</summary>
+/// <remarks>A server that has stopped, is down or is paused reaches no server, not even itself.</remarks>
+public sealed class Reachability
+{
+    private const int NamedMax = 6;
+
+    private readonly IReadOnlyList<int>[] _neighbors;
+    private readonly IReadOnlyList<int>[] _groups;
+
+    internal Reachability(World world, IReadOnlyList<SimulatedNode> servers)
+    {
+        Since = world.Now;
+        _neighbors = [.. servers.Select(NeighborsOf)];
+        _groups = [.. servers.Select(server => FindGroup(server.Id))];
+
+        IReadOnlyList<int> NeighborsOf(SimulatedNode server) =>
+            [.. servers.Where(other => IsLink(server, other)).Select(other => other.Id)];
+
+        bool IsLink(SimulatedNode one, SimulatedNode other) =>
+            Works(one) && Works(other) && (one == other || world.Network.IsConnected(one, other));
+
+        static bool Works(SimulatedNode server) => server.IsUp && !server.IsPaused;
+    }
+
+    /// <summary>The virtual time at which the cut began. Compare it with the <see cref="ProtocolEvent.Time"/> of an event.</summary>
+    public TimeSpan Since { get; }
+
+    /// <summary>Whether the link between two servers works in both directions.</summary>
+    public bool AreLinked(int server, int other) => _neighbors[server].Contains(other);
+
+    /// <summary>Whether two servers reach each other, directly or through others.</summary>
+    public bool CanReach(int server, int other) => _groups[server].Contains(other);
+
+    /// <summary>Returns a server and all servers that it reaches, directly or through others, in the order of their numbers.</summary>
+    public IReadOnlyList<int> GroupOf(int server) => _groups[server];
+
+    /// <summary>Names the other servers that a server reaches, for the message of a failure.</summary>
+    internal string Describe(int server)
+    {
+        int[] direct = [.. _neighbors[server].Where(other => other != server)];
+        int[] indirect = [.. _groups[server].Except(_neighbors[server])];
+        if (direct.Length == 0)
+            return "no other server";
+        return indirect.Length == 0 ? Names(direct) : $"{Names(direct)} directly and {Names(indirect)} through others";
+    }
+
+    private static string Names(int[] servers) => servers.Length switch
+    {
+        1 => $"server {servers[0]}",
+        <= NamedMax => $"servers {TraceText.List([.. servers.Select(server => $"{server}")], "and")}",
+        _ => $"{servers.Length} servers",
+    };
+
+    private IReadOnlyList<int> FindGroup(int server)
+    {
+        List<int> group = [.. _neighbors[server]];
+        for (int i = 0; i < group.Count; i++)
+        {
+            int[] further = [.. _neighbors[group[i]].Except(group)];
+            group.AddRange(further);
+        }
+
+        return [.. group.Order()];
+    }
+}

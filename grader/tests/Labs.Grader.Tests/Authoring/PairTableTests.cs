@@ -1,0 +1,28 @@
+using Labs.Grader.Authoring;
+using Labs.Simulation;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests the table of pairs at the end of a soak.</summary>
+[TestFixture]
+internal sealed class PairTableTests
+{
+    [Test]
+    public void It_lists_the_pairs_that_no_trial_has_had()
+    {
+        var table = new PairTable();
+        table.Add(Notes(afterCut: ["stop"], afterStop: []));
+        table.Add(Notes(afterCut: ["cut"], afterStop: ["cut"]));
+        table.Add(null);
+        using var output = new StringWriter { NewLine = "\n" };
+
+        table.Print(output, optionsOfGrade: null);
+
+        Assert.That(
+            output.ToString(),
+            Is.EqualTo("Pairs of faults and sizes: 3 of 4 met in 2 drawn trials\n  never during or just after 'stop': stop\n"));
+    }
+
+    private static SearchNotes Notes(string[] afterCut, string[] afterStop) =>
+        new() { Pairs = new Dictionary<string, IReadOnlyList<string>> { ["cut"] = afterCut, ["stop"] = afterStop } };
+}
