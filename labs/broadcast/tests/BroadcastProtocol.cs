@@ -29,7 +29,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         Eventually("agreement", "If a correct server delivers a value, all correct servers deliver it within {}.", Limit, server =>
             RequireDelivered(server, Correct.SelectMany(Deliveries.At)));
 
-        // The reference needs 6 calls and 312 bytes.
+        // The reference needs 6 calls.
         BudgetPerRequest(
             "few-calls",
             "Without faults, three servers make at most {} calls for each value.",
@@ -38,7 +38,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
             () => Network.Calls);
         BudgetPerSecond(
             "quiet",
-            "If no server has stopped, and 15 s have passed since the last fault and broadcast, the servers make {} calls a second.",
+            "If no server has stopped, and 15 s have passed since the last fault and broadcast, the servers make {} calls.",
             0,
             "calls",
             () => Network.Calls);
@@ -61,12 +61,6 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
             "A server delivers a value only after all values that its sender had delivered when `Broadcast` was called.",
             Deliveries,
             delivery => RequireEarlier(delivery, Deliveries));
-        BudgetPerRequest(
-            "few-bytes",
-            "Without faults, three servers send at most {} bytes for each value. A number counts as 8 bytes.",
-            1500,
-            "bytes",
-            () => Network.Bytes);
     }
 
     /// <summary>The calls of <see cref="IBroadcastServer.Broadcast"/> so far.</summary>

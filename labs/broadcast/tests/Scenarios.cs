@@ -3,6 +3,15 @@ namespace Labs.BroadcastLab.Tests;
 /// <summary>The scenarios besides those that <see cref="BroadcastProtocol"/> brings. Each checks the rules up to its part.</summary>
 public sealed class Scenarios
 {
+    private const int CutHours = 12;
+    private const int AwakeMinutesMax = 60;
+    private const int CallsDuringCutMax = 25_000;
+    private const int EarlierValues = 600;
+    private const int MeasuredValues = 30;
+
+    // The values of a search are smaller.
+    private const int FirstValue = 1_000_000;
+
     /// <summary>The run of the handout's diagram. This finds servers that don't pass a value on, or that try it only once.</summary>
     [Scenario(Part = "A")]
     public async Task A_value_outlives_its_sender(BroadcastProtocol protocol)
@@ -16,15 +25,24 @@ public sealed class Scenarios
         await protocol.FinishAsync();
     }
 
-    /// <summary>A server that is silent for minutes may still be correct. This finds senders that give up, or pause ever longer.</summary>
-    [Scenario(Part = "A", LimitSeconds = 600)]
+    /// <summary>A server that is silent for minutes or hours may still be correct. This finds senders and relays that give up, or that
+    /// pause ever longer.</summary>
+    [Scenario(Part = "A", LimitSeconds = (CutHours + 2) * 3600, ChangedIn = "1.6.0")]
     public async Task A_server_that_was_cut_off_for_minutes_catches_up(BroadcastProtocol protocol)
     {
         var random = protocol.RandomFor(round: 0);
         var servers = protocol.Shuffled(random);
         protocol.Isolate(servers[0]);
-        await protocol.BroadcastAsync(servers[1], 7);
-        await protocol.PassAsync(random.Next(120, 300).Seconds());
+
+        // Only one server can bring the value across the cut: its sender, or a relay whose sender has stopped.
+        bool needsRelay = random.Next(2) == 0;
+        var sender = needsRelay ? servers[1] : servers[0];
+        await protocol.BroadcastAsync(sender, 7);
+        await protocol.PassAsync(15.Seconds());
+        if (needsRelay)
+            sender.Stop();
+
+        await PassHoursAsync(protocol);
         await protocol.FinishAsync();
     }
 
@@ -67,6 +85,42 @@ public sealed class Scenarios
     }
 
     /// <summary>Many broadcasts without faults. This finds messages that grow with the number of earlier values.</summary>
-    [Scenario(Part = "C")]
-    public Task Search_in_the_size_of_messages(BroadcastProtocol protocol) => protocol.SearchAsync(Harm.None);
+    [Scenario(Part = "C", LimitSeconds = 1000)]
+    public async Task Search_in_the_size_of_messages(BroadcastProtocol protocol)
+    {
+        await protocol.SearchAsync(Harm.None);
+        await BroadcastChainAsync(protocol, FirstValue, EarlierValues);
+
+        long before = protocol.Network.Bytes;
+        await BroadcastChainAsync(protocol, FirstValue + EarlierValues, MeasuredValues);
+        long bytes = (protocol.Network.Bytes - before) / MeasuredValues;
+        Rules.FewBytes.Check(protocol.World, bytes, $"bytes for each of the last {MeasuredValues} values");
+    }
+
+    // The servers run for an hour, or until they have made very many attempts. Then they are paused, so that more hours cost nothing.
+    private static async Task PassHoursAsync(BroadcastProtocol protocol)
+    {
+        for (int minute = 0; minute < AwakeMinutesMax && protocol.Network.Calls < CallsDuringCutMax; minute++)
+            await protocol.PassAsync(60.Seconds());
+
+        var correct = protocol.Servers.Where(server => server.IsUp).ToList();
+        correct.ForEach(server => server.Node.Pause());
+        await protocol.PassAsync(TimeSpan.FromHours(CutHours));
+        correct.ForEach(server => server.Node.Resume());
+        await protocol.PassAsync(60.Seconds());
+    }
+
+    // The servers take turns. Each waits up to a second for the last value, so that all earlier values precede the new one.
+    private static async Task BroadcastChainAsync(BroadcastProtocol protocol, int first, int count)
+    {
+        for (int value = first; value < first + count; value++)
+        {
+            await protocol.BroadcastAsync(protocol.Servers[value % protocol.Servers.Count], value);
+            int next = (value + 1) % protocol.Servers.Count;
+            for (int poll = 0; poll < 20 && protocol.Deliveries.Find(value, at: next) is null; poll++)
+                await protocol.PassAsync(50.Milliseconds());
+        }
+
+        await protocol.FinishAsync();
+    }
 }
