@@ -54,7 +54,8 @@ internal static class Kit
         .DistinctBy(file => file.Path);
 
     /// <summary>Reads the pages for lab authors, which a new course gets.</summary>
-    public static SourceFile[] AuthorsGuides() => [Files.Read("framework/LAB-AUTHORS.md"), Files.Read("framework/LAB-REFERENCE.md")];
+    public static SourceFile[] AuthorsGuides() =>
+        [Files.Read("framework/LAB-AUTHORS.md"), Files.Read("framework/LAB-REFERENCE.md"), Files.Read("framework/LAB-SUITES.md")];
 
     /// <summary>Reads the license, and the settings for Git and editors.</summary>
     public static IEnumerable<SourceFile> RootFiles() => Settings.Select(Files.Read);
