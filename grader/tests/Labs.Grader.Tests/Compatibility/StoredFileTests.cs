@@ -2,6 +2,11 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Labs.Checking;
+using Labs.Grader.Authoring;
+using Labs.Grader.Grading;
+using Labs.Grader.Running;
+using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -11,6 +16,11 @@ namespace Labs.Grader.Tests;
 public sealed class StoredFileTests
 {
     private static readonly string[] All = ["1.0.0", "1.1.0", "1.2.0"];
+
+    private interface IOffer
+    {
+        int Amount { get; }
+    }
 
     [Test]
     public void A_result_with_the_parts_of_its_failures_is_written_again_with_the_same_bytes() =>
@@ -115,6 +125,57 @@ public sealed class StoredFileTests
     }
 
     [Test]
+    public void A_result_with_statements_and_callers_is_written_again_with_the_same_bytes() =>
+        A_result_is_written_again_with_the_same_bytes("1.5.0", "place-result.json");
+
+    [Test]
+    public void A_last_grade_and_a_finding_of_watch_name_their_model()
+    {
+        using var folder = new ScratchFolder();
+        ZipFile.ExtractToDirectory(Releases.PathOf("1.5.0", "student.zip"), folder.Path);
+        var catalog = new LabCatalog(folder.Path);
+
+        Assert.That(new LastGrades(catalog).Find("relay", "A")?.Models, Is.EqualTo(["echo"]));
+        Assert.That(new WatchFindings(catalog, "relay").Find("B")?.Models, Is.EqualTo(["echo"]));
+    }
+
+    [Test]
+    public void A_course_has_its_settings_and_its_optional_lab()
+    {
+        var settings = CourseSettings.Load(Releases.PathOf("1.5.0", "course"));
+
+        Assert.That(settings.Labs, Is.EqualTo(["detector"]));
+        Assert.That((settings.Hints, settings.TrialsOnPush, settings.WithholdHidden), Is.EqualTo((false, 5, true)));
+        Assert.That(Lab.Load(Releases.PathOf("1.5.0", "course/labs/detector/lab.json")).IsOptIn, Is.True);
+    }
+
+    [Test]
+    public void The_next_handout_is_compared_with_the_last_one()
+    {
+        using var folder = new ScratchFolder();
+        Directory.CreateDirectory($"{folder.Path}/solutions-private");
+        Directory.CreateDirectory($"{folder.Path}/.labs");
+        File.Copy(Releases.PathOf("1.5.0", "last-handout.txt"), $"{folder.Path}/.labs/last-handout.txt");
+
+        var news = new HandoutReport(new LabCatalog(folder.Path), new CourseSettings()).RecordNews(["kv-server", "raft"], []);
+
+        Assert.That(news, Is.EqualTo(["the lab raft"]));
+    }
+
+    [Test]
+    public void An_interface_and_a_descending_set_keep_their_texts_in_a_history()
+    {
+        var stored = File.ReadLines(Releases.PathOf("1.5.0", "history.jsonl"))
+            .Select(line => HistoryLine.Parse(Encoding.UTF8.GetBytes(line)).Text("value"));
+        var ranking = new SortedSet<int>([0, 1000], Comparer<int>.Create((one, other) => other - one));
+
+        Assert.That(stored, Has.Member(TextOf<IOffer>(new Offer(6))).And.Member(TextOf(ranking)));
+
+        static string? TextOf<T>(T result) =>
+            new Model<int>("model", 0).DefineRead<int, T>("read", (_, _) => result).Returned(0, 0, result, 1, 2).Value;
+    }
+
+    [Test]
     public void Failed_seeds_are_remembered([ValueSource(nameof(All))] string release)
     {
         using var folder = new ScratchFolder();
@@ -197,4 +258,6 @@ public sealed class StoredFileTests
         JsonArray items => items.SelectMany(item => Members(item, $"{path}[]")),
         _ => [path == ".schema" ? $"{node}" : path],
     };
+
+    private sealed record Offer(int Amount) : IOffer;
 }

@@ -26,6 +26,20 @@ public sealed class HistoryReaderTests
     private static readonly Gen<string> Formats = Gen.OneOf("labs", "edn", "json");
     private static readonly Gen<string> Encodings = Gen.OneOf("utf-8", "utf-16", "utf-16BE");
 
+    [TestCase("\"labs-history/2\"", true)]
+    [TestCase("\"csv\"", true)]
+    [TestCase("{\"own\":1}", true)]
+    [TestCase("\"labs-history/3\"", false)]
+    public void Only_a_later_format_of_Labs_is_refused(string format, bool isRead)
+    {
+        string line = $$"""{"format":{{format}},"client":0,"op":"write","value":"a","call":1,"return":2}""";
+        var text = HistoryText.Of("history", Encoding.UTF8.GetBytes(line));
+
+        Assert.That(
+            () => HistoryFile.Read(text, SequentialModel.Register, CancellationToken.None),
+            isRead ? Throws.Nothing : Throws.TypeOf<InputException>().With.Message.Contains("a later release"));
+    }
+
     [Test]
     public void A_written_history_is_read_back() => Seeded.Check(Gen.Select(Histories, Formats, Encodings), given =>
     {
