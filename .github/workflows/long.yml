@@ -49,11 +49,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        only: [declared, classes, release, wine]
+        only: [declared, classes, release, upgrade, wine]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # The part "upgrade" builds the commit of the last release.
+          fetch-depth: 0
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
