@@ -36,7 +36,7 @@ internal sealed class SuiteSession
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
         RunNotes.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
-            RunNotes.Writer.WriteLine(notice);
+            RunNotes.Writer.WriteLine(string.Join('\n', _suite.Warnings.Prepend(notice)));
         _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _shown = _place.Root is null ? null : new ShownTrials(_place.Root);
