@@ -26,6 +26,13 @@ public static class SourceMarks
     /// <param name="method">The names of the calling assembly and of the method, with a colon between them.</param>
     public static void CallsContract(string method) => Kernel?.Trail!.Entries.LeaveOut(method);
 
+    /// <summary>Marks the start of a contract's method for the record of fields, whoever has called it.</summary>
+    /// <returns>Whether a step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
+    public static bool BeginsStep(object target, string method) => Kernel?.Fields?.BeginCall(target, method) == true;
+
+    /// <summary>Marks an argument of that method.</summary>
+    public static void StepArgument(object? value) => Kernel?.Fields?.AddArgument(value);
+
     /// <summary>Marks the start of a method of a lab's contract.</summary>
     /// <param name="method">The names of its assembly and of the method, with a colon between them.</param>
     /// <returns>Whether the call is an event. Only then do its arguments and <see cref="EndsEntry"/> follow.</returns>
@@ -95,6 +102,7 @@ public static class SourceMarks
         if (Kernel is not { } kernel)
             return;
         kernel.Trail!.Exits.Resume(kernel);
+        kernel.Fields?.Resume(file, line);
         kernel.Waits!.Code.Resume(file, line);
     }
 

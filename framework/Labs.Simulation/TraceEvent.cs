@@ -61,7 +61,8 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>For a message, the node at the other end.</summary>
     public string? Peer { get; init; }
 
-    /// <summary>The type of a request, a saved state or an exception; the kind of a deviation; or the key of an operation.</summary>
+    /// <summary>The type of a request, a saved state or an exception; the kind of a deviation; the key of an operation; or the value
+    /// of a protocol's event.</summary>
     public string? Type { get; init; }
 
     /// <summary>The size of a message that is sent, in bytes.</summary>

@@ -193,11 +193,12 @@ public sealed partial class World
     }
 
     /// <summary>Lets reports name the shard of a failure's key, and show what the servers hold for that shard.</summary>
-    /// <param name="shardOf">Returns the number of a key's shard.</param>
-    public void ShowShards(Func<string, int> shardOf)
+    /// <param name="count">The number of shards.</param>
+    /// <param name="shardOf">Returns the number of a key's shard, from 0.</param>
+    public void ShowShards(int count, Func<string, int> shardOf)
     {
         ArgumentNullException.ThrowIfNull(shardOf);
-        Kernel.Fields?.ShardOf = shardOf;
+        Kernel.Fields?.ShowShards(count, shardOf);
     }
 
     /// <summary>Ends the run with a failure.</summary>

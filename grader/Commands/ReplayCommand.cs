@@ -23,12 +23,15 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         "--trace", "FILE", "Write the events to this file, one JSON object on each line");
     private readonly Option<string?> _html = Inputs.Html();
     private readonly Option<string?> _server = Inputs.Value("--server", "0,2", "Print only the events of these servers, and faults");
+    private readonly Option<string?> _field = Inputs.Value(
+        "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");
+
     private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
 
     protected override Symbol[] Symbols =>
     [
         LabArgument, _scenario, _seed, _release, SubmissionOption, ReferenceOption, ModelOption, _schedule, _plan, _trace, _html, _server,
-        _last,
+        _field, _last,
     ];
 
     protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_schedule, _plan], _scenario, _seed);
@@ -56,13 +59,15 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var submission = scenarios.Load(ChoiceOf(parsed));
 
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
+        string? field = parsed.GetValue(_field);
+        bool showsFields = field is not null || html is not null;
+        var withEvents = order with { KeepTrace = true, KeepFields = showsFields, Schedule = order.Schedule ?? Schedule.Everything };
         var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
         plan?.Check(graded);
 
         var report = new ReplayReport(
             Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere, submission.Sources);
-        report.Print(scenario, graded, traced);
+        report.Print(scenario, graded, traced, field);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
         {
             IsPlan = plan is not null,

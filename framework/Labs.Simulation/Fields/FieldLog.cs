@@ -12,4 +12,7 @@ public sealed record FieldLog(IReadOnlyList<FieldPath> Paths, IReadOnlyList<Fiel
 
     /// <summary>The shard of each operation's key; empty if the lab has no shards.</summary>
     public IReadOnlyDictionary<string, int> Shards { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>The number of shards; 0 if the lab has none.</summary>
+    public int ShardCount { get; init; }
 }

@@ -42,10 +42,12 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         return new FieldValue(place.Name, text, []) { IsCut = isCut, IsWait = isWait };
     }
 
-    private static void AddGap(PartList parts, string text)
+    private static void AddGap(PartList parts, string text) => AddLeaf(parts, GapName, text, isCut: true);
+
+    private static void AddLeaf(PartList parts, string wantedName, string text, bool isCut = false)
     {
-        string name = parts.Reserve(GapName);
-        parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), text, isCut: true));
+        string name = parts.Reserve(wantedName);
+        parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), text, isCut));
     }
 
     private static FieldValue ReadBuffer(Place place, object buffer)
@@ -188,7 +190,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             }
             else if (kind == CollectionKind.Set)
             {
-                AddPart(parts, ItemName(item), true, tupleNames: null);
+                AddLeaf(parts, ItemName(item), FieldText.Member);
+                _valuesLeft--;
             }
             else
             {

@@ -18,12 +18,18 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
     private long _reads;
     private int _changes;
     private TimeSpan? _fullAt;
-
-    /// <summary>Returns the shard of a key; null if the lab has no shards.</summary>
-    public Func<string, int>? ShardOf { get; set; }
+    private Func<string, int>? _shardOf;
+    private int _shardCount;
 
     // A probe runs as its node, but changes nothing.
     private NodeFields? Running => kernel.Current is { IsAlive: true, IsTester: false, IsInspected: false } live ? FieldsOf(live) : null;
+
+    /// <inheritdoc cref="World.ShowShards"/>
+    public void ShowShards(int count, Func<string, int> shardOf)
+    {
+        _shardCount = count;
+        _shardOf = shardOf;
+    }
 
     public void BeginTurn() => _code.BeginTurn(kernel.Trace.Next);
 
@@ -38,32 +44,37 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
     }
 
     /// <summary>Records that the running code continues after an await.</summary>
-    public void Resume(SourceLine line) => _code.Resume(line);
+    public void Resume(string file, int line) => _code.Resume(file, line);
 
     /// <summary>Ends the running node's step, because a method of a contract begins.</summary>
-    public void BeginCall(string method)
+    /// <returns>Whether a step begins. It doesn't for an object that is not the student's.</returns>
+    public bool BeginCall(object target, string method)
     {
-        if (Running is not { } fields)
-            return;
+        if (_fullAt is not null || Running is not { } fields || !_layouts.Of(target).ImplementsContract)
+            return false;
+        // The student may have given the object to the suite, and kept no reference to it.
+        if (!fields.Objects.Contains(target))
+            fields.Objects.AddGiven(target);
         Record(fields.Life.Node);
         _code.BeginCall(method);
+        return true;
     }
 
     /// <summary>Adds an argument to that call.</summary>
-    public void AddArgument(object? value)
-    {
-        if (Running is not null)
-            _code.AddArgument(value);
-    }
+    public void AddArgument(object? value) => _code.AddArgument(value);
 
     /// <summary>Ends the running node's step, because its state machine is about to reach an index of the log.</summary>
-    public void BeginIndex(Type machineContract, int index)
+    public void BeginIndex(Type machineContract, int index, bool isSnapshot)
     {
         if (Running is not { } fields)
             return;
         Record(fields.Life.Node);
         _machineContracts.Add(machineContract);
         fields.Applied = index;
+        if (isSnapshot)
+            fields.Restored = index;
+        // The suite may just have noted the entry as an event.
+        _code.BeginTurn(kernel.Trace.Next - 1);
     }
 
     /// <summary>Reads a node's fields, and records what has changed.</summary>
@@ -89,7 +100,12 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         }
 
         var placer = new StepPlacer(events, kernel.Trace.FinalNumbers());
-        return new FieldLog(_paths.ToArray(DescribeMain), [.. _steps.Select(placer.Place)]) { FullAt = _fullAt, Shards = ShardsIn(events) };
+        return new FieldLog(_paths.ToArray(DescribeMain), [.. _steps.Select(placer.Place)])
+        {
+            FullAt = _fullAt,
+            Shards = ShardsIn(events),
+            ShardCount = _shardCount,
+        };
     }
 
     private FieldPath DescribeMain(FieldPath path, Type type) =>
@@ -97,10 +113,10 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
 
     private Dictionary<string, int> ShardsIn(IReadOnlyList<TraceEvent> events)
     {
-        if (ShardOf is null)
+        if (_shardOf is null)
             return [];
         var keys = events.Where(happened => happened.Event is EventKind.Invoke or EventKind.Conflict).Select(happened => happened.Type);
-        return keys.OfType<string>().Distinct().ToDictionary(key => key, ShardOf);
+        return keys.OfType<string>().Distinct().ToDictionary(key => key, _shardOf);
     }
 
     private NodeFields FieldsOf(Incarnation live)
@@ -119,7 +135,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         var before = fields.Reading;
         var now = fields.Reader.ReadAll(before);
         fields.Reading = now;
-        _reads += now.Size;
+        _reads += Math.Max(now.Size, FieldLimits.ReadsOfStepMin);
 
         // A start and a new index are steps even if they change nothing, because that may be the bug.
         bool hasNewIndex = fields.RecordedIndex != fields.Applied;
@@ -129,6 +145,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         if (changes.Count == 0 && !hasNewIndex)
             return;
 
+        bool isStart = fields.RecordedIndex is null;
         fields.RecordedIndex = fields.Applied;
         _changes += Math.Max(1, changes.Count);
         var node = fields.Life.Node;
@@ -136,8 +153,11 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         {
             Incarnation = node.Incarnation,
             Applied = fields.Applied,
-            Call = _code.Call(),
+            Restored = fields.Restored,
+            Method = isStart ? null : _code.Method,
+            Arguments = isStart ? null : _code.Arguments(),
             Source = _code.ResumedAt,
+            IsStart = isStart,
             IsSummary = _fullAt is not null,
         };
         _steps.Add(new RecordedStep(step, _code.FirstEvent, kernel.Trace.Next, kernel.Trace.Cause));
@@ -165,6 +185,8 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         public FieldValue? Reading { get; set; }
 
         public int Applied { get; set; }
+
+        public int Restored { get; set; }
 
         /// <summary>The index of the last step; null before the first.</summary>
         public int? RecordedIndex { get; set; }

@@ -19,8 +19,17 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <summary>The index of the log that the suite has last passed to this incarnation; 0 if there is none.</summary>
     public int Applied { get; init; }
 
-    /// <summary>The call of a contract's method with which the step began; <see langword="null"/> if it began otherwise.</summary>
-    public string? Call { get; init; }
+    /// <summary>The index of the last snapshot that this incarnation has got; 0 if there is none.</summary>
+    public int Restored { get; init; }
+
+    /// <summary>Whether the step is the whole start of an incarnation. Its changes are those since the crash.</summary>
+    public bool IsStart { get; init; }
+
+    /// <summary>The contract's method with which the step began; <see langword="null"/> if it began otherwise.</summary>
+    public string? Method { get; init; }
+
+    /// <summary>The arguments of that method; <see langword="null"/> unless all of them are numbers, texts or bytes.</summary>
+    public string? Arguments { get; init; }
 
     /// <summary>A line that ran in this step; <see langword="null"/> if none is known.</summary>
     public SourceLine? Source { get; init; }

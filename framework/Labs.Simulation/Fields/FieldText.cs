@@ -11,6 +11,9 @@ namespace Labs.Simulation;
 /// <summary>Formats the values that have no parts. It runs only code of the base library.</summary>
 internal static class FieldText
 {
+    /// <summary>The text of each item of a set, whose name is its value.</summary>
+    public const string Member = "present";
+
     private static readonly HashSet<Type> Scalars =
     [
         typeof(string), typeof(decimal), typeof(Guid), typeof(TimeSpan), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),

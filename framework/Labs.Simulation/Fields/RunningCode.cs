@@ -4,7 +4,9 @@ namespace Labs.Simulation;
 internal sealed class RunningCode
 {
     private readonly List<object?> _arguments = [];
-    private string? _method;
+
+    /// <summary>The last method of a contract that the turn has called; null if there is none.</summary>
+    public string? Method { get; private set; }
 
     /// <summary>The number of the turn's first event, if it has one.</summary>
     public int FirstEvent { get; private set; }
@@ -16,29 +18,35 @@ internal sealed class RunningCode
     {
         FirstEvent = nextEvent;
         ResumedAt = null;
-        _method = null;
+        Method = null;
     }
 
-    public void Resume(SourceLine line) => ResumedAt ??= line;
+    public void Resume(string file, int line) => ResumedAt ??= new SourceLine(file, line);
 
     public void BeginCall(string method)
     {
         ResumedAt = null;
-        _method = method;
+        Method = method;
         _arguments.Clear();
     }
 
     public void AddArgument(object? value) => _arguments.Add(value);
 
-    /// <summary>Describes the turn's last call of a contract's method; returns null if there was none.</summary>
-    public string? Call() => _method is null ? null : $"{_method}({string.Join(", ", _arguments.Select(Describe))})";
+    /// <inheritdoc cref="FieldStep.Arguments"/>
+    public string? Arguments()
+    {
+        if (Method is null)
+            return null;
+        var texts = _arguments.ConvertAll(Describe);
+        return texts.Contains(null) ? null : string.Join(", ", texts);
+    }
 
-    private static string Describe(object? argument)
+    private static string? Describe(object? argument)
     {
         if (argument is null)
             return "null";
         if (FieldText.IsBuffer(argument.GetType()))
             return FieldText.OfBytes(FieldText.BytesOf(argument));
-        return FieldText.IsScalar(argument.GetType()) ? FieldText.OfScalar(argument) : "...";
+        return FieldText.IsScalar(argument.GetType()) ? FieldText.OfScalar(argument) : null;
     }
 }

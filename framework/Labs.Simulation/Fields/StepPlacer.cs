@@ -17,8 +17,10 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
 
         var sinceInput = EventsSinceInput(recorded);
         var first = sinceInput.FirstOrDefault();
+        bool isEntryOfLog = first?.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
         // The end of a call or of a client's operation only queues the code, which runs in a later turn.
-        var own = IsInput(first) ? first : FindAtNode(recorded.Cause, step) ?? first;
+        bool isCalledByFirst = !step.IsStart && (IsInput(first) || isEntryOfLog);
+        var own = isCalledByFirst ? first : FindAtNode(recorded.Cause, step) ?? first;
 
         // A node's steps must keep their order, even if their causes came in another one.
         int number = Math.Max(own?.Id ?? NextEvent(recorded), _lastEvents.GetValueOrDefault(step.Node));

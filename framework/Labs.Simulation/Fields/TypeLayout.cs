@@ -68,7 +68,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     // Whether a student may see the fields that a type declares.
     private static bool IsOpen(Type type, IReadOnlyList<Assembly> own) =>
-        own.Contains(type.Assembly) || IsOfContract(type) || IsTuple(type) || type == typeof(AsyncLock) || IsSingleItemList(type);
+        own.Contains(type.Assembly) || IsOfContract(type) || IsTuple(type) || IsSingleItemList(type);
 
     // The compiler makes this class for a collection expression with one item, and the next ones for longer ones.
     private static bool IsSingleItemList(Type type) => type.Name.StartsWith("<>z__ReadOnlySingle", StringComparison.Ordinal);
@@ -123,6 +123,8 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     {
         if (type == typeof(Peer) || type == typeof(StringBuilder))
             return LayoutKind.Summarized;
+        if (type == typeof(AsyncLock))
+            return LayoutKind.Wait;
         // Even the name of a class of the suite, a model or a reference solution stays secret.
         if (!IsOfBaseLibrary(type))
             return LayoutKind.Foreign;
@@ -152,7 +154,7 @@ internal enum LayoutKind
     /// <summary>A list whose field is its only item.</summary>
     SingleItem,
 
-    /// <summary>A task, a channel or a cancellation.</summary>
+    /// <summary>A task, a channel, a lock or a cancellation.</summary>
     Wait,
 
     /// <summary>An object that one text describes.</summary>

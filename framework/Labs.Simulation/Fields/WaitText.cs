@@ -1,6 +1,9 @@
+using System.Collections;
+using Labs.Framework;
+
 namespace Labs.Simulation;
 
-/// <summary>Describes the objects of the base library that code waits for.</summary>
+/// <summary>Describes the objects that code waits for.</summary>
 internal static class WaitText
 {
     public static string Of(object wait) => wait switch
@@ -11,13 +14,23 @@ internal static class WaitText
         Task => "completed task",
         CancellationTokenSource { IsCancellationRequested: true } or CancellationToken { IsCancellationRequested: true } => "canceled",
         CancellationTokenSource or CancellationToken => "not canceled",
+        AsyncLock => OfLock(wait),
         _ => OfChannel(wait),
     };
+
+    private static string OfLock(object gate)
+    {
+        int waiting = ((ICollection)FieldOf(gate, "_waiting")!).Count;
+        return FieldOf(gate, "_isHeld") is true ? $"held lock with {waiting} waiting" : "free lock";
+    }
+
+    private static object? FieldOf(object owner, string name) =>
+        Array.Find(InstanceField.Of(owner.GetType()), field => field.Name == name)?.Read(owner);
 
     // A channel with a single reader doesn't tell its length, but its queue does.
     private static string OfChannel(object channel)
     {
-        object? queue = Array.Find(InstanceField.Of(channel.GetType()), field => field.Name == "_items")?.Read(channel);
+        object? queue = FieldOf(channel, "_items");
         return queue?.GetType().GetProperty("Count")?.GetValue(queue) switch
         {
             0 => "empty channel",

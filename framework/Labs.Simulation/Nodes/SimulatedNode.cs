@@ -204,7 +204,9 @@ public sealed partial class SimulatedNode
     /// <remarks>Call it in the node's own turn, just before the student's code gets the entry. It never changes a run.</remarks>
     /// <typeparam name="TMachine">The interface of the lab's contract that the student's state machine implements.</typeparam>
     /// <param name="index">The index, from 1.</param>
-    public void ShowApplying<TMachine>(int index) => Kernel.Fields?.BeginIndex(typeof(TMachine), index);
+    /// <param name="isSnapshot">Whether a snapshot ends at this index.</param>
+    public void ShowApplying<TMachine>(int index, bool isSnapshot = false) =>
+        Kernel.Fields?.BeginIndex(typeof(TMachine), index, isSnapshot);
 
     internal void Defer(Work work) => _deferred.Add(work);
 

@@ -128,9 +128,12 @@ internal sealed class EventRecorder(World world)
         };
         log.Add(happened);
         if (world.Kernel.Trace.IsKept)
-            happened.Traced = node.Live!.Note(EventKind.Call, happened.Text, origin, call => call with { Variant = EventVariant.Declared });
+            happened.Traced = Note(node, happened.Text, Show(value), origin);
         return happened;
     }
+
+    private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
+        node.Live!.Note(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 
     // Only a record can be decoded.
     private sealed record Reported<T>(T Value);

@@ -105,6 +105,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     internal IEnumerable<SourceLine> ClueLines =>
         Answer.Reverse().OrderBy(clue => clue.IsAside).Append(Why).Select(clue => clue?.Source).OfType<SourceLine>().Distinct();
 
+    /// <summary>The observations about the student's fields; none if the run has not recorded them.</summary>
+    private IReadOnlyList<StateFact> Facts { get; init; } = [];
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>
@@ -151,6 +154,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
             Why = why,
             Chain = stall,
             Answer = WrongAnswer.In(traced.Run),
+            Facts = StateFacts.In(traced.Run),
             Input = LastInput.Of(traced.Run),
             Traffic = TrafficTable.Of(traced.Run),
             MissingProbe = MissingProbeIn(traced.Run),
@@ -182,6 +186,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         List<string> after = [];
         Add(after, "why", WhyLines());
         after.AddRange(CodeLines());
+        int stateAt = after.Count;
         Add(after, "also", TraceText.Plain(Place().Replace(Thrown, place => $" in {PathFor(place.Groups["file"].Value)}:line ")));
         Add(after, "rule", Violation.RuleText());
         Add(after, "read", Violation.FirstSection() ?? Explanation());
@@ -194,6 +199,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         if (!IsUnwritten && Counted() is { Length: > 0 } counted)
             lines.Add($"  {counted}");
         lines.AddRange(Shorten([.. Evidence()], Math.Max(1, LinesMax - lines.Count - after.Count)));
+        // The facts take no room from the evidence.
+        after.InsertRange(stateAt, StateLines());
         if (MissingProbe is not null)
             Add(after, "probe", $"if you implement the optional {MissingProbe}, this report can name the first wrong state of a server");
         Add(after, "model", ModelAdvice?.For(this) ?? "");
@@ -208,6 +215,14 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         Add(lines, "input", TraceText.Plain(Input));
         Add(lines, "answer", TraceText.Plain(string.Join(' ', Answer.Select(clue => Sentence(clue, isQuoted: !clue.IsAside)))));
         Add(lines, "sent", Traffic?.Lines(PathFor).Select(TraceText.Plain) ?? []);
+        return lines;
+    }
+
+    /// <summary>Returns only the lines about the student's fields.</summary>
+    public IReadOnlyList<string> StateLines()
+    {
+        List<string> lines = [];
+        Add(lines, "state", Facts.Select(fact => TraceText.Plain(fact.Text)));
         return lines;
     }
 

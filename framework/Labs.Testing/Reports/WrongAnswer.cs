@@ -13,31 +13,18 @@ internal static class WrongAnswer
             return [];
         var index = RunIndex.Of(run);
         var clues = new AnswerClues(index);
-        // The event before a timeout is a coincidence.
-        var failure = run.Failure.Kind == FailureKind.Safety ? index.Last(EventKind.Failure) : null;
-        var cause = failure is null ? null : index.CauseOf(failure);
-        if (cause?.At != failure?.At)
-            cause = null;
-
-        if (RefusedOperation(index, cause) is { End: not null } wrong)
+        if (RefusedResult.OperationIn(run) is { End: not null } wrong)
             return Describe(index, wrong, clues);
-        if (cause is { Event: EventKind.Call, Source: not null })
+        if (RefusedResult.EventIn(run) is { Event: EventKind.Call, Source: not null } cause)
             return [clues.OfUpcall(cause)];
         // The suite has recorded no return. A result is known to be the checked one only if it is the only one at this instant.
+        var failure = run.Failure.Kind == FailureKind.Safety ? index.Last(EventKind.Failure) : null;
         var exits = index.Events.Where(exit => exit.Event == EventKind.Exit && exit.At == failure?.At).ToList();
         if (exits is not [{ Value: not null } only] || only.Cause != failure!.Cause)
             return [];
         var entry = index.Events
             .LastOrDefault(one => one.Event == EventKind.Enter && one.Activity == only.Activity && one.Type == only.Type);
         return entry is null ? [] : [.. clues.Of(new TracedOperation(entry) { End = only })];
-    }
-
-    private static TracedOperation? RefusedOperation(RunIndex index, TraceEvent? cause)
-    {
-        var mark = index.Last(EventKind.Conflict) ?? index.Last(EventKind.Returned);
-        if (mark is null && cause?.Event == EventKind.Return)
-            mark = cause;
-        return index.Operations.FirstOrDefault(operation => operation.Begin.Id == mark?.Call);
     }
 
     // A read is often wrong only because an earlier change has gone wrong.

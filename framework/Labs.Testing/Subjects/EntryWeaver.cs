@@ -25,6 +25,9 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         // The entries come first, because their lines are found by offset.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
+        // This mark comes first in the method, so that the changes before a call don't count as those of its event.
+        foreach (var method in methods.Where(method => IsEntry(method) && !method.DeclaringType.IsValueType))
+            MarkStep(method);
         foreach (var method in methods)
             MarkOwnCalls(method.Body);
     }
@@ -76,6 +79,27 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             var name = LoadName((MethodReference)call.Operand);
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
+    }
+
+    private void MarkStep(MethodDefinition method)
+    {
+        var instructions = method.Body.Instructions;
+        List<Instruction> marks =
+        [
+            Instruction.Create(OpCodes.Ldarg_0),
+            Instruction.Create(OpCodes.Ldstr, NameOf(method)),
+            Call(nameof(SourceMarks.BeginsStep)),
+            Instruction.Create(OpCodes.Brfalse, instructions[0]),
+        ];
+        foreach (var parameter in method.Parameters.Where(parameter => IsShown(parameter.ParameterType)))
+        {
+            marks.Add(Instruction.Create(OpCodes.Ldarg, parameter));
+            marks.Add(Instruction.Create(OpCodes.Box, parameter.ParameterType));
+            marks.Add(Call(nameof(SourceMarks.StepArgument)));
+        }
+
+        for (int i = 0; i < marks.Count; i++)
+            instructions.Insert(i, marks[i]);
     }
 
     private void MarkEntry(MethodDefinition method)

@@ -3,9 +3,24 @@ namespace Labs.Testing;
 /// <summary>Chooses the nodes that get a column in the picture.</summary>
 internal static class NodeColumns
 {
+    private const int ReadableMax = 10;
+    private const int OpeningMax = 6;
+
     /// <summary>Returns the servers and then the clients, without those that a later group has replaced.</summary>
     public static string[] Of(RunIndex index) =>
         [.. index.Nodes.Where(node => !IsReplaced(index, node)).OrderBy(node => node.StartsWith("client", StringComparison.Ordinal))];
+
+    /// <summary>Returns the nodes that the picture shows at first. Of many, they are those of the failure, and their first group.</summary>
+    public static IEnumerable<string> AtOpening(FailureScene scene, IEnumerable<StateFact> facts)
+    {
+        string[] all = Of(scene.Index);
+        if (all.Length <= ReadableMax)
+            return all;
+        string[] involved = [.. scene.Nodes.Take(OpeningMax / 2), .. facts.Select(fact => fact.Node), .. scene.Nodes];
+        var groups = involved.DefaultIfEmpty(all[0]).Select(TracedEvents.GroupOf).Except(["client"]).Take(1);
+        var neighbors = groups.SelectMany(group => all.Where(node => TracedEvents.GroupOf(node) == group));
+        return involved.Concat(neighbors).Intersect(all).Take(OpeningMax);
+    }
 
     /// <summary>Whether a node is cut off from at least half of its group, or of all nodes. Only then is its column tinted, because
     /// one isolated node would otherwise tint all columns.</summary>

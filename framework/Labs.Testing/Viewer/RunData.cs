@@ -38,6 +38,10 @@ internal sealed class RunData(RunPage page)
             AddEvents(data, index, focus);
             AddNodes(data, index);
             AddPanels(data, index, focus);
+            var scene = new FailureScene(Run);
+            data["firstLanes"] = List(NodeColumns.AtOpening(scene, StateFacts.In(Run)), node => TextOf(node));
+            if (scene.Fields.Fields.Any())
+                data["fields"] = new FieldData(Run, TextOf, _code).ToJson(scene);
         }
 
         // The other parts have filled these two lists.

@@ -18,7 +18,7 @@ public sealed record RunPage(string Title, TrialResult Result)
     private static readonly string[] Scripts =
     [
         "elements.js", "run.js", "lanes.js", "fields.js", "code.js", "hint.js", "head.js", "details.js", "states.js", "list.js",
-        "compare.js", "input.js", "page.js",
+        "history.js", "tree.js", "changes.js", "compare.js", "input.js", "page.js",
     ];
 
     /// <summary>Commands that repeat this trial. Without them, the page doesn't reveal the seed.</summary>

@@ -1,6 +1,6 @@
 // The right side of the page: the parts that explain the selected event. The clues of a stall come first.
 /* exported detailElements, tablePart */
-/* global codeElements, describe, element, logsPart, placeElement, statePart, statesPart, timeText */
+/* global changesPart, codeElements, describe, element, factsPart, logsPart, placeElement, statePart, statesPart, timeText */
 
 const StepsMax = 16;
 const EffectsMax = 8;
@@ -19,8 +19,9 @@ function detailElements(page) {
   /** @type {(isShown: boolean, part: (page: ShownPage) => HTMLElement[]) => HTMLElement[]} */
   const when = (isShown, part) => isShown ? part(page) : [];
   return [
-    when(isStart || run.traffic.some(row => row.event === selected), trafficPart),
-    when(isClue || isTimeout, cluesPart), eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
+    changesPart(page), when(isStart || run.traffic.some(row => row.event === selected), trafficPart),
+    when(isClue || isTimeout, cluesPart), factsPart(page),
+    eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
     when(isStart, operationsPart), isTrace ? [] : code, logsPart(page),
     when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)),
     when(isStart || isClue, statesPart), when(isClue && !isStart, operationsPart), when(!isTimeout, causesPart), when(!isStart, statePart),

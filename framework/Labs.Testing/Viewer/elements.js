@@ -65,6 +65,9 @@
  * @property {(event: number, isCentered?: boolean) => void} select
  * @property {() => { event: number, points: number[] }[]} chain
  * @property {() => void} compareWithPassing
+ * @property {FieldTree | null} tree Null if the run has no fields.
+ * @property {() => void} draw
+ * @property {() => void} showDetails
  */
 
 // The values of StateRole.

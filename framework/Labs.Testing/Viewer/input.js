@@ -23,6 +23,7 @@ function helpElement(keys) {
     element('table', {}, element('tbody', {}, ...keys.map(({ label, text }) =>
       element('tr', {}, element('td', {}, element('kbd', {}, label)), element('td', {}, text))))),
     element('p', {}, "Each row begins with the event's number. In the columns, the color and the number show the term or view. A wide line is a leader, a narrow line a follower. A server without a line is down, and one with a tinted column is cut off from most others."),
+    element('p', {}, 'Among your fields, a yellow value has changed in the selected event. A bold value differs from that of the chosen node.'),
     element('button', { click: () => help.close() }, 'Close'));
   return help;
 }
@@ -31,7 +32,7 @@ function helpElement(keys) {
 function listenToKeys(keys) {
   window.addEventListener('keydown', pressed => {
     if (pressed.ctrlKey || pressed.metaKey || pressed.altKey || document.querySelector('dialog[open]')) return;
-    const owner = pressed.key === 'Enter' ? 'input, button, summary' : 'input';
+    const owner = pressed.key === 'Enter' ? 'input, select, button, summary' : 'input, select';
     if (pressed.key !== 'Escape' && pressed.target instanceof Element && pressed.target.closest(owner)) return;
     const action = keys.find(({ actions }) => Object.hasOwn(actions, pressed.key))?.actions[pressed.key];
     if (!action) return;

@@ -37,6 +37,7 @@ class Overview {
   constructor(canvas, run) {
     this.canvas = canvas;
     this.run = run;
+    this.nodes = run.nodes;
     this.from = 0;
     this.to = run.end || 1;
   }
@@ -46,7 +47,7 @@ class Overview {
   // The header and the overview together take at most a fifth of the window.
   get height() {
     const room = window.innerHeight / 5 - this.canvas.parentElement.offsetTop - 24;
-    return Math.max(2, Math.min(12, Math.floor(room / Math.max(1, this.run.nodes.length))));
+    return Math.max(2, Math.min(12, Math.floor(room / Math.max(1, this.nodes.length))));
   }
 
   x(seconds) { return this.left + (seconds - this.from) / (this.to - this.from) * (this.width - this.left - 8); }
@@ -70,11 +71,11 @@ class Overview {
     const { run, height } = this;
     this.width = this.canvas.parentElement.clientWidth;
     const colors = theme();
-    const rows = run.nodes.length;
+    const rows = this.nodes.length;
     const pen = fit(this.canvas, this.width, rows * height + 19);
     pen.font = `${height < 10 ? 9 : 10}px system-ui, sans-serif`;
     pen.textBaseline = 'middle';
-    run.nodes.forEach((node, row) => this.drawNode(pen, colors, node, row, height));
+    this.nodes.forEach((node, row) => this.drawNode(pen, colors, node, row, height));
     this.drawAxis(pen, colors, rows * height);
     pen.fillStyle = colors.ink;
     for (const hit of view.hits) pen.fillRect(this.x(run.seconds[hit]), rows * height, 1, 5);
@@ -138,14 +139,17 @@ class Overview {
 }
 
 class Lanes {
-  constructor(canvas, run) {
+  constructor(canvas, run, nodes) {
     this.canvas = canvas;
     this.run = run;
+    this.nodes = nodes;
+    // A few lanes out of many need their whole names.
+    const laneMin = nodes.length < run.nodes.length ? 58 : 22;
     // The text of the events needs most of the window.
-    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6.8, 22 * run.nodes.length));
-    this.lane = Math.max(7, Math.min(58, width / Math.max(1, run.nodes.length)));
-    this.width = run.nodes.length * this.lane;
-    this.column = new Map(run.nodes.map((node, i) => [node, (i + 0.5) * this.lane]));
+    const width = Math.min(460, window.innerWidth / 3, Math.max(window.innerWidth / 6.8, laneMin * nodes.length));
+    this.lane = Math.max(7, Math.min(58, width / Math.max(1, nodes.length)));
+    this.width = nodes.length * this.lane;
+    this.column = new Map(nodes.map((node, i) => [node, (i + 0.5) * this.lane]));
   }
 
   draw(list) {
@@ -157,7 +161,7 @@ class Lanes {
     for (let row = first; row <= last; row++) {
       const event = list.eventAt(row);
       if (event < 0) continue;
-      for (const node of run.nodes) this.drawStretch(node, event, y(row), list.rowHeight, row === first);
+      for (const node of this.nodes) this.drawStretch(node, event, y(row), list.rowHeight, row === first);
     }
     this.drawOperations(list);
     this.drawArrows(list);

@@ -15,6 +15,7 @@ class Page {
     const overview = element('canvas', { 'aria-hidden': 'true' });
     this.overview = new Overview(overview, run);
     app.append(headElement(this), element('div', { class: 'overview' }, overview));
+    this.tree = run.fields ? new FieldTree(this, new FieldHistory(run.fields, run.texts)) : null;
     this.makeEvents(app);
     this.story = storyElement(this);
     this.side = element('section', { class: 'side', 'aria-label': 'The selected event', tabindex: 0 });
@@ -23,6 +24,7 @@ class Page {
     app.append(element('div', { class: 'right' }, this.story, this.side), this.help, this.comparison.dialog);
     this.spacer = this.box.appendChild(element('div', { role: 'presentation' }));
     this.list = new List(run, this.box);
+    this.showLanes(run.firstLanes);
     this.resize();
     this.listen();
     // After a reload, the file may have another run.
@@ -40,31 +42,54 @@ class Page {
     const canvas = element('canvas', { 'aria-hidden': 'true' });
     this.box.append(element('div', { class: 'lanes', role: 'presentation' }, canvas));
     canvas.style.left = `${LanesLeft}px`;
-    this.lanes = new Lanes(canvas, run);
+    this.canvas = canvas;
     this.heads = element('div', { class: 'heads', 'aria-hidden': 'true' });
-    this.box.style.setProperty('--names', `${0.9 * Math.max(...run.nodes.map(node => run.texts[node].length))}ch`);
-    for (const node of run.nodes) {
-      const name = run.shortNameOf(node);
-      const head = element('span', { title: run.texts[node] }, this.lanes.lane < 14 ? '' : this.lanes.lane < 44 ? shorten(name) : name);
-      head.style.left = `${LanesLeft + this.lanes.column.get(node)}px`;
-      head.style.maxWidth = `${this.lanes.lane}px`;
-      this.heads.append(head);
-    }
+    this.allNodes = element('button', { click: () => this.toggleLanes(), hidden: run.firstLanes.length === run.nodes.length });
     app.append(element('section', { class: 'events', 'aria-label': 'All events' },
       element('div', { class: 'tools' },
-        this.search, this.makeFilters(), this.why,
+        this.search, this.makeFilters(), this.allNodes, this.why,
         element('button', { click: () => this.select(this.run.violation, true) }, 'Go to the failure'),
         element('button', { click: () => this.compareWithFile(), title: 'Shows where another picture of this scenario begins to differ' }, 'Compare…'),
         element('button', { click: () => this.help.showModal() }, 'Keys'), this.count),
-      this.heads, this.box));
+      this.heads, this.box, this.tree?.pane));
+  }
+
+  // Shows the lanes and the events of only these nodes.
+  showLanes(wanted) {
+    const { run } = this;
+    const hidden = this.list.hidden.node;
+    const nodes = run.nodes.filter(node => wanted.includes(node));
+    for (const node of run.nodes) hidden[nodes.includes(node) ? 'delete' : 'add'](node);
+    for (const box of document.querySelectorAll('.filters input[name=node]')) box.checked = !hidden.has(Number(box.value));
+    this.allNodes.textContent = nodes.length < run.nodes.length ? `Show all ${run.nodes.length} nodes` : 'Show fewer nodes';
+    this.box.style.setProperty('--names', `${0.9 * Math.max(...nodes.map(node => run.texts[node].length))}ch`);
+    this.overview.nodes = nodes;
+    this.lanes = new Lanes(this.canvas, run, nodes);
+    const { lane, column } = this.lanes;
+    const isUpright = nodes.length > 10;
+    this.heads.classList.toggle('upright', isUpright);
+    this.heads.replaceChildren(...nodes.map(node => {
+      const name = run.shortNameOf(node);
+      const head = element('span', { title: run.texts[node] }, lane < 44 && !isUpright ? shorten(name) : name);
+      head.style.left = `${LanesLeft + column.get(node)}px`;
+      head.style.maxWidth = `${lane}px`;
+      return head;
+    }));
+  }
+
+  toggleLanes() {
+    const { run } = this;
+    this.showLanes(this.lanes.nodes.length < run.nodes.length ? run.nodes : [...run.firstLanes, run.node[this.selected]]);
+    this.rebuild();
   }
 
   makeFilters() {
     const { run } = this;
     const part = (title, column, values) => values.length < 2 ? null : element('fieldset', {}, element('legend', {}, title), ...values.map(value => {
-      const box = element('input', { type: 'checkbox', checked: true });
+      const box = element('input', { type: 'checkbox', checked: true, name: column, value });
       box.addEventListener('change', () => {
         this.list.hidden[column][box.checked ? 'delete' : 'add'](value);
+        this.showLanes(run.nodes.filter(node => !this.list.hidden.node.has(node)));
         this.rebuild();
       });
       return element('label', {}, box, ` ${run.texts[value]}`);
@@ -95,6 +120,8 @@ class Page {
 
   select(i, isCentered = false) {
     this.selected = i;
+    if (this.list.hidden.node.has(this.run.node[i])) this.showLanes([...this.lanes.nodes, this.run.node[i]]);
+    this.tree?.followSelection();
     if (!this.list.only) this.list.setPath(i);
     // A clue may be one of thousands of similar events, which should stay folded.
     if ([...this.run.clues, ...this.run.traffic].some(shown => shown.event === i)) this.list.build();
@@ -109,15 +136,20 @@ class Page {
       // Safari and Firefox limit the number of these calls. After a reload, the page then opens at an earlier event.
     }
     this.draw();
+    this.showDetails();
+    followStory(this, this.story);
+  }
+
+  showDetails() {
     this.side.replaceChildren(...detailElements(this));
     this.side.scrollTop = 0;
-    followStory(this, this.story);
   }
 
   showAll() {
     this.list.only = null;
     for (const hidden of Object.values(this.list.hidden)) hidden.clear();
     for (const box of document.querySelectorAll('.filters input')) box.checked = true;
+    this.showLanes(this.run.nodes);
     this.why.setAttribute('aria-pressed', 'false');
     this.list.setPath(this.selected);
     this.list.build();
@@ -170,9 +202,10 @@ class Page {
     const wanted = this.search.value.trim().toLowerCase().replace(/ = /g, '=');
     if (!isNext) {
       const isHit = run.texts.map(text => wanted !== '' && text.toLowerCase().includes(wanted));
+      const found = this.tree?.search(isHit);
       this.hits = [];
       for (let i = 0; i < run.count && wanted; i++)
-        if (isHit[run.text[i]] || isHit[run.node[i]] || isHit[run.kind[i]] || isHit[run.type[i]]) this.hits.push(i);
+        if (isHit[run.text[i]] || isHit[run.node[i]] || isHit[run.kind[i]] || isHit[run.type[i]] || found?.has(i)) this.hits.push(i);
     }
     if (isNext && this.hits.length) this.select(this.hits.find(i => i > this.selected) ?? this.hits[0], true);
     this.draw();

@@ -25,17 +25,17 @@ internal static class FailureDetails
         };
     }
 
-    /// <summary>Returns the lines that follow the failure of a single run: its code, its rule, and the clues of a stall.</summary>
+    /// <summary>Returns the lines that follow the failure of a single run: its code, rule, clues and state.</summary>
     public static IEnumerable<string> After(Scenario scenario, TrialResult traced, SourceLines sources)
     {
         var report = FailureReport.Of(scenario, traced) with { TextOf = sources.TextOf };
         string[] rule = report.Violation.Rule is null ? [] : [$"The rule {report.Violation.RuleText()}"];
-        return [.. report.CodeLines(), .. rule, .. Stall.In(traced.Run)?.Lines() ?? []];
+        return [.. report.CodeLines(), .. rule, .. Stall.In(traced.Run)?.Lines() ?? [], .. report.StateLines()];
     }
 
     /// <summary>Creates the order for the trial that a picture shows; null if the trial has no useful events.</summary>
     public static TrialOrder? OrderForPicture(this FailureReport report) => !report.IsUnwritten && FailureReport.IsRepeatable(report.Kind)
-        ? new TrialOrder(report.Scenario, 0, report.Seed, KeepTrace: true) { Schedule = Schedule.Everything }
+        ? new TrialOrder(report.Scenario, 0, report.Seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything }
         : null;
 
     /// <summary>Adds a picture of the trial to the report that a student should start with, and lets a debugger run that trial.</summary>

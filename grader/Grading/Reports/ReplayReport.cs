@@ -1,5 +1,6 @@
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -17,11 +18,14 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     /// <param name="scenario">The scenario.</param>
     /// <param name="graded">The trial as it is graded, without events.</param>
     /// <param name="traced">The same trial with events.</param>
-    public void Print(Scenario scenario, TrialResult graded, TrialResult traced)
+    /// <param name="field">The field whose changes replace the events; null for none.</param>
+    /// <exception cref="InputException">The run has no such field.</exception>
+    public void Print(Scenario scenario, TrialResult graded, TrialResult traced, string? field = null)
     {
+        var shown = field is null ? traced.Run.Trace : ChangesAndFaults(traced.Run, field);
         output.WriteLine($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
         output.WriteLine();
-        foreach (string line in events.Of(traced.Run.Trace))
+        foreach (string line in events.Of(shown))
             output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
         if (traced.Run.Trace.Count == 0) output.WriteLine("No events were recorded.");
 
@@ -79,6 +83,23 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
 
     /// <summary>Prints the path of the run's picture.</summary>
     public void PrintPicture(string path) => output.WriteLine($"To see it as a picture, open {path} in a browser.");
+
+    private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)
+    {
+        if (run.Trace.Count == 0) return [];
+        if (run.Fields is null) throw new InputException("a hidden scenario records no fields; remove --field");
+        var listing = new FieldListing(run);
+        var changes = listing.ChangesOf(field);
+        if (changes.Count == 0)
+        {
+            string hint = Nearest.Hint(field, listing.Names, all: $"choose from {string.Join(", ", listing.Names)}");
+            throw new InputException($"your code has no field or key '{field}' in this run; {hint}");
+        }
+
+        var nodes = changes.Select(change => change.Node).ToHashSet();
+        var faults = run.Trace.Where(happened => happened.Is(EventRoles.Fault) && nodes.Contains(happened.Node));
+        return [.. faults.Concat(changes).OrderBy(happened => happened.At).ThenBy(happened => happened.Id)];
+    }
 
     private void PrintBlock(string title, string text)
     {

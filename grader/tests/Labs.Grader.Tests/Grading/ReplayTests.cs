@@ -32,6 +32,21 @@ public sealed class ReplayTests
     }
 
     [Test]
+    public void The_changes_of_a_field_are_printed_only_on_request()
+    {
+        using var submission = EchoSubmission.Saying("return _last = text;", "private string _last = \"\";");
+        string[] command = ["replay", "echo", "--scenario", Scenario, "--seed", "0x1", "--submission", "theirs"];
+
+        var plain = LabsProcess.RunIn(submission.Folder, command);
+        var chosen = LabsProcess.RunIn(submission.Folder, [.. command, "--field", "_last"]);
+        var misspelled = LabsProcess.RunIn(submission.Folder, [.. command, "--field", "_lost"]);
+
+        Assert.That(plain.Output, Does.Contain("Passed").And.Not.Contain("_last"), plain.Error);
+        Assert.That(chosen.Output, Does.Match(@"echo/0 +field +\w+\._last: """" -> ""hello""  \(event \d+"));
+        Assert.That(misspelled.Error, Does.Contain("no field or key '_lost' in this run; did you mean '_last'?"));
+    }
+
+    [Test]
     public void A_number_means_a_server_and_not_a_client()
     {
         TraceEvent[] trace =

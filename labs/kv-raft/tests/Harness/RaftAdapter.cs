@@ -69,7 +69,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         LastApplied = message.LastIncludedIndex;
         PassAfterPropose(() =>
         {
-            server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex);
+            server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);
             _service!.ApplySnapshot(message);
         });
     }

@@ -15,7 +15,7 @@ internal sealed class AppliedHost(IRaftHost host, Server server) : IRaftHost
 
     public void ApplySnapshot(SnapshotMessage message)
     {
-        server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex);
+        server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);
         host.ApplySnapshot(message);
         server.AppliedIndex = message.LastIncludedIndex;
     }

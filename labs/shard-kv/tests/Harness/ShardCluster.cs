@@ -21,7 +21,7 @@ public sealed class ShardCluster : Cluster
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)
             : null);
-        World.ShowShards(Shards.Of);
+        World.ShowShards(Shards.Count, Shards.Of);
         World.AddExplanation(new OwnerWatch(_groups).Check);
     }
 

@@ -1,0 +1,165 @@
+namespace Labs.Testing;
+
+/// <summary>States where the key of a wrong answer is held, and which events have last changed, removed or overwritten it.</summary>
+internal sealed class KeyFacts
+{
+    private const int HoldersMax = 3;
+    private const int EntriesMax = 2;
+    private const int ChangesMax = 200;
+    private const int ValueLength = 70;
+
+    private readonly FailureScene _scene;
+    private readonly FieldHistory _fields;
+    private readonly List<int> _entries;
+
+    private KeyFacts(FailureScene scene)
+    {
+        _scene = scene;
+        _fields = scene.Fields;
+        // In a collection that was cut, an entry comes and goes with the limit.
+        _entries = [.. Enumerable.Range(0, _fields.Paths.Count).Where(path => scene.IsEntryOfKey(path) && IsInWholeCollection(path))];
+    }
+
+    public static IEnumerable<StateFact> Of(FailureScene scene) => scene.IsStall || scene.Key is null ? [] : new KeyFacts(scene).Find();
+
+    private bool IsInWholeCollection(int entry) => !_fields.AncestryOf(entry).Skip(1).SkipLast(1)
+        .Any(outer => _fields.Paths[outer].IsCut || _fields.PartsOf(outer).Any(part => _fields.IsItem(part) && _fields.Paths[part].IsCut));
+
+    private IEnumerable<StateFact> Find()
+    {
+        var changes = Changes();
+        if (changes.Count == 0)
+            yield break;
+        // If there is only one server, its last change says what it holds.
+        if (changes.Exists(change => change.Node != _scene.Reply?.Node && _scene.IsUp(change.Node)))
+            yield return Holders(changes);
+
+        var last = changes.FindLast(change => change.Node == _scene.Reply?.Node && !IsAtRestart(change));
+        var loss = FirstInGroup(changes).FindLast(change => change.IsLoss && !IsUndone(change, changes));
+        last = OriginOf(last ?? loss ?? changes[^1], changes);
+        if (loss is not null && !IsSameCommand(loss, last))
+            yield return Describe(loss, changes);
+        yield return Describe(last, changes);
+    }
+
+    // The latest changes of the key's entries on all nodes, up to the wrong answer.
+    private List<EntryChange> Changes()
+    {
+        List<EntryChange> changes = [];
+        foreach (string node in _fields.Nodes)
+        {
+            int end = _scene.StateOf(node).Moment;
+            foreach (int entry in _entries)
+                changes.AddRange(ChangesOf(node, entry, end));
+        }
+
+        return [.. changes.OrderBy(change => change.Moment)];
+    }
+
+    private IEnumerable<EntryChange> ChangesOf(string node, int entry, int end)
+    {
+        HashSet<(int Incarnation, string Value)> known = [];
+        foreach (int moment in _fields.ChangesOf(node, entry).Where(moment => moment <= end).TakeLast(ChangesMax))
+        {
+            var after = _fields.After(moment);
+            bool isNew = known.Add((_fields.Steps[moment].Incarnation, after.Describe(entry, int.MaxValue / 4)));
+            bool isLoss = !after.Has(entry) || (!isNew && _fields.Before(moment).Has(entry));
+            yield return new EntryChange(node, entry, moment, isLoss);
+        }
+    }
+
+    // A machine is empty after each restart, until it has got its snapshot and its log.
+    private bool IsAtRestart(EntryChange change) => _fields.MainObjectOf(change.Entry).IsMachine && _fields.Steps[change.Moment].IsStart;
+
+    private bool IsSameCommand(EntryChange one, EntryChange other) => one.Moment == other.Moment || CommandOf(one) == CommandOf(other);
+
+    // All replicas execute a command, and again after each restart. Without a log, each step stands for itself.
+    private (string Executor, int Number) CommandOf(EntryChange change)
+    {
+        int index = _fields.Steps[change.Moment].Applied;
+        return index > 0 ? (TracedEvents.GroupOf(change.Node), index) : (change.Node, change.Moment);
+    }
+
+    private List<EntryChange> FirstInGroup(List<EntryChange> changes) =>
+        [.. changes.Where(change => !IsAtRestart(change)).DistinctBy(change => (CommandOf(change), change.IsLoss))];
+
+    // A snapshot usually brings a value that a command has written earlier, and that command says more.
+    private EntryChange OriginOf(EntryChange change, List<EntryChange> changes)
+    {
+        var step = _fields.Steps[change.Moment];
+        if (change.IsLoss || step.Restored == 0 || step.Restored < step.Applied)
+            return change;
+        var restored = _fields.After(change.Moment);
+        return changes.First(other => other.Entry == change.Entry && IsInSameGroup(other.Node, change.Node)
+            && !restored.Differences(change.Entry, _fields.After(other.Moment)).Any());
+    }
+
+    // Whether the lost value has come back, or had moved to the server that answered.
+    private bool IsUndone(EntryChange loss, List<EntryChange> changes)
+    {
+        var lost = _fields.Before(loss.Moment);
+        string answerer = _scene.Reply?.Node ?? loss.Node;
+        if (!lost.Differences(loss.Entry, _scene.StateOf(answerer)).Any())
+            return true;
+        return changes.Exists(other => other.Node == answerer && (other.Moment > loss.Moment || !IsInSameGroup(answerer, loss.Node))
+            && !lost.Differences(loss.Entry, _fields.After(other.Moment)).Any());
+    }
+
+    private static bool IsInSameGroup(string one, string other) => TracedEvents.GroupOf(one) == TracedEvents.GroupOf(other);
+
+    private StateFact Holders(List<EntryChange> changes)
+    {
+        string first = _scene.Reply?.Node ?? changes[^1].Node;
+        var groups = changes.Select(change => change.Node).Prepend(first).Select(TracedEvents.GroupOf).ToHashSet();
+        var nodes = _fields.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node)) && _scene.IsUp(node));
+        // A key may have entries in several tables, such as one for its value and one for its version.
+        List<int> entries = [.. changes.Select(change => change.Entry).Distinct().Take(EntriesMax)];
+        var holders = nodes.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax);
+        var clauses = holders.Select(equal => $"{equal.Key} on {Names([.. equal])}").DefaultIfEmpty("on no running server");
+        string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "was" : "were")}";
+        string when = _scene.Reply is { } reply ? $"When {_scene.Words.Name(reply.Node)} answered" : $"At {Wording.When(_scene.Moment)}";
+        return new StateFact($"{when}, {names} {string.Join("; ", clauses)}.", first, _scene.Moment.Id, _entries);
+    }
+
+    private string Names(List<string> nodes)
+    {
+        if (_scene.Shard is null)
+            return _scene.Words.Names(nodes);
+        var names = nodes.Select(node => StandsForGroup(node) ? TracedEvents.GroupOf(node) : _scene.Words.Name(node));
+        return TraceText.List([.. names.Distinct()]);
+
+        bool StandsForGroup(string node) =>
+            _fields.Nodes.Where(other => IsInSameGroup(node, other) && _scene.IsUp(other)).All(nodes.Contains);
+    }
+
+    private string Values(string node, List<int> entries)
+    {
+        var state = _scene.StateOf(node);
+        return entries.Exists(state.Has) ? string.Join(" and ", entries.Select(entry => state.Describe(entry, ValueLength))) : "absent";
+    }
+
+    private StateFact Describe(EntryChange change, List<EntryChange> changes)
+    {
+        var step = _fields.Steps[change.Moment];
+        var together = changes.Where(other => other.Moment == change.Moment).Take(EntriesMax).ToList();
+        string what = string.Join(" and ", together.Select(Action));
+        string text = $"{_scene.Words.Name(step.Node)} had {what} {_scene.WhenAndWhy(change.Moment)}.";
+        return new StateFact(text, step.Node, step.Event, [change.Entry]);
+    }
+
+    private string Action(EntryChange change)
+    {
+        var before = _fields.Before(change.Moment);
+        var after = _fields.After(change.Moment);
+        string name = _fields.NameOf(change.Entry);
+        if (!before.Has(change.Entry))
+            return $"added {name} = {after.Describe(change.Entry, ValueLength)}";
+        string old = before.Describe(change.Entry, ValueLength);
+        if (!after.Has(change.Entry))
+            return $"removed {name} = {old}";
+        return $"set {name} from {old} {(change.IsLoss ? "back to" : "to")} {after.Describe(change.Entry, ValueLength)}";
+    }
+
+    /// <summary>A change of one entry. It is a loss if it removes the entry, or sets it back to an earlier value.</summary>
+    private sealed record EntryChange(string Node, int Entry, int Moment, bool IsLoss);
+}

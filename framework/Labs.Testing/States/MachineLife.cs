@@ -1,0 +1,78 @@
+using System.Runtime.InteropServices;
+using Labs.Wire;
+
+namespace Labs.Testing;
+
+/// <summary>The states that the state machine of one incarnation has gone through, each as a hash.</summary>
+internal sealed class MachineLife
+{
+    private readonly Dictionary<ulong, int> _lastMoments = [];
+
+    /// <summary>Follows an incarnation's steps.</summary>
+    /// <param name="fields">The run's fields.</param>
+    /// <param name="moments">The moments of the incarnation's steps.</param>
+    /// <param name="compared">The paths that make up a state.</param>
+    public MachineLife(FieldHistory fields, IReadOnlyList<int> moments, IReadOnlySet<int> compared)
+    {
+        // The first step has only the differences from the previous incarnation.
+        ulong hash = HashOf(fields.Before(moments[0]), compared);
+        foreach (int moment in moments)
+        {
+            var step = fields.Steps[moment];
+            List<int> changed = [.. step.Changes.Keys.Where(compared.Contains)];
+            hash ^= HashOf(fields.Before(moment), changed) ^ HashOf(fields.After(moment), changed);
+            var previous = States.LastOrDefault();
+            if (previous?.Index == step.Applied && changed.Count == 0)
+                continue;
+            bool isLate = previous?.Index == step.Applied && step.Applied > 0;
+            IsQueued |= isLate && previous!.IsChange;
+            IsDelayed |= isLate && previous!.At < step.At;
+            bool isChange = changed.Count > 0 && !step.IsStart;
+            States.Add(new MachineState(this, moment, step.At, step.Applied, hash) { IsChange = isChange });
+            _lastMoments[hash] = moment;
+        }
+    }
+
+    /// <summary>A state for each new index and for each change, oldest first.</summary>
+    public List<MachineState> States { get; } = [];
+
+    /// <summary>Whether the machine has ever changed twice at one index, as it does if commands wait in a queue.</summary>
+    public bool IsQueued { get; }
+
+    /// <summary>Whether the machine has ever changed some time after it got its index.</summary>
+    public bool IsDelayed { get; }
+
+    /// <summary>Whether the machine has a state at some time after a moment.</summary>
+    public bool Reaches(ulong hash, int after = -1) => _lastMoments.GetValueOrDefault(hash, -1) > after;
+
+    /// <summary>Lists the last state at each index. If commands are queued, only the last index of a batch has its final state.</summary>
+    public IEnumerable<MachineState> SettledStates(bool isQueued)
+    {
+        foreach (var (i, state) in States.Index())
+        {
+            var next = States.ElementAtOrDefault(i + 1);
+            bool isSuperseded = next?.Index == state.Index || (isQueued && next?.At == state.At);
+            if (state.Index > 0 && !isSuperseded)
+                yield return state;
+        }
+    }
+
+    private static ulong HashOf(NodeState state, IEnumerable<int> paths)
+    {
+        ulong hash = 0;
+        foreach (int path in paths)
+        {
+            if (state.TextOf(path) is { } text)
+                hash ^= MessageCodec.Hash(MemoryMarshal.AsBytes($"{path} {text}".AsSpan()));
+        }
+
+        return hash;
+    }
+}
+
+/// <summary>The state of a machine from one moment on.</summary>
+internal sealed record MachineState(MachineLife Life, int Moment, TimeSpan At, int Index, ulong Hash)
+{
+    /// <summary>Whether its fields differ from those of the state before it.</summary>
+    public bool IsChange { get; init; }
+}

@@ -1,0 +1,34 @@
+using System.Runtime.CompilerServices;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Chooses the few facts about the student's fields that a failure's report states.</summary>
+internal static class StateFacts
+{
+    private const int FactsMax = 5;
+
+    private static readonly ConditionalWeakTable<RunResult, IReadOnlyList<StateFact>> Known = [];
+
+    /// <summary>Returns the facts of a run, the most telling one first.</summary>
+    public static IReadOnlyList<StateFact> In(RunResult run) => Known.GetValue(run, static run => [.. Find(run).Take(FactsMax)]);
+
+    private static List<StateFact> Find(RunResult run)
+    {
+        // An exception and a budget already have their lines of code.
+        if (run is not { Fields: not null, Trace.Count: > 0, Failure.Kind: FailureKind.Safety or FailureKind.Liveness })
+            return [];
+        var scene = new FailureScene(run);
+        List<StateFact> partings = [.. new ReplicaFacts(scene).Find()];
+        // The other facts are about the time of the failure, of which a full log knows too little.
+        if (run.Fields.FullAt is not null)
+            return partings;
+
+        List<StateFact> facts = [.. partings, .. KeyFacts.Of(scene), .. ShardFacts.Of(scene), .. ValueFacts.Of(scene)];
+        facts.AddRange(new RestartFacts(scene).Find());
+        // A plain list of fields says less than a difference between replicas, or the wrong state that a probe has shown.
+        if (partings.Count == 0 && run.Explanation is null)
+            facts.AddRange(NodeFacts.Of(scene, alreadyShown: [.. facts]));
+        return facts;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Runtime.CompilerServices;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The look-ups in a run's <see cref="FieldLog"/>. A path is its number, and a moment is the index of a step.</summary>
+internal sealed class FieldHistory
+{
+    /// <summary>The parent of all main objects.</summary>
+    public const int Top = -1;
+
+    private static readonly ConditionalWeakTable<FieldLog, FieldHistory> Known = [];
+
+    private readonly ILookup<int, int> _parts;
+    private readonly ILookup<string, int> _moments;
+    private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
+
+    private FieldHistory(FieldLog log)
+    {
+        Log = log;
+        _parts = Enumerable.Range(0, Paths.Count).ToLookup(path => Paths[path].Parent);
+        _moments = Enumerable.Range(0, Steps.Count).ToLookup(moment => Steps[moment].Node);
+        foreach (var (moment, step) in Steps.Index())
+        {
+            foreach (int path in step.Changes.Keys)
+            {
+                _changes.TryAdd((step.Node, path), []);
+                _changes[(step.Node, path)].Add(moment);
+            }
+        }
+    }
+
+    public FieldLog Log { get; }
+
+    public IReadOnlyList<FieldPath> Paths => Log.Paths;
+
+    public IReadOnlyList<FieldStep> Steps => Log.Steps;
+
+    /// <summary>The nodes that have fields.</summary>
+    public IReadOnlyList<string> Nodes => field ??=
+        [.. _moments.Where(moments => moments.Any(moment => Steps[moment].Changes.Count > 0)).Select(moments => moments.Key)];
+
+    /// <summary>The fields of all main objects.</summary>
+    public IEnumerable<int> Fields => PartsOf(Top).SelectMany(PartsOf);
+
+    public static FieldHistory Of(FieldLog log) => Known.GetValue(log, static log => new FieldHistory(log));
+
+    /// <summary>Lists the fields or items that a path has ever had.</summary>
+    public IEnumerable<int> PartsOf(int path) => _parts[path];
+
+    /// <summary>Lists a path and all paths inside it.</summary>
+    public IEnumerable<int> TreeOf(int path) => PartsOf(path).SelectMany(TreeOf).Prepend(path);
+
+    /// <summary>Lists a path and the paths that contain it, the main object last.</summary>
+    public IEnumerable<int> AncestryOf(int path)
+    {
+        for (int at = path; at != Top; at = Paths[at].Parent)
+            yield return at;
+    }
+
+    public FieldPath MainObjectOf(int path) => Paths[AncestryOf(path).Last()];
+
+    /// <summary>Returns the field of a main object that contains a path; for a main object, the object itself.</summary>
+    public int FieldOf(int path) => AncestryOf(path).TakeLast(2).First();
+
+    public bool IsItem(int path) => Paths[path].Name.StartsWith('[');
+
+    /// <summary>Whether nothing was ever left out inside a path, so that an item that is missing was really not there.</summary>
+    public bool IsComplete(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
+
+    /// <summary>Names a path as the code would, such as <c>Store._table["k"].Version</c>.</summary>
+    public string FullNameOf(int path) => Join(AncestryOf(path));
+
+    /// <summary>Names a path without its main object, such as <c>_table["k"].Version</c>.</summary>
+    public string NameOf(int path) => Paths[path].Parent == Top ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
+
+    /// <summary>Lists the moments of a node's steps.</summary>
+    public IEnumerable<int> MomentsOf(string node) => _moments[node];
+
+    /// <summary>Lists the moments at which a path, or anything inside it, has changed on a node.</summary>
+    public List<int> ChangesOf(string node, int path) =>
+        [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
+
+    /// <summary>Returns the text of a path just after a moment; null if the path didn't exist.</summary>
+    public string? TextAt(string node, int path, int moment)
+    {
+        if (!_changes.TryGetValue((node, path), out var moments))
+            return null;
+        int found = moments.BinarySearch(moment);
+        int last = found >= 0 ? found : ~found - 1;
+        return last < 0 ? null : Steps[moments[last]].Changes[path];
+    }
+
+    /// <summary>Returns the fields of a step's node just after that step.</summary>
+    public NodeState After(int moment) => new(this, Steps[moment].Node, moment);
+
+    /// <summary>Returns the fields of a step's node just before that step.</summary>
+    public NodeState Before(int moment) => new(this, Steps[moment].Node, moment - 1);
+
+    /// <summary>Returns the fields of a node just after an event.</summary>
+    public NodeState At(string node, TraceEvent happened) =>
+        new(this, node, MomentsOf(node).LastOrDefault(moment => Steps[moment].Event <= happened.Id, defaultValue: -1));
+
+    private string Join(IEnumerable<int> ancestry) =>
+        string.Concat(ancestry.Reverse().Select(path => IsItem(path) ? Paths[path].Name : $".{Paths[path].Name}")).TrimStart('.');
+}

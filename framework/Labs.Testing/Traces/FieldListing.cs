@@ -1,0 +1,67 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Lists the changes of one of the student's fields, for <c>labs replay --field</c>.</summary>
+/// <param name="run">A run that has recorded its fields.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class FieldListing(RunResult run)
+{
+    private const int ValueLength = 200;
+
+    private readonly FieldHistory _history = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
+    private readonly RunIndex _index = RunIndex.Of(run);
+
+    /// <summary>The names of the fields of all main objects.</summary>
+    public IReadOnlyList<string> Names => [.. _history.Fields.Select(_history.NameOf).Distinct()];
+
+    /// <summary>Returns an event for each change of a field, and of all that it contains; none if there is no such field.</summary>
+    /// <param name="name">The end of a path, such as <c>_table</c>, <c>Store._table[k1]</c> or the key <c>k1</c>.</param>
+    public IReadOnlyList<TraceEvent> ChangesOf(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        string wanted = Normalize(name);
+        var chosen = Enumerable.Range(0, _history.Paths.Count)
+            .Where(path => Normalize(_history.FullNameOf(path)).EndsWith(wanted, StringComparison.Ordinal))
+            .SelectMany(_history.TreeOf)
+            .ToHashSet();
+        List<TraceEvent> changes = [];
+        foreach (var (moment, step) in _history.Steps.Index())
+        {
+            foreach (int path in ShownPaths(moment, chosen))
+            {
+                string before = _history.Before(moment).Describe(path, ValueLength);
+                string after = _history.After(moment).Describe(path, ValueLength);
+                string text = $"{_history.FullNameOf(path)}: {before} -> {after}  ({OriginOf(step)})";
+                changes.Add(new TraceEvent(step.At, step.Node, "field", text) { Id = step.Event });
+            }
+        }
+
+        return changes;
+    }
+
+    // A shell may remove the quotation marks around a key, and may dislike brackets.
+    private static string Normalize(string name) =>
+        string.Concat(name.Split(['.', '[', ']', '"'], StringSplitOptions.RemoveEmptyEntries).Select(part => $".{part}"));
+
+    // A value that comes or goes is one line with all its parts. Otherwise the innermost changes are shown.
+    private IEnumerable<int> ShownPaths(int moment, HashSet<int> chosen)
+    {
+        List<int> changed = [.. _history.Steps[moment].Changes.Keys.Where(chosen.Contains)];
+        var whole = changed.Where(path => ComesOrGoes(moment, path)).ToHashSet();
+        var parents = changed.Select(path => _history.Paths[path].Parent).ToHashSet();
+        return changed.Where(path => !whole.Contains(_history.Paths[path].Parent) && (whole.Contains(path) || !parents.Contains(path)));
+    }
+
+    private bool ComesOrGoes(int moment, int path) =>
+        _history.Before(moment).TextOf(path) is null or "null" || _history.After(moment).TextOf(path) is null or "null";
+
+    private string OriginOf(FieldStep step)
+    {
+        if (step.IsSummary)
+            return $"at the end of the run; the changes since {TraceText.Time(_history.Log.FullAt!.Value)} were too many to record";
+        string number = step.IsOfEvent ? $"event {step.Event}" : $"before event {step.Event}";
+        string?[] parts = [number, StepText.Occasion(step, _index), step.Source?.ToString()];
+        return string.Join(", ", parts.OfType<string>());
+    }
+}

@@ -1,0 +1,68 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The fields of one node just after a moment.</summary>
+internal sealed record NodeState(FieldHistory History, string Node, int Moment)
+{
+    private const int LengthMin = 24;
+
+    public bool Has(int path) => TextOf(path) is not null;
+
+    /// <summary>Returns a value, or the summary of one with parts; null if the path doesn't exist.</summary>
+    public string? TextOf(int path) => History.TextAt(Node, path, Moment);
+
+    public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
+
+    /// <summary>Returns the moment of the node's own last step. The node must have had one.</summary>
+    public int LastStep() => History.MomentsOf(Node).Last(moment => moment <= Moment);
+
+    /// <summary>Returns the last moment at which a path, or anything inside it, has changed; -1 if it has never existed.</summary>
+    public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(moment => moment <= Moment, defaultValue: -1);
+
+    /// <summary>Lists the paths inside a path whose values differ from those of another state. Times are not compared.</summary>
+    public IEnumerable<int> Differences(int path, NodeState other)
+    {
+        if (History.Paths[path].IsTime)
+            return [];
+        bool isEqual = TextOf(path) == other.TextOf(path);
+        // If one side lacks the whole value, its parts say nothing more.
+        if (!isEqual && (TextOf(path) is null or "null" || other.TextOf(path) is null or "null"))
+            return [path];
+        List<int> inner = [.. History.PartsOf(path).SelectMany(part => Differences(part, other))];
+        return isEqual || inner.Count > 0 ? inner : [path];
+    }
+
+    /// <summary>Writes a value on one line, with as many of its parts as fit into about this many characters.</summary>
+    public string Describe(int path, int length)
+    {
+        if (TextOf(path) is not { } text)
+            return "absent";
+        var parts = PartsOf(path);
+        if (parts.Count == 0)
+            return Shorten(text, Math.Max(length, LengthMin));
+
+        if (History.IsItem(parts[^1]))
+        {
+            var items = parts.Take(length).Select(item => DescribeItem(item, length));
+            string whole = $"{{{string.Join(", ", items)}}}";
+            return whole.Length <= length ? whole : text;
+        }
+
+        if (length < LengthMin)
+            return $"{text}(...)";
+        int share = parts.Count == 1 ? length : length / 2;
+        return $"({string.Join(", ", parts.Select(part => $"{History.Paths[part].Name}={Describe(part, share)}"))})";
+    }
+
+    /// <summary>Writes an item of a collection with its key or index.</summary>
+    public string DescribeItem(int item, int length)
+    {
+        string name = History.Paths[item].Name;
+        return TextOf(item) == FieldText.Member ? name.Trim('[', ']') : $"{name}={Describe(item, length)}";
+    }
+
+    // The end of a text stays, because that is where appends go.
+    private static string Shorten(string text, int length) =>
+        text.Length <= length + 3 ? text : $"{text[..(length / 3)]}...{text[^(length / 2)..]}";
+}

@@ -1,0 +1,141 @@
+// The student's fields over time: look-ups in the columns that FieldData.cs writes. A path and a step are places in these columns.
+/* exported FieldHistory, listAt */
+
+/**
+ * @typedef {{ text: string, node: number, event: number, paths: number[] }} StateFact
+ * @typedef {{ step: number, path: number, before: string | null, after: string | null }} FieldChange
+ *
+ * @typedef {object} FieldColumns
+ * @property {number[]} parent For each path, the one that contains it; -1 for a main object.
+ * @property {number[]} name
+ * @property {number[]} isTime
+ * @property {number[]} isLower Whether a path is a main object of a lower lab.
+ * @property {number[]} event For each step, the distance of its event from that of the step before.
+ * @property {number[]} earlier The milliseconds by which a step came before its event; -1 if it belongs to the event.
+ * @property {number[]} node
+ * @property {number[]} method
+ * @property {number[]} source
+ * @property {number[]} count The number of a step's changes in the next two columns.
+ * @property {number[]} path
+ * @property {number[]} value The new text; -1 if the path is gone.
+ * @property {number | null} fullAt The time after which only the end of the run was recorded.
+ * @property {number} focus The node that the failure is about.
+ * @property {StateFact[]} facts
+ */
+
+/**
+ * Returns the list that a map has for a key, after adding an empty one if there is none.
+ * @template Key, Item
+ * @param {Map<Key, Item[]>} lists
+ * @param {Key} key
+ */
+function listAt(lists, key) {
+  const list = lists.get(key) ?? [];
+  lists.set(key, list);
+  return list;
+}
+
+class FieldHistory {
+  /**
+   * @param {FieldColumns} columns
+   * @param {string[]} texts
+   */
+  constructor(columns, texts) {
+    this.columns = columns;
+    this.texts = texts;
+    this.nodes = new Set(columns.node);
+    /** @type {number[]} */
+    this.eventOf = [];
+    /** @type {Map<number, number[]>} */
+    this.parts = new Map();
+    /** @type {Map<string, FieldChange[]>} */
+    this.byPath = new Map();
+    /** @type {Map<number, FieldChange[]>} */
+    this.byEvent = new Map();
+    columns.parent.forEach((parent, path) => listAt(this.parts, parent).push(path));
+    let next = 0;
+    columns.count.forEach((count, step) => {
+      this.eventOf.push((this.eventOf.at(-1) ?? 0) + columns.event[step]);
+      for (const end = next + count; next < end; next++) this.add(step, columns.path[next], texts[columns.value[next]] ?? null);
+    });
+  }
+
+  /** @type {(step: number, path: number, after: string | null) => void} */
+  add(step, path, after) {
+    const earlier = listAt(this.byPath, `${this.columns.node[step]} ${path}`);
+    const change = { step, path, before: earlier.at(-1)?.after ?? null, after };
+    earlier.push(change);
+    listAt(this.byEvent, this.eventOf[step]).push(change);
+  }
+
+  /** @param {number} path */
+  partsOf(path) { return this.parts.get(path) ?? []; }
+
+  /** @type {(path: number) => number[]} */
+  treeOf(path) { return [path, ...this.partsOf(path).flatMap(part => this.treeOf(part))]; }
+
+  /**
+   * Lists the paths from the main object down to a path.
+   * @type {(path: number) => number[]}
+   */
+  ancestryOf(path) { return path < 0 ? [] : [...this.ancestryOf(this.columns.parent[path]), path]; }
+
+  /** @param {number} path */
+  nameOf(path) { return this.texts[this.columns.name[path]]; }
+
+  /**
+   * Names a path as the code would, without some of its outer levels.
+   * @param {number} path
+   */
+  longNameOf(path, levelsLeftOut = 0) {
+    const names = this.ancestryOf(path).slice(levelsLeftOut).map(outer => this.nameOf(outer));
+    return names.map((name, at) => at === 0 || name.startsWith('[') ? name : `.${name}`).join('');
+  }
+
+  /**
+   * Returns the text of a path after an event; null if the path doesn't exist.
+   * @type {(node: number, path: number, event: number) => string | null}
+   */
+  valueAt(node, path, event) {
+    const changes = this.byPath.get(`${node} ${path}`) ?? [];
+    let [low, high] = [0, changes.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.eventOf[changes[middle].step] <= event) low = middle + 1; else high = middle;
+    }
+    return changes[low - 1]?.after ?? null;
+  }
+
+  /** @param {number} event */
+  changesAt(event) { return this.byEvent.get(event) ?? []; }
+
+  /**
+   * Lists the changes of a path and of all inside it. Times change very often, so they are listed only if the path is one.
+   * @type {(node: number, path: number) => FieldChange[]}
+   */
+  changesOf(node, path) {
+    return this.treeOf(path).filter(inner => inner === path || !this.columns.isTime[inner])
+      .flatMap(inner => this.byPath.get(`${node} ${inner}`) ?? []).sort((one, other) => one.step - other.step);
+  }
+
+  /**
+   * Finds the paths whose name or value has ever matched a search, and the events that have changed them.
+   * @param {boolean[]} isHit For each text, whether it matches.
+   */
+  search(isHit) {
+    const hitTexts = new Set(this.texts.filter((_, text) => isHit[text]));
+    const named = [...this.columns.name.keys()].filter(path => isHit[this.columns.name[path]]);
+    const inside = new Set(named.flatMap(path => this.treeOf(path).filter(inner => inner === path || !this.columns.isTime[inner])));
+    const paths = new Set(named);
+    /** @type {Set<number>} */
+    const events = new Set();
+    for (const [event, changes] of this.byEvent) {
+      for (const { path, after } of changes) {
+        const hasValue = after !== null && hitTexts.has(after) && !this.columns.isTime[path];
+        if (hasValue) paths.add(path);
+        if (hasValue || inside.has(path)) events.add(event);
+      }
+    }
+    return { paths, events };
+  }
+}

@@ -1,0 +1,154 @@
+using Labs.Framework;
+using Labs.Simulation;
+using Labs.Toy;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.States;
+
+public sealed class StateFactTests
+{
+    // A command is "put KEY VALUE", "drop KEY", "restore KEY VALUE" or "vote".
+    private const string Source = """
+        public sealed class Toy : IToy
+        {
+            private readonly INode _node;
+            private readonly bool _isSlow;
+            private readonly int _me;
+            private readonly Queue<string> _queue = new();
+            private readonly Dictionary<string, string> _table = [];
+            private readonly bool[] _used = new bool[4];
+            private int? _vote;
+
+            public Toy(INode node, bool isSlow)
+            {
+                (_node, _isSlow, _me) = (node, isSlow, node.Id);
+                node.Every((15 + (40 * _me)).Milliseconds(), () => { if (_queue.Count > 0) Ask("now " + _queue.Dequeue()); });
+            }
+
+            public string Ask(string command)
+            {
+                if (_isSlow && !command.StartsWith("now "))
+                    _queue.Enqueue(command);
+                else
+                    Execute(command.Replace("now ", "").Split(' '));
+                return "";
+            }
+
+            private void Execute(string[] words)
+            {
+                if (words[0] == "vote") _vote = 2;
+                if (words[0] == "put") _used[3] = true;
+                if (words[0] is "put" or "restore") _table[words[1]] = words[2];
+                if (words[0] == "drop") _table.Remove(words[1]);
+            }
+        }
+        """;
+
+    private static readonly Subject Toy = Subject.Load([FieldLab.Compile(Source)]);
+
+    [Test]
+    public void A_field_that_a_snapshot_lacks_is_the_first_difference_between_replicas()
+    {
+        string report = Report(async servers =>
+        {
+            await ApplyAsync(servers[0], 1, "put k a");
+            await ApplyAsync(servers[1], 1, "restore k a");
+        });
+
+        Assert.That(report, Does.Match(@"Replicas first differ at index 1, .*: Toy._used\[3\] is false on server 1 .* true on server 0"));
+        Assert.That(report, Does.Contain("server 1 (which had got a snapshot of index 1)"));
+        Assert.That(report, Does.Not.Contain("_me").And.Not.Contain("_table"));
+    }
+
+    [Test]
+    public void A_machine_is_compared_with_itself_before_its_restart()
+    {
+        string report = Report(async servers =>
+        {
+            await ApplyAsync(servers[0], 1, "put k a");
+            servers[0].Crash();
+            servers[0].Start();
+            await ApplyAsync(servers[0], 1, "nothing");
+        });
+
+        Assert.That(report, Does.Contain("Toy._table[\"k\"] is absent on server 0, but was \"a\" before its restart."));
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public void Machines_that_execute_the_same_commands_do_not_differ_even_if_they_lag(bool isSlow)
+    {
+        string report = Report(
+            async servers =>
+            {
+                for (int index = 1; index <= 20; index++)
+                {
+                    await ApplyAsync(servers[0], index, $"put k {index}");
+                    await ApplyAsync(servers[1], index, $"put k {index}");
+                }
+            },
+            isSlow);
+
+        Assert.That(report, Does.Contain("it went wrong").And.Not.Contain("differ"));
+    }
+
+    [Test]
+    public void A_restart_names_what_it_has_lost()
+    {
+        string report = Report(async servers =>
+        {
+            await servers[0].InvokeAsync((IToy toy) => toy.Ask("vote"));
+            servers[0].Crash();
+            servers[0].Start();
+            await AnswerWronglyAsync(servers[0]);
+        });
+
+        Assert.That(report, Does.Match(@"The restart of server 0 at .* changed _vote from 2 to null\."));
+    }
+
+    [Test]
+    public void A_lost_key_has_its_holders_its_removal_and_its_shard()
+    {
+        string report = Report(async servers =>
+        {
+            servers[0].World.ShowShards(4, _ => 3);
+            await ApplyAsync(servers[0], 1, "put k a");
+            await ApplyAsync(servers[1], 1, "put k a");
+            await ApplyAsync(servers[0], 2, "drop k");
+            await AnswerWronglyAsync(servers[0]);
+        });
+
+        Assert.That(report, Does.Contain("_table[\"k\"] was absent on server 0; \"a\" on server 1."));
+        Assert.That(report, Does.Match("""server 0 had removed _table\["k"\] = "a" at .*, after Ask\("drop k"\)\."""));
+        Assert.That(report, Does.Contain("The key \"k\" is in shard 3. For that shard, server 0 had _used[3] = true"));
+    }
+
+    private static async Task ApplyAsync(SimulatedNode server, int index, string command)
+    {
+        await server.InvokeAsync((IToy toy) =>
+        {
+            server.ShowApplying<IToy>(index, isSnapshot: command.StartsWith("restore", StringComparison.Ordinal));
+            return toy.Ask(command);
+        });
+        await server.World.Tester.Delay(10.Milliseconds());
+    }
+
+    private static async Task AnswerWronglyAsync(SimulatedNode server)
+    {
+        var world = server.World;
+        await world.Tester.Delay(10.Milliseconds());
+        int began = world.NoteOperation(server, "invoke", "gets k", "k");
+        int ended = world.NoteOperation(server, "return", "finds nothing", "k", began);
+        world.NoteOperation(server, "conflict", "it was put", "k", began, ended);
+    }
+
+    private static string Report(Func<IReadOnlyList<SimulatedNode>, Task> steps, bool isSlow = false)
+    {
+        var result = FieldLab.Run(Toy, async trial =>
+        {
+            await steps(trial.World.AddGroup("toy", 2, (node, _) => trial.Subject.Create<IToy>(node, isSlow)));
+            trial.World.Fail(FailureKind.Safety, "it went wrong");
+        });
+        return FailureReport.Of(FieldLab.Scenario, result).ToString();
+    }
+}
