@@ -159,7 +159,7 @@ public sealed class SearchFaults
     {
         if (Timeline is null)
             return null;
-        var entry = new TimelineEntry(harm, node, _world.Now, amount);
+        var entry = new TimelineEntry(harm, node, _world.Now) { Amount = amount };
         Timeline.Add(entry);
         return entry;
     }

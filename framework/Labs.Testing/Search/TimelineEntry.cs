@@ -6,12 +6,14 @@ namespace Labs.Testing;
 /// <param name="Harm">The fault; none for a call.</param>
 /// <param name="Node">The node of the fault, or the node at which the call begins.</param>
 /// <param name="Start">The time at which it has begun.</param>
-/// <param name="Amount">The seconds of a jump, or the length of a call's longest text.</param>
-internal sealed record TimelineEntry(Harm Harm, SimulatedNode Node, TimeSpan Start, int Amount = 0)
+internal sealed record TimelineEntry(Harm Harm, SimulatedNode Node, TimeSpan Start)
 {
+    /// <summary>The seconds of a jump, the number of further losses in a row, or the length of a call's longest text.</summary>
+    public int Amount { get; set; }
+
     /// <summary>The time at which the fault has ended; null while it lasts.</summary>
     public TimeSpan? End { get; set; }
 
     public static TimelineEntry OfCall(SimulatedNode node, TimeSpan start, object?[] inputs) =>
-        new(Harm.None, node, start, inputs.OfType<string>().Select(text => text.Length).DefaultIfEmpty().Max());
+        new(Harm.None, node, start) { Amount = inputs.OfType<string>().Select(text => text.Length).DefaultIfEmpty().Max() };
 }

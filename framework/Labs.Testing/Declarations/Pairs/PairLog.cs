@@ -30,7 +30,8 @@ internal sealed class PairLog(MoveContext context)
         _world.Search = (_world.Search ?? new()) with { Pairs = pairs };
     }
 
-    private static IEnumerable<Episode> Runs(Stress stress, List<TimelineEntry> entries)
+    // A burst is many calls in a row at one node.
+    private static IEnumerable<Episode> Bursts(List<TimelineEntry> entries)
     {
         int start = 0;
         for (int next = 1; next <= entries.Count; next++)
@@ -38,7 +39,7 @@ internal sealed class PairLog(MoveContext context)
             if (next < entries.Count && entries[next].Node == entries[start].Node)
                 continue;
             if (next - start >= Stress.Many)
-                yield return new Episode(stress, entries[start].Start, entries[next - 1].Start);
+                yield return new Episode(Stress.ManyRequests, entries[start].Start, entries[next - 1].Start);
             start = next;
         }
     }
@@ -46,13 +47,11 @@ internal sealed class PairLog(MoveContext context)
     private List<Episode> Episodes(List<TimelineEntry> timeline)
     {
         var calls = timeline.FindAll(entry => entry.Harm == Harm.None);
-        var losses = timeline.FindAll(entry => entry.Harm == Harm.Lose);
         var longTexts = calls.Where(call => call.Amount >= Stress.LongLetters);
         return
         [
             .. timeline.Where(entry => entry.Harm != Harm.None).Select(OfFault),
-            .. Runs(Stress.ManyLosses, losses),
-            .. Runs(Stress.ManyRequests, calls),
+            .. Bursts(calls),
             .. longTexts.Select(call => new Episode(Stress.LongText, call.Start, call.Start)),
             .. IdleTimes(timeline),
         ];
@@ -64,7 +63,7 @@ internal sealed class PairLog(MoveContext context)
         bool isLong = end - fault.Start >= LongTime;
         var stress = fault.Harm switch
         {
-            Harm.Lose => Stress.Loss,
+            Harm.Lose => fault.Amount >= Stress.Many ? Stress.ManyLosses : Stress.Loss,
             Harm.Jump => fault.Amount < 0 ? Stress.JumpBack : Stress.JumpAhead,
             Harm.Drift or Harm.Stop => Stress.All.First(one => one.Fault == fault.Harm),
             _ => Stress.All.First(one => one.Fault == fault.Harm && one.IsLong == isLong),

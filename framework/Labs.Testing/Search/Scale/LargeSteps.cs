@@ -23,6 +23,7 @@ internal sealed class LargeSteps
     private readonly SearchScale _scale;
     private readonly WorkCap _cap;
     private (SearchMessage? First, int Left) _losses;
+    private TimelineEntry? _firstLoss;
     private int _rounds;
 
     public LargeSteps(SearchParts search, SearchScale scale, WorkCap cap)
@@ -151,6 +152,7 @@ internal sealed class LargeSteps
         _cap.Begin(Dimensions.Losses);
         _search.Messages.Lose();
         _losses = (message, more);
+        _firstLoss = _search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
     }
 
     private bool IsLost(SearchMessage message)
@@ -162,6 +164,8 @@ internal sealed class LargeSteps
         }
 
         _losses.Left--;
+        _firstLoss?.Amount += 1;
+        _firstLoss?.End = _search.World.Now;
         _search.World.RunAsTester(() => _search.Messages.LoseNow(message));
         return true;
     }
