@@ -129,7 +129,8 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
-            var breach = _properties.Run(goal.Rule, () => goal.Check(server.Id));
+            var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
+            var breach = _properties.Run(goal.Rule, lastChange, () => goal.Check(server.Id));
             if (breach is null)
                 continue;
             if (_world.Now - _start >= goal.Rule.Limit + protocol.Cluster.Grace)

@@ -58,7 +58,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         {
             if (despite is { } harmless && !IsHealthy(harmless))
                 return;
-            var breach = Run(rule, () => check(happened));
+            var breach = Run(rule, happened, () => check(happened));
             if (breach is null)
                 return;
             var world = protocol.Cluster.World;
@@ -90,7 +90,10 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     }
 
     /// <summary>Runs a check; returns the first demand that doesn't hold, or null.</summary>
-    public BreachException? Run(Rule rule, Action check)
+    /// <param name="rule">The rule.</param>
+    /// <param name="last">The event that is checked, or the last one of the server that is checked; null if there is none.</param>
+    /// <param name="check">The lab's code.</param>
+    public BreachException? Run(Rule rule, ProtocolEvent? last, Action check)
     {
         Current = rule;
         try
@@ -101,6 +104,12 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         catch (BreachException breach)
         {
             return breach;
+        }
+        catch (Exception error)
+        {
+            string when = last is null ? "" : $", when {last}";
+            SuiteErrors.NotePlace(error, $"the check of '{rule.Id}'{when}");
+            throw;
         }
         finally
         {
