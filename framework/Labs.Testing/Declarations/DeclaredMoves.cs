@@ -48,7 +48,8 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
     {
         // This choice has its own dice, so that its odds don't change the plans of the other trials.
         var pairDice = new Dice(Context.Search.World.RandomFor("pairs"));
-        if (Rung.HasPairs && pairDice.Chance(DeclaredOdds.Pairs))
+        int pairPercent = HasClients ? DeclaredOdds.PairsOfService : DeclaredOdds.PairsOfProtocol;
+        if (Rung.HasPairs && pairDice.Chance(pairPercent))
             return new Pairs(Context);
 
         // If no server makes calls, there is no leader that could change. Then the order of the clients' messages matters most.

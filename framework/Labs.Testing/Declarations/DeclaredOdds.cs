@@ -41,10 +41,11 @@ internal static class DeclaredOdds
     public const int PartialWrites = 20;
 
     // The trials in which two stresses meet in a calm run. After this number of events, such a trial begins no further pair.
-    public const int Pairs = 30;
-    public const int EventsOfPairs = 2000;
-    public const int SecondDuringFirst = 60;
-    public const int SecondOnSameNode = 50;
+    public const int PairsOfService = 20;
+    public const int PairsOfProtocol = 35;
+    public const int EventsOfPairs = 1500;
+    public const int SecondDuringFirst = 75;
+    public const int SecondOnSameNode = 40;
     public const int StressDuringWork = 35;
 
     public const int RoundsMax = 3;
@@ -86,7 +87,7 @@ internal static class DeclaredOdds
     public static readonly int[] PairsInTrial = [1, 3, 6, 6];
 
     // The work for which a long stress lasts.
-    public static readonly int[] EventsOfLongTime = [600, 1000, 1500, 5000];
+    public static readonly int[] EventsOfLongTime = [1000, 1500, 2500, 5000];
 
     // Servers that take equal requests of two clients for one.
     public static readonly int[] SameCallAgain = [0, 0, 15, 40];

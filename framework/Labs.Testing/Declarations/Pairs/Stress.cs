@@ -21,13 +21,13 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
 
     public static Stress JumpAhead { get; } = new("clock jumps ahead", Harm.Jump, 2);
 
-    public static Stress JumpBack { get; } = new("clock jumps back", Harm.Jump, 3);
+    public static Stress JumpBack { get; } = new("clock jumps back", Harm.Jump, 4);
 
     public static Stress ManyRequests { get; } = new("many requests", Harm.None, 4);
 
     public static Stress LongText { get; } = new("long text", Harm.None, 1);
 
-    public static Stress Idleness { get; } = new("long idle time", Harm.None, 2) { IsLong = true };
+    public static Stress Idleness { get; } = new("long idle time", Harm.None, 1) { IsLong = true };
 
     public static IReadOnlyList<Stress> All { get; } =
     [
@@ -42,11 +42,11 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
         new("short pause", Harm.Pause, 1),
         new("long pause", Harm.Pause, 2) { IsLong = true },
         new("short cut", Harm.Cut, 1),
-        new("long cut", Harm.Cut, 4) { IsLong = true },
+        new("long cut", Harm.Cut, 6) { IsLong = true },
         new("clock drifts", Harm.Drift, 1),
         JumpAhead,
         JumpBack,
-        new("stop", Harm.Stop, 10),
+        new("stop", Harm.Stop, 12),
         ManyRequests,
         LongText,
         Idleness,

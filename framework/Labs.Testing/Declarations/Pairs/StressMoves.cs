@@ -53,7 +53,7 @@ internal sealed class StressMoves(MoveContext context) : Moves(context)
                 RandomFaults.Stop(node);
                 return Nothing;
             case Harm.Jump:
-                int seconds = Dice.OneOf(1, 15, 3600, 3600);
+                int seconds = Dice.OneOf(1, 15, 3600, 3600, 3600);
                 Faults.Jump(node, stress == Stress.JumpBack ? -seconds : seconds);
                 return Nothing;
             case Harm.Drift:
@@ -82,7 +82,7 @@ internal sealed class StressMoves(MoveContext context) : Moves(context)
     private void Cut(SimulatedNode node, TimeSpan time)
     {
         var peers = PeersOf(node);
-        if (peers.Count == 0 || Dice.Chance(50))
+        if (peers.Count == 0 || Dice.Chance(70))
         {
             Faults.CutOff(node, time);
             return;

@@ -28,7 +28,10 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         int left = Dice.Pick(DeclaredOdds.PairsInTrial);
         do
         {
-            DrawPair(Dice.Pick(weighted), Dice.Pick(weighted));
+            var first = Dice.Pick(weighted);
+            // The other strategies often stop one server after the other.
+            var seconds = first.Fault == Harm.Stop ? weighted.FindAll(stress => stress != first) : weighted;
+            DrawPair(first, Dice.Pick(seconds));
             left--;
         }
         while (left > 0 && HasRoom);
@@ -115,11 +118,12 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         return victims.Count > 0 ? Dice.Pick(victims) : null;
     }
 
+    // A pair meets only a few times in a grade, so there should nearly always be work that it can harm.
     private void WorkNear(SimulatedNode node)
     {
-        if (Dice.Chance(60))
+        if (Dice.Chance(90))
             _stresses.WorkAt(node);
-        if (Dice.Chance(40))
+        if (Dice.Chance(25))
             Work();
         if (Context.OwnMoves.Count > 0 && Dice.Chance(25))
             Dice.Pick(Context.OwnMoves).Invoke();
