@@ -23,7 +23,7 @@ public static class SourceMarks
         Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method);
 
     /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
-    /// <param name="method">The names of the calling assembly and of the method, with a colon between them.</param>
+    /// <param name="method">The method's name. After the name of an assembly and a colon, only a call within that is left out.</param>
     public static void CallsContract(string method) => Kernel?.Trail!.Entries.LeaveOut(method);
 
     /// <summary>Marks the start of a contract's method for the record of fields, whoever has called it.</summary>

@@ -8,6 +8,9 @@ internal sealed class EntryEvents
     private EventVariant _variant;
     private string? _leftOut;
 
+    /// <summary>Whether the solution of another lab has made the last call, and it was one of this method.</summary>
+    public bool IsFromOtherLab(string method) => _variant == EventVariant.FromOtherLab && _method == method;
+
     /// <summary>Leaves out the next call if it is one of this method: the submission makes it, or another event shows it.</summary>
     /// <param name="method">The method's name. After the name of an assembly and a colon, it counts only in that assembly.</param>
     public void LeaveOut(string? method) => _leftOut = method;
@@ -19,7 +22,7 @@ internal sealed class EntryEvents
             return false;
         _method = WithoutAssembly(method);
         bool isShown = _leftOut != method && _leftOut != _method;
-        _variant = WithoutAssembly(_leftOut ?? "") == _method ? EventVariant.FromOtherLab : EventVariant.None;
+        _variant = isShown && WithoutAssembly(_leftOut ?? "") == _method ? EventVariant.FromOtherLab : EventVariant.None;
         _leftOut = null;
         _arguments.Clear();
         return isShown;

@@ -32,7 +32,8 @@ internal sealed class ExitEvents(ByteResults results)
     /// <param name="origin">The line that returns it; null for an async method, whose line is the one that completes its task.</param>
     public void Return(Kernel kernel, string method, object? result, bool hasResult, Origin? origin)
     {
-        if (RunningNode(kernel) is not { } node)
+        // Each replica executes each command, so the results for another lab would fill the trace.
+        if (RunningNode(kernel) is not { } node || kernel.Trail!.Entries.IsFromOtherLab(method))
             return;
         var task = result as Task ?? Task.FromResult(result);
         var call = new OpenCall(method, task, kernel.Now, Trace.Activity) { Origin = origin, HasResult = hasResult };

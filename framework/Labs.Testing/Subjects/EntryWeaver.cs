@@ -76,7 +76,10 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         foreach (var call in body.Instructions.Where(CallsContract).ToList())
         {
             body.SimplifyMacros();
-            var name = LoadName((MethodReference)call.Operand);
+            var callee = (MethodReference)call.Operand;
+            // Between two labs, only the calls that deliver or execute something are worth an event.
+            bool mayBeShown = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
+            var name = mayBeShown ? LoadName(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
