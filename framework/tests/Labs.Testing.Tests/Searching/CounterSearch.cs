@@ -40,9 +40,11 @@ internal sealed class CounterSearch : PlanSearch
         Harm harms = Harm.All,
         bool areClocksStopped = false,
         bool checksCount = false,
-        bool isWide = false)
+        bool isWide = false,
+        bool isTraced = true)
     {
-        var world = new World(new WorldOptions { Seed = seed, Schedule = schedule, KeepTrace = schedule is not null, Explains = true });
+        bool keepsTrace = isTraced && schedule is not null;
+        var world = new World(new WorldOptions { Seed = seed, Schedule = schedule, KeepTrace = keepsTrace, Explains = true });
         var trial = new Trial(world, Toy, 1);
         return world.Run(() => new CounterSearch(new Empty(trial), harms, areClocksStopped, checksCount, isWide).RunAsync());
     }

@@ -55,6 +55,7 @@ public sealed class LargeTrialTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void A_large_trial_with_much_work_reaches_its_ending()
     {
         // The repetitions give the plan enough virtual time for its long wait.
@@ -72,7 +73,9 @@ public sealed class LargeTrialTests
     {
         const string Repeat = "repeat the last step 3000 times, with the same texts";
 
-        var run = Run(Plan("wait 1 ms", Repeat, Repeat, Repeat, Repeat, Repeat, "look in vain", "wait 9000 s"), isWide: true);
+        var plan = Plan("wait 1 ms", Repeat, Repeat, Repeat, Repeat, Repeat, "look in vain", "wait 9000 s");
+
+        var run = Run(plan, isWide: true, isTraced: false);
 
         Assert.That(run.Failure?.Reason, Does.StartWith("timed out after 6001 s"));
         Assert.That(run.Events, Is.GreaterThan(250_000));

@@ -22,8 +22,17 @@ public sealed class ServiceTests
 
     private static readonly Subject Any = Submissions.Load(Submissions.Toy());
 
+    [Test]
+    public void A_correct_queue_passes_the_ladder()
+    {
+        var ladder = Load(more: Waiting + Who).Scenarios.Where(scenario => scenario.Name != "Search_in_all_situations");
+
+        Assert.That(ladder.Select(scenario => FirstFailure(scenario, trials: 3)), Is.Not.Empty.And.All.Null);
+    }
+
     [TestCase("")]
     [TestCase(Waiting + Who)]
+    [Category("Thorough")]
     public void A_correct_queue_passes_each_scenario_and_its_large_trials_are_decided(string more)
     {
         var suite = Load(more: more);
@@ -40,9 +49,9 @@ public sealed class ServiceTests
     [TestCase("never wakes", Waiting, "Concurrent_clients_get_right_answers", "answer")]
     [TestCase("always client 0", Who, "Concurrent_clients_get_right_answers", "linearizable")]
     [TestCase("no filter", "", "The_service_works_with_lost_messages", "linearizable")]
-    [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable")]
-    [TestCase("poked", "", "The_service_works_with_all_faults", "poked")]
-    [TestCase("holds 100", "", "Search_in_all_situations", "linearizable")]
+    [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable", Category = "Thorough")]
+    [TestCase("poked", "", "The_service_works_with_all_faults", "poked", Category = "Thorough")]
+    [TestCase("holds 100", "", "Search_in_all_situations", "linearizable", Category = "Thorough")]
     public void A_bug_first_fails_in_the_simplest_scenario_that_can_show_it(string bug, string more, string name, string rule)
     {
         var failures = Load(bug, more).Scenarios
@@ -63,6 +72,7 @@ public sealed class ServiceTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void Plans_give_the_same_run_after_they_are_saved()
     {
         const string Receipt = """Update("redo", ResultOf("take", (string? job) => job, ""), (clerk, job) => clerk.AskAsync(job), (jobs, job) => [(null, jobs.Add(job))]);""";
