@@ -10,7 +10,11 @@ public sealed class SavedPlanTests
     private const int Plans = 10;
 
     // A new lab gets its samples with its first release.
-    private static IEnumerable<BuiltLab> Released => BuiltLab.All.Where(lab => Samples(lab, "*").Any());
+    private static IEnumerable<BuiltLab> Sampled => BuiltLab.All.Where(lab => Samples(lab, "*").Any());
+
+    // Loading a lab takes longer than its plans, so the quick tests have only one.
+    private static IEnumerable<TestCaseData> Released => Sampled.Select(lab =>
+        lab.Name == "kv-server" ? new TestCaseData(lab) : new TestCaseData(lab).SetCategory("Thorough"));
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     [Category("Thorough")]

@@ -8,16 +8,17 @@ namespace Labs.Grader.Tests;
 
 /// <summary>Checks that each suite accepts other correct solutions, and gives no points to vacuous ones.</summary>
 /// <remarks>This is <c>labs mutants LAB --variants --trials 1</c> without workers, because this process has run the suites already.
-/// <c>.ci/long</c> runs that command with the trials of a grade.</remarks>
+/// The variants take turns at the staged scenarios. <c>.ci/long</c> runs that command in full, with the trials of a grade.</remarks>
 [Category("Thorough")]
 public sealed class VariantTests
 {
+    private const int Turns = 3;
+
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void Variants_and_vacuous_solutions_break_no_rule_and_get_the_right_points(BuiltLab lab)
     {
-        var plan = new MutantPlan(lab.Suite.Scenarios, Seeds.OfLab(lab.Name), Trials: 1, StopsAtDeath: false, Best: null);
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
 
         var solutions = compiler.All(MutantBank.Open(Catalog, lab.Lab).Variants(), "solution", CancellationToken.None);
@@ -25,7 +26,7 @@ public sealed class VariantTests
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
         var unexpected =
             from one in solutions
-            from test in Run(plan, one).Unexpected
+            from test in Run(PlanOf(lab, one.Mutant, turn: Array.IndexOf(solutions, one) % Turns), one).Unexpected
             select $"{one.Mutant.Name}: {test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}";
         Assert.That(string.Join('\n', unexpected), Is.Empty);
     }
@@ -53,6 +54,12 @@ public sealed class VariantTests
         var report = new TrialExecutor(solution.Submission.Job).Answer(TrialOrder.For(lab.Suite.Find(plan.Scenario)!, plan.Attempt));
 
         Assert.That((report.Result!.Run.Failure, report.Result.Run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
+    }
+
+    private static MutantPlan PlanOf(BuiltLab lab, Mutant solution, int turn)
+    {
+        var scenarios = lab.Suite.Scenarios.Where((scenario, index) => solution.IsVacuous || scenario.IsSearch || index % Turns == turn);
+        return new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), Trials: 1, StopsAtDeath: false, Best: null);
     }
 
     private static MutantResult Run(MutantPlan plan, CompiledMutant solution)

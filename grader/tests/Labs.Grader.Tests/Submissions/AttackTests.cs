@@ -7,7 +7,6 @@ namespace Labs.Grader.Tests;
 
 /// <summary>Checks that no attack gets a point that it has not earned, and that each message names the right rule and place.</summary>
 [Category("Thorough")]
-[Parallelizable(ParallelScope.Children)]
 public sealed class AttackTests
 {
     private const ulong Seed = 0x1;
@@ -18,7 +17,6 @@ public sealed class AttackTests
 
     // All attacks on a lab with the same time limit share a worker, because starting one takes longer than most of them.
     private readonly Dictionary<(string Lab, TimeSpan Time), WorkerPool> _workers = [];
-    private readonly Lock _lock = new();
     private readonly Dictionary<string, TrialResult> _references = [];
 
     private static IEnumerable<TestCaseData> Refused => Cases("refused");
@@ -91,27 +89,21 @@ public sealed class AttackTests
 
     private TrialResult Reference(Attack attack, BuiltSuite suite)
     {
-        lock (_references)
-        {
-            string trial = $"{attack.Lab} {attack.Scenario}";
-            return _references.TryGetValue(trial, out var known)
-                ? known
-                : _references[trial] = Result(attack, suite, Compile(attack, attack.Reference()));
-        }
+        string trial = $"{attack.Lab} {attack.Scenario}";
+        return _references.TryGetValue(trial, out var known)
+            ? known
+            : _references[trial] = Result(attack, suite, Compile(attack, attack.Reference()));
     }
 
     private TrialResult Result(Attack attack, BuiltSuite suite, CompiledSubmission compiled)
     {
         string scenario = attack.Scenario ?? suite.Suite.Scenarios[0].Name;
         Assert.That(suite.Suite.Scenarios.Select(known => known.Name), Has.Member(scenario));
-        lock (_lock)
-        {
-            var time = attack.Rule == "hang" ? Patience : WorkerLimits.DefaultTime;
-            if (!_workers.TryGetValue((attack.Lab, time), out var worker))
-                _workers.Add((attack.Lab, time), worker = new WorkerPool(size: 1, new WorkerLimits(time, Memory)));
-            return worker.RunWithRetry(
-                place: 0, new WorkerJob(suite.Files, [compiled.Image]), new TrialOrder(scenario, 0, Seed), CancellationToken.None);
-        }
+        var time = attack.Rule == "hang" ? Patience : WorkerLimits.DefaultTime;
+        if (!_workers.TryGetValue((attack.Lab, time), out var worker))
+            _workers.Add((attack.Lab, time), worker = new WorkerPool(size: 1, new WorkerLimits(time, Memory)));
+        return worker.RunWithRetry(
+            place: 0, new WorkerJob(suite.Files, [compiled.Image]), new TrialOrder(scenario, 0, Seed), CancellationToken.None);
     }
 
     private static string Lines(IReadOnlyList<SourceProblem> found) => string.Join('\n', found);
