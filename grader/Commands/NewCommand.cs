@@ -7,7 +7,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs new NAME</c>: creates a new lab.</summary>
 internal sealed class NewCommand(CommandContext context) : LabsCommand(
-    context, "new", "Creates a new lab that can be built and graded: contract, declaration, skeleton, solution, mutants and handout.")
+    context, "new", "Creates a new lab that can be built and graded: contract, declaration, skeleton, solution, mutants and README.")
 {
     private readonly Argument<string> _name = new("NAME")
     {

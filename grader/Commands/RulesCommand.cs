@@ -8,11 +8,11 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs rules LAB</c>: checks that the handout, the suite and the mutants agree on the lab's rules.</summary>
 internal sealed class RulesCommand(CommandContext context)
-    : LabsCommand(context, "rules", "Checks that the handout states each rule of the suite, and that a mutant breaks it.")
+    : LabsCommand(context, "rules", "Checks that a lab's README states each rule of the suite, and that a mutant breaks it.")
 {
     private const int TrialsMax = 100_000;
 
-    private readonly Option<bool> _write = Inputs.Flag("--write", "Write the rules into the tables of the handout");
+    private readonly Option<bool> _write = Inputs.Flag("--write", "Write the rules into the tables of the lab's README");
     private readonly Option<bool> _search = Inputs.Flag("--search", "Also check that a search finds each rule's mutant by this rule");
     private readonly Option<string[]> _rules = Inputs.Values("--rule", "ID", "Search only for this rule; can be repeated");
     private readonly Option<int?> _trials =

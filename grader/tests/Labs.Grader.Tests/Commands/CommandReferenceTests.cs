@@ -13,7 +13,7 @@ public sealed class CommandReferenceTests
         # Commands
 
         `./lab COMMAND` builds the grader if its sources have changed, and runs `labs COMMAND`. `--help` after a command
-        prints its section of this page, and `--version` prints the grader's version. The [exit statuses](#exit-statuses)
+        prints all its options, and `--version` prints the grader's version. The [exit statuses](#exit-statuses)
         and [environment variables](#environment-variables) are at the end.
 
         <!-- Generated. To update it, run: LABS_APPROVE=1 dotnet test grader/tests/Labs.Grader.Tests --filter CommandReferenceTests -->
@@ -80,13 +80,16 @@ public sealed class CommandReferenceTests
         var page = new StringBuilder(Introduction + "\n");
         AddTable(page, ["for", "commands"], audiences.Select(audience =>
             (string[])[audience.Name, string.Join(", ", audience.Commands.Select(command => $"[{command.Name}](#{command.Name})"))]));
+        var shared = SharedOptions(audiences.SelectMany(audience => audience.Commands).Distinct());
         var described = new HashSet<Command>();
         foreach (var audience in audiences)
         {
             page.Append($"\n## For {audience.Name}\n");
-            foreach (var command in audience.Commands.Where(described.Add)) AddCommand(page, command);
+            foreach (var command in audience.Commands.Where(described.Add)) AddCommand(page, command, shared);
         }
 
+        page.Append("\n## Shared options\n");
+        AddTable(page, ["option", "meaning"], shared.Select(one => (string[])[$"`{one.Usage}`", one.Meaning]));
         page.Append("\n## Exit statuses\n");
         AddTable(page, ["status", "meaning"], Statuses.Select(one => (string[])[$"{one.Status}", one.Meaning]));
         page.Append("\n## Environment variables\n");
@@ -94,7 +97,17 @@ public sealed class CommandReferenceTests
         return page.ToString().ReplaceLineEndings("\n");
     }
 
-    private static void AddCommand(StringBuilder page, Command command)
+    // If an option has several meanings, only the most frequent one is shared.
+    private static List<(string Usage, string Meaning)> SharedOptions(IEnumerable<Command> commands) =>
+    [
+        .. commands.SelectMany(command => command.Options).Where(option => !option.Hidden).CountBy(RowOf)
+            .Where(row => row.Value >= 3).OrderByDescending(row => row.Value).Select(row => row.Key)
+            .DistinctBy(row => row.Usage).OrderBy(row => row.Usage, StringComparer.Ordinal),
+    ];
+
+    private static (string Usage, string Meaning) RowOf(Option option) => (Usage(option), Plain(option.Description));
+
+    private static void AddCommand(StringBuilder page, Command command, List<(string Usage, string Meaning)> shared)
     {
         var arguments = command.Arguments.Where(argument => !argument.Hidden).ToList();
         var options = command.Options.Where(option => !option.Hidden).ToList();
@@ -107,8 +120,10 @@ public sealed class CommandReferenceTests
         AddTable(page, ["argument or option", "meaning"],
         [
             .. arguments.Select(argument => (string[])[$"`{argument.Name}`", Plain(argument.Description)]),
-            .. options.Select(option => (string[])[$"`{Usage(option)}`", Plain(option.Description)]),
+            .. options.Select(RowOf).Except(shared).Select(row => (string[])[$"`{row.Usage}`", row.Meaning]),
         ]);
+        string names = string.Join(", ", options.Select(RowOf).Intersect(shared).Select(row => $"`{row.Usage}`"));
+        if (names.Length > 0) page.Append($"\n[Shared options](#shared-options): {names}\n");
     }
 
     private static string Usage(Argument argument)
