@@ -9,6 +9,12 @@ public sealed class SavedPlanTests
 {
     private const int Plans = 10;
 
+    // The release of each of these samples cut its steps short. It now runs as it is written, with this hash.
+    private static readonly Dictionary<string, string> AtFullSize = new()
+    {
+        ["Search_in_the_service-0xab59fb7161f810e5"] = "0x4d9eed3ea202280b",
+    };
+
     // A new lab gets its samples with its first release.
     private static IEnumerable<BuiltLab> Sampled => BuiltLab.All.Where(lab => Samples(lab, "*").Any());
 
@@ -45,7 +51,8 @@ public sealed class SavedPlanTests
             var result = Run(lab, lab.Suite.Find(plan.Scenario)!, plan.Attempt);
 
             Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), $"{path}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
-            Assert.That(Path.GetFileNameWithoutExtension(path), Does.EndWith(Seeds.Format(result.Run.TraceHash)));
+            string name = Path.GetFileNameWithoutExtension(path);
+            Assert.That(AtFullSize.GetValueOrDefault(name, name), Does.EndWith(Seeds.Format(result.Run.TraceHash)));
         }
     }
 
