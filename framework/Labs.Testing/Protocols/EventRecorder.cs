@@ -9,9 +9,13 @@ namespace Labs.Testing;
 internal sealed class EventRecorder(World world)
 {
     private const int ShownValuesMax = 8;
+    private const int SmallGroupMax = 9;
 
     private readonly List<Action<SimulatedNode>> _viewReaders = [];
     private readonly Queue<Action> _dueChecks = [];
+
+    // The nodes whose views can change only when their code runs again.
+    private readonly HashSet<SimulatedNode> _steady = [];
 
     /// <summary>The number of events in all logs.</summary>
     public int Count { get; private set; }
@@ -73,17 +77,27 @@ internal sealed class EventRecorder(World world)
     /// <summary>Records and checks the changes of a node's views, between two events.</summary>
     public void ReadViews(SimulatedNode node)
     {
+        _steady.Remove(node);
         // A check may compare the views of all servers that are up, so it waits for their constructors, unless a pause delays one.
         if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.Live is { Service: null } && !other.IsPausedAtStart))
             return;
-        _viewReaders.ForEach(read => read(node));
+        ReadViewsOf(node);
         if (_dueChecks.Count == 0)
             return;
         // A view that depends on the clock, such as a lease, changes while no code of its server runs.
-        foreach (var other in world.Nodes.Where(other => other != node))
-            _viewReaders.ForEach(read => read(other));
+        foreach (var other in world.Nodes.Where(other => other != node && !_steady.Contains(other)))
+            ReadViewsOf(other);
         while (_dueChecks.Count > 0)
             _dueChecks.Dequeue()();
+    }
+
+    // Reading all views at each change is too slow in a large group. There, a view may depend only on its server and that server's clock.
+    private void ReadViewsOf(SimulatedNode node)
+    {
+        long readings = node.Clock.Readings;
+        _viewReaders.ForEach(read => read(node));
+        if (world.Nodes.Count > SmallGroupMax && node.Clock.Readings == readings)
+            _steady.Add(node);
     }
 
     private static string LastValues<T>(IReadOnlyList<ProtocolEvent<T>> events)
