@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -18,14 +21,35 @@ internal static class SuiteErrors
         string place = error.Data[PlaceKey] is string noted ? $" in {noted}" : "";
         string message = error.Message.ReplaceLineEndings(" ").TrimEnd('.');
         var lines = new StackTrace(error, fNeedFileInfo: true).GetFrames()
-            .Where(frame => StudentFrames.Has(frame) && frame.GetFileName() is not null)
+            .Where(StudentFrames.Has)
             .Select(LineOf)
+            .OfType<string>()
             .Take(FramesMax)
             .ToList();
         string at = lines.Count == 0 ? "" : $", at {string.Join(", from ", lines)}";
         return $"the suite threw an exception{place}; {error.GetType().Name}: {message}{at}";
     }
 
+    // In optimized code, a frame may have no line. A declared call is short, so its first line serves as well.
+    private static string? LineOf(StackFrame frame) =>
+        frame.GetFileName() is { } file ? Place(file, frame.GetFileLineNumber()) : FirstLineOf(frame.GetMethod()!);
+
+    private static string? FirstLineOf(MethodBase method)
+    {
+        var assembly = method.Module.Assembly;
+        string symbols = assembly.IsDynamic ? "" : Path.ChangeExtension(assembly.Location, ".pdb");
+        // A method that was generated at run time has no type, and no symbols.
+        if (method.DeclaringType is null || !File.Exists(symbols))
+            return null;
+        using var provider = MetadataReaderProvider.FromPortablePdbStream(File.OpenRead(symbols));
+        var reader = provider.GetMetadataReader();
+        var handle = MetadataTokens.MethodDefinitionHandle(method.MetadataToken);
+        return reader.GetMethodDebugInformation(handle).GetSequencePoints()
+            .Where(point => !point.IsHidden)
+            .Select(point => Place(reader.GetString(reader.GetDocument(point.Document).Name), point.StartLine))
+            .FirstOrDefault();
+    }
+
     // A full path would make the report depend on the machine.
-    private static string LineOf(StackFrame frame) => $"{frame.GetFileName()!.Split('/', '\\')[^1]}:{frame.GetFileLineNumber()}";
+    private static string Place(string file, int line) => $"{file.Split('/', '\\')[^1]}:{line}";
 }
