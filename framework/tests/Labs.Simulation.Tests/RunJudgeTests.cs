@@ -83,6 +83,57 @@ public sealed class RunJudgeTests
         Assert.That(judge.End, happens ? Is.TypeOf<RunEnd.Failed>() : Is.TypeOf<RunEnd.Undecided>());
     }
 
+    [Test]
+    public void A_fault_that_was_left_out_earlier_excuses_only_a_check_that_depends_on_it([Values] bool depends)
+    {
+        var world = new World(new WorldOptions { Seed = 1, Schedule = new Schedule([]) });
+        var node = world.AddGroup("server", 1, (_, _) => new object())[0];
+        node.Pause();
+        Assert.That(world.IsFaultSuppressed, Is.True);
+        node.Resume();
+
+        world.Kernel.Judge.FailScenario(new FailureException(FailureKind.Budget, "a budget") { DependsOnEarlierFaults = depends });
+
+        Assert.That(world.Kernel.Judge.End, depends ? Is.TypeOf<RunEnd.Undecided>() : Is.TypeOf<RunEnd.Failed>());
+    }
+
+    [TestCase("a wrong answer", true)]
+    [TestCase("a timeout", false)]
+    public void Only_a_proven_bug_takes_away_the_remaining_steps(string stop, bool isTaken)
+    {
+        RestoreSteps();
+
+        Cause(NewJudge(), stop);
+
+        Assert.That(StepBudget.Left < long.MaxValue, Is.EqualTo(isTaken));
+    }
+
+    [Test]
+    public void A_final_check_gets_steps_of_its_own()
+    {
+        var judge = NewJudge();
+        Assert.That(judge.HasFinalChecks, Is.False);
+        long steps = 0;
+        judge.AddFinalCheck(() => steps = StepBudget.Left);
+        StepBudget.Grant(null, 0);
+
+        Cause(judge, "the end");
+        judge.RunFinalChecks();
+
+        Assert.That(steps, Is.Positive);
+    }
+
+    [Test]
+    public void The_trace_has_the_advice_and_only_the_first_failure()
+    {
+        var kernel = new Kernel(new WorldOptions { Seed = 1, AdviceRules = ["neat"], KeepTrace = true });
+
+        Cause(kernel.Judge, "advice");
+        Cause(kernel.Judge, "a timeout");
+
+        Assert.That(kernel.Trace.ToList().Select(happened => happened.Event), Is.EqualTo([EventKind.Story, EventKind.Failure]));
+    }
+
     // A proven bug lowers the steps of its thread, which here is that of other tests.
     [TearDown]
     public void RestoreSteps() => StepBudget.Grant(null, long.MaxValue);
