@@ -22,7 +22,9 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     private readonly Option<string?> _trace = Inputs.Value(
         "--trace", "FILE", "Write the events to this file, one JSON object on each line");
     private readonly Option<string?> _html = Inputs.Html();
-    private readonly Option<string?> _server = Inputs.Value("--server", "0,2", "Print only the events of these servers, and faults");
+    private readonly Option<string?> _server = Inputs.Value(
+        "--server", "0,2", "Print only the events of these servers, with the calls inside them, and faults");
+
     private readonly Option<string?> _field = Inputs.Value(
         "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");
 

@@ -15,11 +15,26 @@ internal sealed class EventLines(string? servers, int? last)
     {
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = Choose([.. nodes]);
-        var shown = trace
+        var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
             // Lost and late messages have separate events.
             .Where(happened => happened.Event != EventKind.Deviates || happened.Type == "operation");
         return Fold(shown, RepeatedCalls.In(trace)).TakeLast(last ?? int.MaxValue);
+    }
+
+    // The calls between the layers of one node, and the results that a client's operation repeats, are printed only for chosen servers.
+    private static IEnumerable<TraceEvent> WithoutInnerCalls(IReadOnlyList<TraceEvent> trace)
+    {
+        var clients = trace.Where(happened => happened.Event == EventKind.Return).Select(happened => happened.Node).ToHashSet();
+        var entries = trace.Where(happened => happened.Event == EventKind.Enter).ToLookup(entry => entry.Variant, entry => entry.Type);
+        var calledBySuite = entries[EventVariant.None].Except(entries[EventVariant.FromOtherLab]).ToHashSet();
+        return trace.Where(happened => happened.Event switch
+        {
+            EventKind.Enter => happened.Variant != EventVariant.FromOtherLab,
+            EventKind.Exit when clients.Contains(happened.Node) => false,
+            EventKind.Exit => happened.Variant == EventVariant.FromSuite || calledBySuite.Contains(happened.Type),
+            _ => true,
+        });
     }
 
     private HashSet<string>? Choose(string[] nodes)

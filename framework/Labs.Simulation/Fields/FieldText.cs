@@ -3,13 +3,14 @@ using System.Globalization;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Labs.Wire;
 
 namespace Labs.Simulation;
 
 /// <summary>Formats the values that have no parts. It runs only code of the base library.</summary>
-internal static class FieldText
+internal static partial class FieldText
 {
     /// <summary>The text of each item of a set, whose name is its value.</summary>
     public const string Member = "present";
@@ -42,8 +43,16 @@ internal static class FieldText
     {
         if (bytes.IsEmpty)
             return "0 bytes";
-        bool isText = Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
-        return isText ? $"'{Escape(Shorten(Encoding.UTF8.GetString(bytes)))}'" : $"0x{Shorten(Convert.ToHexStringLower(bytes))}";
+        return IsText(bytes) ? $"'{Escape(Shorten(Encoding.UTF8.GetString(bytes)))}'" : $"0x{Shorten(Convert.ToHexStringLower(bytes))}";
+    }
+
+    /// <summary>Formats a command or a snapshot. Long words, such as encoded data, are cut, so that the other values still fit.</summary>
+    public static string OfCommand(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty || !IsText(bytes))
+            return OfBytes(bytes);
+        string text = LongWord().Replace(Encoding.UTF8.GetString(bytes), word => $"{word.Value[..4]}...");
+        return $"'{Escape(Shorten(text))}'";
     }
 
     /// <summary>Returns the content of a buffer.</summary>
@@ -81,6 +90,11 @@ internal static class FieldText
         uint hash = (uint)MessageCodec.Hash(MemoryMarshal.AsBytes(text.AsSpan()));
         return $"{text[..Head]}...({text.Length - Head - Tail} more, hash {hash:x8})...{text[^Tail..]}";
     }
+
+    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
+
+    [GeneratedRegex(@"[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex LongWord();
 
     private static string Escape(string text)
     {

@@ -46,7 +46,7 @@ internal sealed class RunningCode
         if (argument is null)
             return "null";
         if (FieldText.IsBuffer(argument.GetType()))
-            return FieldText.OfBytes(FieldText.BytesOf(argument));
+            return FieldText.OfCommand(FieldText.BytesOf(argument));
         return FieldText.IsScalar(argument.GetType()) ? FieldText.OfScalar(argument) : null;
     }
 }

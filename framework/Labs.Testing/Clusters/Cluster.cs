@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Labs.Framework;
 using Labs.Simulation;
 
@@ -87,6 +88,7 @@ public abstract partial class Cluster
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
     /// <summary>Runs a declared operation, request or view on the submission's object.</summary>
+    [StackTraceHidden]
     private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
         _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
 

@@ -181,8 +181,9 @@ internal sealed class AnswerClues(RunIndex index)
     private static string Difference(TraceEvent other, TraceEvent last)
     {
         var pairs = RecordText.Fields(Message(other)).Zip(RecordText.Fields(Message(last)));
-        return pairs.Where(pair => pair.First != pair.Second)
-            .Select(pair => $"{pair.First.Name}={pair.First.Value} instead of {pair.Second.Value}").FirstOrDefault("other content");
+        var differences = pairs.Where(pair => pair.First != pair.Second)
+            .Select(pair => $"{pair.First.Name}={pair.First.Value} instead of {pair.Second.Value}");
+        return TraceText.List([.. differences.DefaultIfEmpty("other content")]);
     }
 
     private string Fate(TracedCall call, TraceEvent end)

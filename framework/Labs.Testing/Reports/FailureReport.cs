@@ -222,7 +222,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     public IReadOnlyList<string> StateLines()
     {
         List<string> lines = [];
-        Add(lines, "state", Facts.Select(fact => TraceText.Plain(fact.Text)));
+        int room = Answer.Count > 0 ? StateFacts.FactsMax - 1 : StateFacts.FactsMax;
+        Add(lines, "state", Facts.Take(room).Select(fact => TraceText.Plain(fact.Text)));
         return lines;
     }
 

@@ -1,3 +1,6 @@
+using Labs.Checking;
+using Labs.Simulation;
+
 namespace Labs.Testing;
 
 /// <summary>States where the key of a wrong answer is held, and which events have last changed, removed or overwritten it.</summary>
@@ -31,8 +34,16 @@ internal sealed class KeyFacts
         if (changes.Count == 0)
             yield break;
         // If there is only one server, its last change says what it holds.
-        if (changes.Exists(change => change.Node != _scene.Reply?.Node && _scene.IsUp(change.Node)))
+        bool hasReachedAnswerer = changes.Exists(change => change.Node == _scene.Reply?.Node);
+        if (!hasReachedAnswerer || changes.Exists(change => change.Node != _scene.Reply?.Node && _scene.IsUp(change.Node)))
             yield return Holders(changes);
+        if (!hasReachedAnswerer && LostRequest(changes) is { } lost)
+            yield return lost;
+        if (SecondWrite() is { } again)
+        {
+            yield return Describe(again, [again]);
+            yield break;
+        }
 
         var last = changes.FindLast(change => change.Node == _scene.Reply?.Node && !IsAtRestart(change));
         var loss = FirstInGroup(changes).FindLast(change => change.IsLoss && !IsUndone(change, changes));
@@ -40,6 +51,32 @@ internal sealed class KeyFacts
         if (loss is not null && !IsSameCommand(loss, last))
             yield return Describe(loss, changes);
         yield return Describe(last, changes);
+    }
+
+    // The last request of a server that held the key, if no request of that type has reached the server that answered.
+    private StateFact? LostRequest(List<EntryChange> changes)
+    {
+        var holders = changes.Select(change => change.Node).ToHashSet();
+        var lost = _scene.Index.Calls
+            .Where(call => call.Target == _scene.Reply?.Node && holders.Contains(call.Caller) && call.Send.Id < _scene.Moment.Id)
+            .GroupBy(call => (call.Caller, call.Send.Type))
+            .LastOrDefault(calls => calls.All(call => call.Receive is null));
+        if (lost?.Last() is not { } last)
+            return null;
+        var words = _scene.Words;
+        string sent = $"{words.Name(last.Caller)} had sent {last.Send.Type} to {words.Name(last.Target)} {words.Times(lost.Count())}";
+        return new StateFact($"{sent}, last at {Wording.When(last.Send)}, but it never arrived.", last.Caller, last.Send.Id, []);
+    }
+
+    // The change that has appended the wrong operation's value for the second time. It may come after the operation's answer.
+    private EntryChange? SecondWrite()
+    {
+        if (_scene.Reply is not { } reply || _scene.Operation!.Begin.Operation is not { Kind: nameof(OperationKind.Append) } append)
+            return null;
+        string ending = FieldText.Quote(append.Value ?? "")[1..];
+        return _entries.SelectMany(entry => ChangesOf(reply.Node, entry, end: int.MaxValue))
+            .Where(change => _fields.After(change.Moment).TextOf(change.Entry)?.EndsWith(ending, StringComparison.Ordinal) == true)
+            .ElementAtOrDefault(1);
     }
 
     // The latest changes of the key's entries on all nodes, up to the wrong answer.
@@ -99,7 +136,11 @@ internal sealed class KeyFacts
     {
         var lost = _fields.Before(loss.Moment);
         string answerer = _scene.Reply?.Node ?? loss.Node;
-        if (!lost.Differences(loss.Entry, _scene.StateOf(answerer)).Any())
+        var now = _scene.StateOf(answerer);
+        // A shard that has moved away and back has removed its keys in between.
+        bool hasReturned = IsInSameGroup(answerer, loss.Node) && _fields.Steps[loss.Moment].Applied > 0
+            && !_fields.After(loss.Moment).Has(loss.Entry) && now.Has(loss.Entry);
+        if (hasReturned || !lost.Differences(loss.Entry, now).Any())
             return true;
         return changes.Exists(other => other.Node == answerer && (other.Moment > loss.Moment || !IsInSameGroup(answerer, loss.Node))
             && !lost.Differences(loss.Entry, _fields.After(other.Moment)).Any());

@@ -9,7 +9,8 @@ internal static class NodeFacts
 
     public static IEnumerable<StateFact> Of(FailureScene scene, IReadOnlyList<StateFact> alreadyShown)
     {
-        var shown = alreadyShown.Where(fact => fact.Event == scene.Moment.Id).SelectMany(fact => fact.Paths);
+        var shown = alreadyShown.Where(fact => fact.Event == scene.Moment.Id || fact.Paths.Any(scene.IsEntryOfKey))
+            .SelectMany(fact => fact.Paths);
         var shownFields = shown.SelectMany(scene.Fields.AncestryOf).ToHashSet();
         // The facts about a shard already say where the client looks for it.
         string? covered = scene.Shard is null ? null : scene.Operation!.Begin.Node;
@@ -38,6 +39,8 @@ internal static class NodeFacts
             return null;
         string when = scene.IsStall ? "At the end" : $"At {Wording.When(scene.Moment)}";
         string text = $"{when}, {scene.Words.Name(node)} had {string.Join(", ", chosen.Values)}.";
+        if (history.Steps[state.Moment].Restored is > 0 and int index)
+            text += $" It had got a snapshot of index {index}.";
         return new StateFact(text, node, scene.Moment.Id, [.. chosen.Keys]);
     }
 
@@ -59,6 +62,7 @@ internal static class NodeFacts
         return $" (last changed: {state.DescribeItem(latest, ValueLength)})";
     }
 
-    // A field that keeps its first value on all nodes is a setting.
-    private static bool IsVariable(FieldHistory history, int field) => history.Nodes.Any(node => history.ChangesOf(node, field).Count > 1);
+    // A field that only constructors set is a setting.
+    private static bool IsVariable(FieldHistory history, int field) =>
+        history.Nodes.SelectMany(node => history.ChangesOf(node, field)).Any(moment => !history.Steps[moment].IsStart);
 }

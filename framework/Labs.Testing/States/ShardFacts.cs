@@ -28,7 +28,7 @@ internal sealed class ShardFacts
     {
         var servers = _fields.Nodes.Where(node => _scene.IsUp(node) && AppliedBy(node) > 0)
             .GroupBy(TracedEvents.GroupOf, (_, group) => Representative(group))
-            .OrderByDescending(_scene.Nodes.Contains)
+            .OrderBy(Rank)
             .ThenByDescending(server => LastOrder(server) ?? -1)
             .Take(GroupsMax)
             .ToList();
@@ -43,13 +43,15 @@ internal sealed class ShardFacts
             yield return DescribeOrder(moment);
     }
 
+    private int Rank(string node) => _scene.Nodes.TakeWhile(other => other != node).Count();
+
     private int AppliedBy(string node) => _fields.Steps[_scene.StateOf(node).Moment].Applied;
 
     // The server that has answered, or else the one that has executed most.
     private string Representative(IEnumerable<string> group) => group
         .OrderByDescending(server => server == _scene.Reply?.Node)
         .ThenByDescending(AppliedBy)
-        .ThenByDescending(_scene.Nodes.Contains)
+        .ThenBy(Rank)
         .First();
 
     private string? Holding(string node)

@@ -6,7 +6,8 @@ namespace Labs.Testing;
 /// <summary>Chooses the few facts about the student's fields that a failure's report states.</summary>
 internal static class StateFacts
 {
-    private const int FactsMax = 5;
+    /// <summary>The most lines that a report has about state, including that of a wrong answer.</summary>
+    public const int FactsMax = 5;
 
     private static readonly ConditionalWeakTable<RunResult, IReadOnlyList<StateFact>> Known = [];
 
@@ -24,7 +25,11 @@ internal static class StateFacts
         if (run.Fields.FullAt is not null)
             return partings;
 
-        List<StateFact> facts = [.. partings, .. KeyFacts.Of(scene), .. ShardFacts.Of(scene), .. ValueFacts.Of(scene)];
+        // One command often changes both the key and its shard, and is told only once.
+        List<StateFact> ofKey = [.. KeyFacts.Of(scene)];
+        var told = ofKey.Select(fact => fact.Event).Where(number => number != scene.Moment.Id).ToHashSet();
+        List<StateFact> ofShard = [.. ShardFacts.Of(scene).Where(fact => !told.Contains(fact.Event))];
+        List<StateFact> facts = [.. partings, .. ofShard.Take(1), .. ofKey, .. ofShard.Skip(1), .. ValueFacts.Of(scene)];
         facts.AddRange(new RestartFacts(scene).Find());
         // A plain list of fields says less than a difference between replicas, or the wrong state that a probe has shown.
         if (partings.Count == 0 && run.Explanation is null)

@@ -46,6 +46,21 @@ public sealed class ReplayTests
         Assert.That(misspelled.Error, Does.Contain("no field or key '_lost' in this run; did you mean '_last'?"));
     }
 
+    [TestCase(null, 2)]
+    [TestCase("0", 4)]
+    public void Calls_between_the_layers_of_a_node_are_printed_only_for_chosen_servers(string? servers, int lines)
+    {
+        TraceEvent[] trace =
+        [
+            new(TimeSpan.Zero, "server/0", "enter", "") { Id = 1, Type = "Submit" },
+            new(TimeSpan.Zero, "server/0", "enter", "") { Id = 2, Type = "Apply", Variant = EventVariant.FromOtherLab },
+            new(TimeSpan.Zero, "server/0", "exit", "") { Id = 3, Type = "Apply" },
+            new(TimeSpan.Zero, "server/0", "exit", "") { Id = 4, Type = "Submit" },
+        ];
+
+        Assert.That(new EventLines(servers, last: null).Of(trace).Count(), Is.EqualTo(lines));
+    }
+
     [Test]
     public void A_number_means_a_server_and_not_a_client()
     {
