@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Labs.Simulation;
 
 /// <summary>The result of a run.</summary>
@@ -30,7 +28,6 @@ public sealed record RunResult(
     public CountedTraffic? Traffic { get; init; }
 
     /// <summary>The changes of the submission's fields; <see langword="null"/> if they were not recorded.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FieldLog? Fields { get; init; }
 
     /// <summary>The first wrong state that a probe showed; <see langword="null"/> if there was none, or probes were not read.</summary>

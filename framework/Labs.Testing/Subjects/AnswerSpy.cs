@@ -95,9 +95,9 @@ internal sealed class AnswerSpy
         }
     }
 
-#pragma warning disable CA1852 // DispatchProxy derives a class from it.
+#pragma warning disable CA1852, MA0053 // DispatchProxy derives a class from it.
     private class Recorder : DispatchProxy
-#pragma warning restore CA1852
+#pragma warning restore CA1852, MA0053
     {
         private object? _target;
         private List<Answer> _answers = [];
@@ -106,7 +106,7 @@ internal sealed class AnswerSpy
         {
             if (!typeof(TContract).IsInterface)
                 return target;
-            object proxy = Create(typeof(TContract), typeof(Recorder));
+            object proxy = Create<TContract, Recorder>()!;
             var recorder = (Recorder)proxy;
             recorder._target = target;
             recorder._answers = answers;
