@@ -24,6 +24,9 @@ internal static class FieldLimits
     /// <summary>The changes in one run.</summary>
     public const int Changes = 200_000;
 
+    /// <summary>The changes that a step itself counts as, because it takes memory, too.</summary>
+    public const int ChangesPerStep = 2;
+
     /// <summary>The values that are looked at in one run, whether they have changed or not.</summary>
     public const long Reads = 30_000_000;
 

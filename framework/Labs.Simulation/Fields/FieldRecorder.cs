@@ -135,7 +135,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         var before = fields.Reading;
         var now = fields.Reader.ReadAll(before);
         fields.Reading = now;
-        _reads += Math.Max(now.Size, FieldLimits.ReadsOfStepMin);
+        _reads += Math.Max(now.Reads, FieldLimits.ReadsOfStepMin);
 
         // A start and a new index are steps even if they change nothing, because that may be the bug.
         bool hasNewIndex = fields.RecordedIndex != fields.Applied;
@@ -147,7 +147,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
 
         bool isStart = fields.RecordedIndex is null;
         fields.RecordedIndex = fields.Applied;
-        _changes += Math.Max(1, changes.Count);
+        _changes += FieldLimits.ChangesPerStep + changes.Count;
         var node = fields.Life.Node;
         var step = new FieldStep(node.Address, node.World.Now, changes)
         {

@@ -9,6 +9,8 @@ internal sealed class FailureScene
 
     private static readonly TimeSpan JustBefore = TimeSpan.FromMilliseconds(60);
 
+    private string? _entryName;
+
     /// <summary>Finds the scene of a run that has events.</summary>
     public FailureScene(RunResult run)
     {
@@ -71,11 +73,13 @@ internal sealed class FailureScene
     /// <summary>The value of the protocol's event that has created an unmet demand; null if there is none.</summary>
     public string? Value { get; }
 
-    /// <summary>Whether a path is the key's item in a dictionary or a set. The key may be a text or a number.</summary>
+    /// <summary>Whether a path is the key's item in a dictionary or a set.</summary>
     public bool IsEntryOfKey(int path)
     {
-        string name = Fields.Paths[path].Name;
-        return Key is not null && (name == $"[{FieldText.Quote(Key)}]" || name == $"[{Key}]");
+        if (Key is null)
+            return false;
+        _entryName ??= EntryNameOf(Key);
+        return Fields.Paths[path].Name == _entryName;
     }
 
     /// <summary>Whether a path is the shard's item in a collection that has only the numbers of shards as its keys.</summary>
@@ -110,6 +114,14 @@ internal sealed class FailureScene
         return LateRequestBefore(step) is { } late
             ? $"{text}. A request that {Words.Name(late.Caller)} had sent at {Wording.When(late.Send)} had only just arrived"
             : text;
+    }
+
+    // The keys of a key/value store are texts, so its key "0" is not the first item of a list. Other services may have numbers as keys.
+    private string EntryNameOf(string key)
+    {
+        string quoted = $"[{FieldText.Quote(key)}]";
+        bool isText = Operation!.Begin.Operation?.Kind is not null || Fields.Paths.Any(path => path.Name == quoted);
+        return isText ? quoted : $"[{key}]";
     }
 
     private TracedCall? LateRequestBefore(FieldStep step)

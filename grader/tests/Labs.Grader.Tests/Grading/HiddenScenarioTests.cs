@@ -37,6 +37,17 @@ public sealed class HiddenScenarioTests
     }
 
     [Test]
+    public void A_hidden_scenario_records_no_fields()
+    {
+        _course.Add("ada", Telling);
+
+        var outcome = _course.Run(
+            ["replay", "vault", "--submission", "class/ada", "--scenario", "Thirteen_is_doubled_too", "--seed", "0x1", "--field", "n"]);
+
+        Assert.That(outcome.Error, Does.Contain("a hidden scenario records no fields"));
+    }
+
+    [Test]
     public void Feedback_shows_hidden_scenarios_only_after_their_release()
     {
         _course.Add("ada", Telling);
