@@ -126,15 +126,15 @@ class Side:
         self.environment["LABS_CACHE"] = str(folder / "cache")
         folder.mkdir()
 
-    def run(self, folder: Path, command: list[str]) -> Cost:
-        """Runs a command that must succeed."""
+    def run(self, folder: Path, command: list[str], expected: int = 0) -> Cost:
+        """Runs a command that must end with the expected status."""
         log = self.folder / "output.txt"
         before, start = processor_time(), time.monotonic()
         with log.open("w") as output:
             status = subprocess.call(
                 command, cwd=folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output
             )
-        if status != 0:
+        if status != expected:
             end = log.read_text(errors="replace")[-4000:]
             sys.exit(f"{end}\n{' '.join(command)} ended with {status} at {self.commit}; its last lines are above.")
         return Cost(processor_time() - before, time.monotonic() - start)
@@ -230,21 +230,37 @@ def grade_mutant(side: Side, handout: Path, lab: str, name: str) -> Cost:
     return first or Cost(processor_time() - before, time.monotonic() - start)
 
 
+def plant(side: Side, handout: Path, lab: str, name: str) -> None:
+    """Makes a mutant the student's own work."""
+    written = side.folder / "mutant"
+    shutil.rmtree(written, ignore_errors=True)
+    side.run(side.folder / "clone", ["./lab", "mutants", lab, "--mutant", name, "--write", str(written)])
+    sources = handout / "labs" / lab / "src"
+    shutil.rmtree(sources)
+    shutil.copytree(next(written.rglob(f"{lab}/src")), sources)
+    # The failures of other mutants would run first.
+    (handout / ".labs" / "failures").unlink(missing_ok=True)
+
+
+def failing_grade(side: Side) -> Cost:
+    """Runs a short grade that ends with the report and the picture of a wrong answer."""
+    handout = side.edited_handout()
+    plant(side, handout, LAB, "missing-key-created-with-any-version")
+    edit(handout)
+    cost = side.run(handout, GRADE, expected=1)
+    size = sum(picture.stat().st_size for picture in (handout / ".labs" / LAB).glob("*.html"))
+    print(f"  its picture has {size:,} bytes", file=sys.stderr)
+    return cost
+
+
 def first_failure(side: Side) -> Cost:
     """Grades each mutant of the sample as a student's own work. Returns the median time to the first failure."""
     handout = side.fresh_handout()
-    clone, written = side.folder / "clone", side.folder / "mutant"
     # A student who is at work has a running compiler.
     side.run(handout, GRADE)
     costs = []
-    for lab, name in side.sample.draw(clone):
-        shutil.rmtree(written, ignore_errors=True)
-        side.run(clone, ["./lab", "mutants", lab, "--mutant", name, "--write", str(written)])
-        sources = handout / "labs" / lab / "src"
-        shutil.rmtree(sources)
-        shutil.copytree(next(written.rglob(f"{lab}/src")), sources)
-        # The failures of other mutants would run first.
-        (handout / ".labs" / "failures").unlink(missing_ok=True)
+    for lab, name in side.sample.draw(side.folder / "clone"):
+        plant(side, handout, lab, name)
         cost = grade_mutant(side, handout, lab, name)
         print(f"  {lab}/{name}: {cost.processor:.1f} s of processor time, {cost.elapsed:.1f} s", file=sys.stderr)
         costs.append(cost)
@@ -290,6 +306,7 @@ def first_command(side: Side) -> Cost:
 
 ROWS: dict[str, Callable[[Side], Cost]] = {
     "grade": lambda side: side.run(side.edited_handout(), GRADE),
+    "failing-grade": failing_grade,
     "replay": replay,
     "watch": watch,
     "first-failure": first_failure,
