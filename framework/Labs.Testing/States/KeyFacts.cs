@@ -9,6 +9,7 @@ internal sealed class KeyFacts
     private const int HoldersMax = 3;
     private const int EntriesMax = 2;
     private const int ChangesMax = 200;
+    private const int LaterChangesMax = 3;
     private const int ValueLength = 70;
 
     private readonly FailureScene _scene;
@@ -46,7 +47,7 @@ internal sealed class KeyFacts
         }
 
         var last = changes.FindLast(change => change.Node == _scene.Reply?.Node && !IsAtRestart(change));
-        var loss = FirstInGroup(changes).FindLast(change => change.IsLoss && !IsUndone(change, changes));
+        var loss = FirstInGroup(changes).FindLast(change => change.IsLoss && IsRecent(change, changes) && !IsUndone(change, changes));
         last = OriginOf(last ?? loss ?? changes[^1], changes);
         if (loss is not null && !IsSameCommand(loss, last))
             yield return Describe(loss, changes);
@@ -131,6 +132,13 @@ internal sealed class KeyFacts
             && !restored.Differences(change.Entry, _fields.After(other.Moment)).Any());
     }
 
+    // A loss that many other changes of the key have followed is history, such as a lock that was released.
+    private bool IsRecent(EntryChange loss, List<EntryChange> changes)
+    {
+        int later = changes.Count(other => other.Node == loss.Node && other.Moment > loss.Moment);
+        return later <= (loss.Node == _scene.Reply?.Node ? LaterChangesMax : 0);
+    }
+
     // Whether the lost value has come back, or had moved to the server that answered.
     private bool IsUndone(EntryChange loss, List<EntryChange> changes)
     {
@@ -154,7 +162,8 @@ internal sealed class KeyFacts
         var groups = changes.Select(change => change.Node).Prepend(first).Select(TracedEvents.GroupOf).ToHashSet();
         var nodes = _fields.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node)) && _scene.IsUp(node));
         // A key may have entries in several tables, such as one for its value and one for its version.
-        List<int> entries = [.. changes.Select(change => change.Entry).Distinct().Take(EntriesMax)];
+        var held = _entries.Where(entry => nodes.Any(node => _scene.StateOf(node).Has(entry)));
+        List<int> entries = [.. held.DefaultIfEmpty(changes[^1].Entry).Take(EntriesMax)];
         var holders = nodes.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax);
         var clauses = holders.Select(equal => $"{equal.Key} on {Names([.. equal])}").DefaultIfEmpty("on no running server");
         string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "was" : "were")}";

@@ -4,6 +4,7 @@ namespace Labs.Testing;
 internal static class NodeFacts
 {
     private const int StuckNodesMax = 2;
+    private const int DifferencesMax = 4;
     private const int LineLength = 280;
     private const int ValueLength = 64;
 
@@ -14,7 +15,9 @@ internal static class NodeFacts
         var shownFields = shown.SelectMany(scene.Fields.AncestryOf).ToHashSet();
         // The facts about a shard already say where the client looks for it.
         string? covered = scene.Shard is null ? null : scene.Operation!.Begin.Node;
-        var nodes = scene.Nodes.Where(node => node != covered && scene.IsUp(node)).Take(scene.IsStall ? StuckNodesMax : 1);
+        var nodes = scene.Nodes.Where(node => node != covered && scene.IsUp(node)).Take(scene.IsStall ? StuckNodesMax : 1).ToList();
+        if (nodes is [var first, var second] && TracedEvents.GroupOf(first) == TracedEvents.GroupOf(second))
+            return new[] { Describe(scene, first, shownFields), Compare(scene, second, first) }.OfType<StateFact>();
         return nodes.Select(node => Describe(scene, node, shownFields)).OfType<StateFact>();
     }
 
@@ -22,9 +25,9 @@ internal static class NodeFacts
     {
         var history = scene.Fields;
         var state = scene.StateOf(node);
-        var candidates = history.Fields.SelectMany(field => Unfold(history, field)).Except(shownFields)
-            .Where(field => state.Has(field) && !history.MainObjectOf(field).IsOfLowerLab && IsVariable(history, field))
+        var candidates = MainFields(history).Except(shownFields).Where(state.Has)
             .OrderBy(field => history.Paths[field].IsTime)
+            .ThenBy(field => history.PartsOf(field).Any())
             .ThenByDescending(state.LastChangeOf);
 
         SortedDictionary<int, string> chosen = [];
@@ -43,6 +46,30 @@ internal static class NodeFacts
             text += $" It had got a snapshot of index {index}.";
         return new StateFact(text, node, scene.Moment.Id, [.. chosen.Keys]);
     }
+
+    // Of a second server of the same group, only the differences are news: the first one in each field.
+    private static StateFact? Compare(FailureScene scene, string node, string other)
+    {
+        var history = scene.Fields;
+        var state = scene.StateOf(node);
+        var otherState = scene.StateOf(other);
+        var paths = MainFields(history).Where(history.IsComplete)
+            .SelectMany(field => state.Differences(field, otherState).Take(1))
+            .OrderBy(path => history.AncestryOf(path).Count())
+            .Take(DifferencesMax)
+            .ToList();
+        if (paths.Count == 0)
+            return null;
+        var values = paths.Select(path =>
+            $"{history.NameOf(path)} was {state.Describe(path, ValueLength)} instead of {otherState.Describe(path, ValueLength)}");
+        string text = $"On {scene.Words.Name(node)}, unlike on {scene.Words.Name(other)}, {string.Join("; ", values)}.";
+        return new StateFact(text, node, scene.Moment.Id, paths);
+    }
+
+    private static IEnumerable<int> MainFields(FieldHistory history) => history.Fields
+        .Where(field => !history.MainObjectOf(field).IsOfLowerLab)
+        .SelectMany(field => Unfold(history, field))
+        .Where(field => IsVariable(history, field));
 
     // An object that has collections is a part of the server, such as its store. Its fields count like those of the server.
     private static IEnumerable<int> Unfold(FieldHistory history, int field)

@@ -44,7 +44,7 @@ internal sealed class RestartFacts(FailureScene scene)
         var initial = _fields.After(_fields.MomentsOf(node).First());
         var before = _fields.Before(startMoment);
         // An activity that the constructor starts may still load the saved state.
-        var after = _fields.After(life.Last(moment => _fields.Steps[moment].At == start.At));
+        var after = _fields.After(life.TakeWhile(moment => IsPartOfStart(_fields.Steps[moment], start)).Last());
 
         List<int> used = [.. _fields.Fields.Where(field => before.Has(field) && IsPlainState(field) && Differs(field, before, initial))];
         var kept = used.FindAll(field => !Differs(field, before, after));
@@ -61,6 +61,8 @@ internal sealed class RestartFacts(FailureScene scene)
         string text = $"The restart of {scene.Words.Name(node)} at {StepText.When(start)} changed {TraceText.List(changes)}.{keptText}";
         return new StateFact(text, node, start.Event, lost);
     }
+
+    private static bool IsPartOfStart(FieldStep step, FieldStep start) => step.At == start.At && step.Event == start.Event;
 
     private static bool Differs(int field, NodeState one, NodeState other) => one.Differences(field, other).Any();
 

@@ -50,6 +50,10 @@ public static partial class RecordText
         return [];
     }
 
+    /// <summary>Lists the names of all fields in a record, at any depth, that have a number as their value.</summary>
+    internal static IEnumerable<string> FieldsWith(string text, string number) =>
+        NumberField().Matches(text).Where(field => field.Groups["number"].Value == number).Select(field => field.Groups["name"].Value);
+
     /// <summary>Whether a record lacks its end, or a part of a long list.</summary>
     public static bool IsShortened(string text) => Omission().IsMatch(text);
 
@@ -67,6 +71,9 @@ public static partial class RecordText
         "(?:[^"\\]|\\.)*"|[(\[{}\]),]
         """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Structure();
+
+    [GeneratedRegex(@"\b(?<name>\w+) = (?<number>-?\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex NumberField();
 
     [GeneratedRegex(@"\.\.\.(?: \d+ more|\z)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Omission();

@@ -97,13 +97,14 @@ public sealed class StateFactTests
     {
         string report = Report(async servers =>
         {
-            await servers[0].InvokeAsync((IToy toy) => toy.Ask("vote"));
+            await servers[0].InvokeAsync((IToy toy) => toy.Ask("vote") + toy.Ask("put earlier a"));
             servers[0].Crash();
             servers[0].Start();
+            await servers[0].InvokeAsync((IToy toy) => toy.Ask("put later b"));
             await AnswerWronglyAsync(servers[0]);
         });
 
-        Assert.That(report, Does.Match(@"The restart of server 0 at .* changed _vote from 2 to null\."));
+        Assert.That(report, Does.Match(@"The restart of server 0 at .* changed _vote from 2 to null and _table from .* to empty\."));
     }
 
     [Test]
