@@ -51,6 +51,8 @@ internal sealed class Checks(Kernel kernel, bool explains)
     /// <remarks>Errors in the node's probe can't fail the run.</remarks>
     public void RecordState(SimulatedNode node)
     {
+        // This comes first, because a change of state may become an event, and then replaces the cause of the turn.
+        kernel.Fields?.Record(node);
         kernel.IsExplaining = true;
         try
         {
@@ -62,7 +64,6 @@ internal sealed class Checks(Kernel kernel, bool explains)
         }
 
         kernel.IsExplaining = false;
-        kernel.Fields?.Record(node);
     }
 
     /// <summary>Looks for a wrong state. The first one explains the failure, so the search ends there.</summary>

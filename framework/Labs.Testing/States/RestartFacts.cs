@@ -59,10 +59,11 @@ internal sealed class RestartFacts(FailureScene scene)
             changes.Add($"{lost.Count - FieldsMax} more");
         string keptText = kept.Count == 0 ? "" : $" It kept {TraceText.List([.. kept.Take(FieldsMax).Select(_fields.NameOf)])}.";
         string text = $"The restart of {scene.Words.Name(node)} at {StepText.When(start)} changed {TraceText.List(changes)}.{keptText}";
-        return new StateFact(text, node, start.Event, lost);
+        return new StateFact(text, node, start.Event, [lost[0]]);
     }
 
-    private static bool IsPartOfStart(FieldStep step, FieldStep start) => step.At == start.At && step.Event == start.Event;
+    private bool IsPartOfStart(FieldStep step, FieldStep start) =>
+        step.At == start.At && (step.Event == start.Event || scene.Index.Find(step.Event)?.Event == EventKind.State);
 
     private static bool Differs(int field, NodeState one, NodeState other) => one.Differences(field, other).Any();
 
