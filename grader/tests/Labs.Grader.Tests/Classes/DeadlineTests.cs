@@ -19,6 +19,8 @@ public sealed class DeadlineTests
     [TestCase(", 12.5% a day", "2026-10-17 12:00", 0, 2, 64)]
     [TestCase(", 1% an hour", "2026-10-16 09:00", 0, 1, 77)]
     [TestCase(", 1% an hour, 1 free day", "2026-10-17 00:30", 0, 2, 85)]
+    [TestCase(", 1 point an hour, 1 free day", "2026-10-18 02:30", 1, 2, 82)]
+    [TestCase(", 20%, 1 free day", "2026-10-16 12:00", 0, 1, 85)]
     [TestCase(", 10% a day, 15 minutes grace", "2026-10-16 00:14:59", 0, 0, 85)]
     [TestCase(", 10% a day, grace period of 15 min", "2026-10-16 00:15", 0, 1, 77)]
     [TestCase(", 60% a day", "2026-10-18 00:00 +02:00", 0, 3, 0)]
@@ -61,6 +63,12 @@ public sealed class DeadlineTests
 
         Assert.That(deadline.DaysLate(Moment.Parse(handedIn).In(deadline.Zone)), Is.EqualTo(days));
     }
+
+    [TestCase("", false)]
+    [TestCase(", 10% a day", true)]
+    [TestCase(", 0 days", true)]
+    public void A_cost_or_a_last_day_is_a_penalty(string terms, bool hasPenalty) =>
+        Assert.That(Deadline.Read(Due + terms).HasPenalty, Is.EqualTo(hasPenalty));
 
     [Test]
     public void The_deadline_is_explained_to_students_in_full_sentences() => Assert.That(

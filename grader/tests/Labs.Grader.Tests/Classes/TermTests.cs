@@ -175,7 +175,7 @@ public sealed class TermTests
         Directory.CreateDirectory(_course.PathOf("out"));
         Write("out/options.csv", $"option,value\n{line}\n");
 
-        Assert.That(_course.Run(Batch).Error, Does.Contain($"options.csv{message}"));
+        Assert.That(_course.Run([.. Batch, "--resume"]).Error, Does.Contain($"options.csv{message}"));
     }
 
     [Test]
