@@ -18,6 +18,10 @@ public sealed record TrialOptions
     /// <summary>The deviations that the trial may have; <see langword="null"/> for all, without a list of them.</summary>
     public Schedule? Schedule { get; init; }
 
+    /// <summary>Whether a saved plan may pass with its long steps cut short, as a drawn one may.</summary>
+    /// <remarks>It is for plans that a program has derived from a drawn one. Nobody has chosen their size.</remarks>
+    public bool MayCutPlanShort { get; init; }
+
     /// <summary>The number of servers; <see langword="null"/> for the scenario's default.</summary>
     public int? Servers { get; init; }
 

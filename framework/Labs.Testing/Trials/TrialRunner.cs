@@ -32,7 +32,7 @@ public static class TrialRunner
     {
         var limited = RunExplained(scenario, subject, seed, options);
         bool isSaved = options.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind);
-        if (!isSaved || limited is not { Verdict: Verdict.Passed, Run.Search.IsCutShort: true })
+        if (!isSaved || options.MayCutPlanShort || limited is not { Verdict: Verdict.Passed, Run.Search.IsCutShort: true })
             return limited;
 
         // The plan was written to show a bug at its size, so passing a smaller one proves nothing.
@@ -49,8 +49,7 @@ public static class TrialRunner
         return Outcome.NotChecked(seed, run, Reason, EarlyEnd.Cap, UncheckedCause.Limit) with { Console = full.Console };
     }
 
-    /// <summary>Runs a trial, in which even a saved plan has the limits of a drawn one.</summary>
-    internal static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
+    private static TrialResult RunExplained(Scenario scenario, Subject subject, ulong seed, TrialOptions options)
     {
         bool isProbed = options.KeepTrace || options.Probing == Probing.Always;
         var result = RunSized(scenario, subject, seed, options, isProbed);

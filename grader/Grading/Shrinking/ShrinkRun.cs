@@ -64,7 +64,10 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
         IEnumerable<TrialResult> Results(IEnumerable<Attempt> attempts)
         {
-            foreach (var result in pool.RunInOrder(job, attempts.Select(attempt => TrialOrder.For(scenario, attempt)), limit.Token))
+            // A drawn trial has failed at its limited size, so its smaller plans need no second run at full size.
+            bool isDrawn = failing.Schedule.Keys is null;
+            var orders = attempts.Select(attempt => TrialOrder.For(scenario, attempt) with { MayCutPlanShort = isDrawn });
+            foreach (var result in pool.RunInOrder(job, orders, limit.Token))
             {
                 // The first attempt is the trial itself. The time limit starts after it, however long the worker takes to start.
                 if (!isBegun) limit.CancelAfter(timeLimit);

@@ -47,6 +47,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
                 KeepFields = order.KeepFields,
                 Probing = order.Probing,
                 Schedule = order.Schedule,
+                MayCutPlanShort = order.MayCutPlanShort,
                 Servers = order.Servers,
                 EventLimit = order.EventLimit,
                 IsNearHostLimit = meter is null ? null : meter.IsNearLimit,

@@ -31,6 +31,9 @@ internal sealed record TrialOrder(
     /// <summary>The deviations that the trial may have; null for all, without a list.</summary>
     public Schedule? Schedule { get; init; }
 
+    /// <inheritdoc cref="TrialOptions.MayCutPlanShort"/>
+    public bool MayCutPlanShort { get; init; }
+
     /// <summary>The number of servers; null for the scenario's default.</summary>
     public int? Servers { get; init; }
 

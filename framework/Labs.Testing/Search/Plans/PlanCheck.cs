@@ -61,11 +61,18 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
         }
     }
 
-    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.RunExplained(
+    private RunResult Run(Attempt attempt, long? slowSince = null) => TrialRunner.Run(
         scenario,
         subject,
         attempt.Seed,
-        new TrialOptions { Schedule = attempt.Schedule, Servers = attempt.Servers, Probing = Probing.Always, SlowSince = slowSince }).Run;
+        new TrialOptions
+        {
+            Schedule = attempt.Schedule,
+            Servers = attempt.Servers,
+            Probing = Probing.Always,
+            SlowSince = slowSince,
+            MayCutPlanShort = true,
+        }).Run;
 
     private void Note(IReadOnlyList<StepNote> steps)
     {

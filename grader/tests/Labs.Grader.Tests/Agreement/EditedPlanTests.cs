@@ -90,7 +90,7 @@ public sealed partial class EditedPlanTests
             search,
             lab.Subject,
             seed,
-            new TrialOptions { Schedule = schedule, Servers = servers, Probing = Probing.Always, KeepTrace = keepsTrace }).Run;
+            new() { Schedule = schedule, Servers = servers, Probing = Probing.Always, KeepTrace = keepsTrace, MayCutPlanShort = true }).Run;
     }
 
     private static Schedule ScheduleOf(List<PlanStep> steps) => new([.. steps.Select(step => step.Key)]);

@@ -29,6 +29,6 @@ public sealed class SmallerRunTests
         string[] kept = [.. complete.Run.Deviations.Select(deviation => deviation.Key).Where(_ => random.Next(2) == 0)];
         return complete.Verdict == Verdict.Failed
             ? complete
-            : TrialRunner.Run(scenario, lab.Subject, seed, options with { Schedule = new Schedule(kept) });
+            : TrialRunner.Run(scenario, lab.Subject, seed, options with { Schedule = new Schedule(kept), MayCutPlanShort = true });
     }
 }
