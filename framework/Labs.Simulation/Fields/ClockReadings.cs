@@ -20,7 +20,7 @@ internal sealed class ClockReadings(SimulatedNode node)
         _times.TryAdd(timestamp, node.World.Now);
     }
 
-    /// <summary>Describes a value as a virtual time; returns null if it is no time of this node's clock.</summary>
+    /// <summary>Describes a value as a virtual time; returns null if it is not a time of this node's clock.</summary>
     public string? Describe(object value) => value switch
     {
         long number when TimeOf(number) is { } time => $"time {FieldText.Seconds(time)}",

@@ -148,7 +148,7 @@ internal sealed class AnswerClues(RunIndex index)
         return CallsOf(steps).LastOrDefault() is not { } last || last.Answer?.Id < call.Reply.Id;
     }
 
-    // A primary without a backup has nobody to wait for.
+    // A primary without a backup has no server to wait for.
     private bool HasReplica(TraceEvent reply) =>
         PeersAt(reply).Any(other => other.RoleName is not null && other.EpochNumber >= index.ConditionAfter(reply)?.EpochNumber);
 

@@ -169,7 +169,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         return [new(text + Patience(call), call.Send)];
     }
 
-    // A handler often only passes on what a method of a contract has returned. A follower's null is no news.
+    // A handler often only passes on what a method of a contract has returned. A follower's null is expected.
     private StallClue[] Result(TracedCall call)
     {
         if (call is not { Receive: { } receive, Reply: { } reply })

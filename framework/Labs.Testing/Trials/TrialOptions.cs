@@ -19,7 +19,7 @@ public sealed record TrialOptions
     public Schedule? Schedule { get; init; }
 
     /// <summary>Whether a saved plan may pass with its long steps cut short, as a drawn one may.</summary>
-    /// <remarks>It is for plans that a program has derived from a drawn one. Nobody has chosen their size.</remarks>
+    /// <remarks>It is for plans that a program has derived from a drawn one. No user has chosen their size.</remarks>
     public bool MayCutPlanShort { get; init; }
 
     /// <summary>The number of servers; <see langword="null"/> for the scenario's default.</summary>
