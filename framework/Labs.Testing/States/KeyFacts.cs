@@ -75,9 +75,13 @@ internal sealed class KeyFacts
         if (_scene.Reply is not { } reply || _scene.Operation!.Begin.Operation is not { Kind: nameof(OperationKind.Append) } append)
             return null;
         string ending = FieldText.Quote(append.Value ?? "")[1..];
-        return _entries.SelectMany(entry => ChangesOf(reply.Node, entry, end: int.MaxValue))
-            .Where(change => _fields.After(change.Moment).TextOf(change.Entry)?.EndsWith(ending, StringComparison.Ordinal) == true)
-            .ElementAtOrDefault(1);
+        var writes =
+            from entry in _entries
+            from moment in _fields.ChangesOf(reply.Node, entry)
+            where _fields.After(moment).TextOf(entry)?.EndsWith(ending, StringComparison.Ordinal) == true
+            select new EntryChange(reply.Node, entry, moment, IsLoss: false);
+        // A restart, a snapshot or a transfer can bring the same text again, without appending anything.
+        return writes.DistinctBy(write => _fields.After(write.Moment).TextOf(write.Entry)).ElementAtOrDefault(1);
     }
 
     // The latest changes of the key's entries on all nodes, up to the wrong answer.

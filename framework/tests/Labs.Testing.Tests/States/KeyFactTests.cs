@@ -1,0 +1,98 @@
+using Labs.Checking;
+using Labs.Framework;
+using Labs.Simulation;
+using Labs.Toy;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.States;
+
+/// <summary>Checks the facts about a key after a client's request to server 0.</summary>
+public sealed class KeyFactTests
+{
+    private const string Source = """
+        public sealed record Set(string Text) : IRequest<Done>;
+        public sealed record Done;
+
+        public sealed class Toy : IToy
+        {
+            private readonly INode _node;
+            private readonly Dictionary<string, string> _table = [];
+
+            public Toy(INode node)
+            {
+                _node = node;
+                node.Handle((Set set) => { Ask(set.Text); return new Done(); });
+            }
+
+            public string Ask(string text)
+            {
+                if (text == "") _table.Clear();
+                else _table["k"] = text;
+                return "";
+            }
+
+            public async Task SendAsync(string text) => await _node.Connect("toy/0").CallAsync(new Set(text));
+        }
+        """;
+
+    private static readonly Subject Toy = Subject.Load([FieldLab.Compile(Source)]);
+
+    [TestCase(0)]
+    [TestCase(300)]
+    public void An_append_that_was_executed_twice_has_its_second_write(int laterWrites)
+    {
+        string report = Report(async (servers, client) =>
+        {
+            await OperateWronglyAsync(client, OperationKind.Append, "a");
+            // The first two steps are a restart and a transfer, which bring the same text back.
+            string[] texts = ["", "a", "ab", "aba", .. Enumerable.Range(0, laterWrites).Select(number => $"aba{number}")];
+            foreach (string text in texts)
+                await servers[0].InvokeAsync((IToy toy) => toy.Ask(text));
+        });
+
+        Assert.That(report, Does.Contain("server 0 had set _table[\"k\"] from \"ab\" to \"aba\""));
+    }
+
+    [Test]
+    public void A_key_that_never_reached_the_answering_server_has_its_lost_request([Values] bool isLost)
+    {
+        string report = Report(async (servers, client) =>
+        {
+            await servers[1].InvokeAsync((IToy toy) => toy.Ask("a"));
+            if (isLost)
+                client.World.Network.Isolate(servers[1]);
+            await SendAsync(servers[1], "");
+            await OperateWronglyAsync(client, OperationKind.Get, "");
+        });
+
+        const string Loss = "server 1 had sent Set to server 0 once, last at .*, but it never arrived";
+        Assert.That(report, Does.Contain("_table[\"k\"] was absent on server 0"));
+        Assert.That(report, isLost ? Does.Match(Loss) : Does.Not.Match(Loss));
+    }
+
+    private static Task SendAsync(SimulatedNode node, string text) =>
+        node.InvokeAsync((IToy toy) => (Task)toy.GetType().GetMethod("SendAsync")!.Invoke(toy, [text])!);
+
+    private static async Task OperateWronglyAsync(SimulatedNode client, OperationKind kind, string value)
+    {
+        var world = client.World;
+        var detail = new OperationDetail { Kind = $"{kind}", Value = value };
+        int began = world.NoteOperation(new TraceEvent(world.Now, client.Address, "invoke", "asks") { Type = "k", Operation = detail });
+        await SendAsync(client, value);
+        int ended = world.NoteOperation(client, "return", "is told", "k", began);
+        world.NoteOperation(client, "conflict", "is wrong", "k", began, ended);
+    }
+
+    private static string Report(Func<IReadOnlyList<SimulatedNode>, SimulatedNode, Task> steps)
+    {
+        var result = FieldLab.Run(Toy, async trial =>
+        {
+            var servers = trial.World.AddGroup("toy", 2, (node, _) => trial.Subject.Create<IToy>(node));
+            var clients = trial.World.AddClients("client", 1, (node, _) => trial.Subject.Create<IToy>(node));
+            await trial.World.Tester.Delay(1.Milliseconds());
+            await steps(servers, clients[0]);
+            trial.World.Fail(FailureKind.Safety, "it went wrong");
+        });
+        return FailureReport.Of(FieldLab.Scenario, result).ToString();
+    }
+}
