@@ -25,10 +25,15 @@ internal static class CodeQuote
     {
         if (TextAt(line.Line) is not [_, ..] text)
             return null;
-        string above = TextAt(line.Line - 1) == "{" ? TextAt(line.Line - 2) : TextAt(line.Line - 1);
+        bool hasBraceLine = TextAt(line.Line - 1) == "{";
+        string above = TextAt(line.Line - (hasBraceLine ? 2 : 1));
         // A condition that has its statement on its own line doesn't guard the next one.
         bool isGuard = Conditions.Any(start => above.StartsWith(start, StringComparison.Ordinal)) && !above.Contains(';');
-        string quote = isGuard ? $"{above.Split("//")[0].TrimEnd('{', ' ')} {text}" : text;
+        string condition = above.Split("//")[0].TrimEnd();
+        // Without its braces, the first statement of a longer block would seem to be all that the condition guards.
+        bool blockGoesOn = (hasBraceLine || condition.EndsWith('{')) && !TextAt(line.Line + 1).StartsWith('}');
+        string guarded = blockGoesOn ? $"{{ {text} ... }}" : text;
+        string quote = isGuard ? $"{condition.TrimEnd('{', ' ')} {guarded}" : text;
         return quote.Length > LengthMax ? $"{quote[..LengthMax]}..." : quote;
 
         string TextAt(int number) => textOf(new CodePlace(line.File, number, ""))?.Trim() ?? "";

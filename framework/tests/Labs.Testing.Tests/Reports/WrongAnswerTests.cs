@@ -52,6 +52,11 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
             {
                 if (way == "at-once")
                     return Task.FromResult<object>(null); // at-once
+                if (way == "block")
+                {
+                    var given = new TaskCompletionSource<object>(); _node.Start(async () => given.SetResult(1));
+                    return given.Task;
+                }
                 if (way != "promised")
                     return WorkAsync(way);
                 var promise = new TaskCompletionSource<object>();
@@ -112,6 +117,10 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     public void A_return_is_quoted_with_its_condition() => Assert.That(
         AnswerOf(Run(client => client.InvokeAsync((IToy toy) => toy.Ask("early")))),
         Does.Contain("`if (question == \"early\") return \"no\";"));
+
+    [Test]
+    public void The_first_line_of_a_longer_block_is_quoted_with_its_braces() =>
+        Assert.That(AnswerOf(Run(client => GetAsync(client, "block"))), Does.Match("""`if \(way == "block"\) \{ var given .*; \.\.\. }`"""));
 
     [Test]
     public void A_later_failure_is_about_a_result_only_if_the_suite_says_so([Values] bool isNoted)
