@@ -9,6 +9,9 @@ namespace Labs.Simulation;
 /// <summary>Formats any value of a submission, with the elements of its collections.</summary>
 internal sealed class ValueText(bool mayRunCode)
 {
+    /// <summary>The text of a null. No string has this text among data, because strings are quoted there.</summary>
+    public const string Null = "null";
+
     private const int CharactersMax = 400;
     private const int DepthMax = 4;
     private const int BytesMax = 200;
@@ -69,7 +72,7 @@ internal sealed class ValueText(bool mayRunCode)
         switch (value)
         {
             case null:
-                _text.Append("null");
+                _text.Append(Null);
                 break;
             case bool flag:
                 _text.Append(flag ? "true" : "false");

@@ -69,7 +69,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
         _valuesLeft--;
         if (value is null)
-            return new FieldValue(place.Name, "null", []) { IsFrozen = true };
+            return new FieldValue(place.Name, ValueText.Null, []) { IsFrozen = true };
         var layout = layouts.Of(value);
         return layout.Kind switch
         {

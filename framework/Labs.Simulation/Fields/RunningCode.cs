@@ -44,7 +44,7 @@ internal sealed class RunningCode
     private static string? Describe(object? argument)
     {
         if (argument is null)
-            return "null";
+            return ValueText.Null;
         if (FieldText.IsBuffer(argument.GetType()))
             return FieldText.OfCommand(FieldText.BytesOf(argument));
         return FieldText.IsScalar(argument.GetType()) ? FieldText.OfScalar(argument) : null;

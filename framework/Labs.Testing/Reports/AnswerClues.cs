@@ -125,7 +125,7 @@ internal sealed class AnswerClues(RunIndex index)
             return "";
         var steps = index.StepsBetween(receive, reply);
         if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
-            return exit.Value == "null" ? $", whose {exit.Type} had {Returned(exit)}" : "";
+            return exit.Value == ValueText.Null ? $", whose {exit.Type} had {Returned(exit)}" : "";
         var asked = CallsOf(steps).ToList();
         if (asked is not [.., var last])
             return reply.At == receive.At && HasReplica(reply) ? ", which replied at once, without waiting for another server" : "";
@@ -144,7 +144,7 @@ internal sealed class AnswerClues(RunIndex index)
             return !HasReplica(call.Reply);
         var steps = index.StepsBetween(call.Receive, call.Reply);
         if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
-            return exit.Value != "null";
+            return exit.Value != ValueText.Null;
         return CallsOf(steps).LastOrDefault() is not { } last || last.Answer?.Id < call.Reply.Id;
     }
 

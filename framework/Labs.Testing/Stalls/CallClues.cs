@@ -177,7 +177,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         var exit = run.Index.StepsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit);
         if (PassedOn(exit) is { } passed)
             return [passed];
-        if (exit is not { Value: "null" } || !IsToLeader(call) || run.Index.ConditionAfter(exit)?.Role != StateRole.Leads)
+        if (exit is not { Value: ValueText.Null } || !IsToLeader(call) || run.Index.ConditionAfter(exit)?.Role != StateRole.Leads)
             return [];
         return [new($"Its {exit.Type} had {Returned(exit)}", exit), .. new NodeClues(run, words).Obstacle(exit.Node, exit) ?? []];
     }

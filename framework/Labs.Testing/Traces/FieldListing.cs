@@ -54,7 +54,7 @@ public sealed class FieldListing(RunResult run)
     }
 
     private bool ComesOrGoes(int moment, int path) =>
-        _history.Before(moment).TextOf(path) is null or "null" || _history.After(moment).TextOf(path) is null or "null";
+        _history.Before(moment).IsNullOrAbsent(path) || _history.After(moment).IsNullOrAbsent(path);
 
     private string OriginOf(FieldStep step)
     {

@@ -9,6 +9,8 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
 
     public bool Has(int path) => TextOf(path) is not null;
 
+    public bool IsNullOrAbsent(int path) => TextOf(path) is null or ValueText.Null;
+
     /// <summary>Returns a value, or the summary of one with parts; null if the path doesn't exist.</summary>
     public string? TextOf(int path) => History.TextAt(Node, path, Moment);
 
@@ -27,7 +29,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
             return [];
         bool isEqual = TextOf(path) == other.TextOf(path);
         // If one side lacks the whole value, its parts say nothing more.
-        if (!isEqual && (TextOf(path) is null or "null" || other.TextOf(path) is null or "null"))
+        if (!isEqual && (IsNullOrAbsent(path) || other.IsNullOrAbsent(path)))
             return [path];
         List<int> inner = [.. History.PartsOf(path).SelectMany(part => Differences(part, other))];
         return isEqual || inner.Count > 0 ? inner : [path];
