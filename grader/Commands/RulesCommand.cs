@@ -30,7 +30,7 @@ internal sealed class RulesCommand(CommandContext context)
             throw new InputException($"the suite of {lab} has no class Rules; the guide for lab authors says how to add it");
         if (chosen.Except(rules.Select(rule => rule.Id)).FirstOrDefault() is { } unknown)
             throw new InputException(
-                $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the handout lists them")}");
+                $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
         var tables = new RuleTables(Path.Combine(Catalog.LabsFolder, lab), built.Suite);
         if (parsed.GetValue(_write)) tables.Write();
         var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
@@ -40,7 +40,7 @@ internal sealed class RulesCommand(CommandContext context)
         problems.ForEach(Context.Print);
         int general = rules.Count(rule => rule.GeneralHints is not null);
         string mutants = general == 0 ? ", and each has a mutant" : general < rules.Count ? ", and each that you have added has a mutant" : "";
-        if (problems.Count == 0) Context.Print($"{lab}: the handout states all {Count(rules.Count, "rule")}{mutants}.");
+        if (problems.Count == 0) Context.Print($"{lab}: the README states all {Count(rules.Count, "rule")}{mutants}.");
         foreach (var rule in rules.Where(rule => rule.OnlyStaged is not null))
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
         var threads = new TrialThreads(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Context);

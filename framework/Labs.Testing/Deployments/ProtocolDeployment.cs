@@ -27,7 +27,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         .GroupBy(one => one.Kind, one => Ladder.NameOf(_protocol, one.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
-    public override string Weakness => "its handout doesn't allow this fault";
+    public override string Weakness => "its README doesn't allow this fault";
 
     public override IReadOnlyList<ServiceCommand> Commands => _protocol.Requests.ConvertAll(request => new ServiceCommand(
         string.Join(' ', [request.Name, "N", .. request.Words.Select(ServiceDeployment.ParameterOf)]),

@@ -50,7 +50,7 @@ public sealed class ServiceDeployment : Deployment
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; }
 
     /// <inheritdoc/>
-    public override string Weakness => "its handout doesn't allow this fault";
+    public override string Weakness => "its README doesn't allow this fault";
 
     /// <inheritdoc/>
     public override TimeSpan? Recovery => _service.Recovery;

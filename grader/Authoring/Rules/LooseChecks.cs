@@ -8,14 +8,14 @@ internal static partial class LooseChecks
 {
     /// <summary>Lists such checks in all sources of a suite, in one sentence each.</summary>
     public static IEnumerable<string> In(BuiltSuite suite) => Find(
-        suite, suite.Sources, Check(), "checks without a rule; use a rule of the class Rules, which the handout states");
+        suite, suite.Sources, Check(), "checks without a rule; use a rule of the class Rules, which the README states");
 
     /// <summary>Lists such checks in the hidden scenarios, whose code students can't read, and the rules that are created there.</summary>
     public static IEnumerable<string> InHidden(BuiltSuite suite)
     {
         SourceFile[] hidden = [.. suite.Sources.Where(file => SuiteInputs.IsHidden(file.Path))];
         return In(suite with { Sources = hidden }).Concat(Find(
-            suite, hidden, NewRule(), "creates a rule among the hidden scenarios; move it to the class Rules, so that the handout states it"));
+            suite, hidden, NewRule(), "creates a rule among the hidden scenarios; move it to the class Rules, so that the README states it"));
     }
 
     private static IEnumerable<string> Find(BuiltSuite suite, IEnumerable<SourceFile> files, Regex pattern, string problem) =>

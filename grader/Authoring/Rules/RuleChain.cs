@@ -25,7 +25,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
         foreach (var mutant in _witnesses)
         {
             foreach (string id in mutant.Breaks.Except(ids))
-                yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {Nearest.Hint(id, ids, "the handout lists them")}";
+                yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {Nearest.Hint(id, ids, "the README lists them")}";
         }
     }
 
