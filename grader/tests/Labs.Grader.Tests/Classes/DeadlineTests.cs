@@ -75,6 +75,20 @@ public sealed class DeadlineTests
         Deadline.Read(Due + ", 10% a day, 2 free, 5 days").ToString(),
         Is.EqualTo("The lab was due 2026-10-15 23:59 +02:00. Each day late costs 10 % of the points after the first 2 days; after 5 days no points are left."));
 
+    [TestCase("", ". Late submissions keep their points.")]
+    [TestCase(", 0 days, 5 minutes grace", ", with 5 minutes of grace. Late submissions get no points.")]
+    [TestCase(", 1 point an hour, at most 5 points", ". Each hour late costs 1 point, but at most 5 points in all.")]
+    public void The_explanation_has_only_the_rules_that_were_given(string terms, string ending) =>
+        Assert.That(Deadline.Read(Due + terms).ToString(), Is.EqualTo($"The lab was due {Due}{ending}"));
+
+    [Test]
+    public void An_extension_of_whole_days_follows_the_clocks()
+    {
+        var deadline = Deadline.Read("2026-10-24 23:59 Europe/Berlin").With([Extension.Parse("1")]);
+
+        Assert.That(deadline.End, Is.EqualTo(new DateTimeOffset(2026, 10, 25, 23, 59, 0, TimeSpan.FromHours(1))));
+    }
+
     [Test]
     public void Handing_in_later_never_gives_more_points()
     {
