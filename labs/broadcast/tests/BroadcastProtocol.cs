@@ -88,12 +88,10 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
     {
         // The rule no-creation has been checked first.
         var broadcast = Broadcasts.Find(delivery.Value)!;
-        foreach (var earlier in log.Before(broadcast))
-        {
-            Require(
-                Deliveries.Find(earlier.Value, at: delivery.Server) is not null,
-                $"it has not delivered {earlier.Value}, which came before server {broadcast.Server} broadcast {delivery.Value}",
-                because: earlier);
-        }
+        var missing = log.Before(broadcast).FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
+        Require(
+            missing is null,
+            $"it has not delivered {missing?.Value}, which came before server {broadcast.Server} broadcast {delivery.Value}",
+            because: missing);
     }
 }
