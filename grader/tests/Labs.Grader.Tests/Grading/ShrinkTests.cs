@@ -43,7 +43,7 @@ public sealed class ShrinkTests
     {
         // A trial takes longer than the time limit of the search, which therefore ends during the second one.
         using var submission = EchoSubmission.Saying(
-            "for (int i = 0; i < 150; i++) text += System.Numerics.BigInteger.Pow(3, 300_000).IsZero ? \"\" : \"!\"; return text;");
+            "for (int i = 0; i < 50; i++) text += System.Numerics.BigInteger.Pow(3, 300_000).IsZero ? \"\" : \"!\"; return text;");
 
         var outcome = submission.Run("shrink", "--time-limit", "1", "--jobs", "2", "--out", "small.json");
 
