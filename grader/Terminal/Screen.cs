@@ -81,7 +81,7 @@ internal static class Screen
 
         console.Progress()
             .AutoClear(true)
-            .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
+            .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new TimeLeftColumn())
             .Start(context => run(context.AddTask(first, maxValue: steps)));
     }
 }
