@@ -99,7 +99,10 @@ internal sealed class WaitChain
             return _run.Index.CauseOf(demand) is { Event: EventKind.Pending } open ? [made, .. _activities.Activity("It", open)] : [made];
         // A running server was right to do this, so its line would mislead. If its link works, the last message is about something else.
         made = made with { Source = null };
-        bool isHeard = _run.Calls.LastOrDefault(call => call.Caller == demand.Node && call.Target == late)?.Answer is not null;
-        return isHeard ? [made] : [made, .. _servers.Link("It", demand.Node, [late])];
+        var last = _run.Calls.LastOrDefault(call => call.Caller == demand.Node && call.Target == late);
+        // In gossip, most servers never call each other. The picture then opens at the demand, and not at the server's start.
+        if (last is null)
+            return [made with { Text = $"{made.Text}. It has sent no request to {_words.Name(late)}" }];
+        return last.Answer is null ? [made, .. _servers.Link("It", demand.Node, [late])] : [made];
     }
 }
