@@ -16,6 +16,7 @@ public sealed class DeadlineTests
     [TestCase("; 10 % per day; 1 free day", "2026-10-17 23:59 +02:00", 0, 2, 77)]
     [TestCase(", 10% a day, 3 days", "2026-10-19 00:00 +02:00", 0, 4, 0)]
     [TestCase("\n10%/day\n# after that nothing\nat most 3 days\n", "2026-10-19 00:00 +02:00", 1, 3, 60)]
+    [TestCase(", 10% a day", "2026-10-12 12:00", 3, 0, 85)]
     [TestCase(", 12.5% a day", "2026-10-17 12:00", 0, 2, 64)]
     [TestCase(", 1% an hour", "2026-10-16 09:00", 0, 1, 77)]
     [TestCase(", 1% an hour, 1 free day", "2026-10-17 00:30", 0, 2, 85)]
