@@ -88,7 +88,11 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
     {
         // The rule no-creation has been checked first.
         var broadcast = Broadcasts.Find(delivery.Value)!;
-        var missing = log.Before(broadcast).FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
+        var past = log.Before(broadcast);
+        // Without an earlier value, the rule must not count as applied.
+        if (!past.Any())
+            return;
+        var missing = past.FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
         Require(
             missing is null,
             $"it has not delivered {missing?.Value}, which came before server {broadcast.Server} broadcast {delivery.Value}",
