@@ -9,7 +9,7 @@ namespace Labs.Simulation;
 /// <summary>Formats any value of a submission, with the elements of its collections.</summary>
 internal sealed class ValueText(bool mayRunCode)
 {
-    /// <summary>The text of a null. No string has this text among data, because strings are quoted there.</summary>
+    /// <summary>The text of a null. Fields and results show strings in quotes, so no string looks like it there.</summary>
     public const string Null = "null";
 
     private const int CharactersMax = 400;
