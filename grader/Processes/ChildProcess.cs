@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipes;
@@ -59,9 +60,9 @@ internal sealed class ChildProcess<TReport> : IDisposable
                 _process.Refresh();
                 field = _process.TotalProcessorTime;
             }
-            catch (InvalidOperationException)
+            catch (Exception error) when (MeansEnded(error))
             {
-                // The process has ended.
+                // The last value stays.
             }
 
             return field;
@@ -79,7 +80,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
                 _process.Refresh();
                 return _process.Threads.Cast<ProcessThread>().Any(thread => thread.ThreadState is ThreadState.Running or ThreadState.Ready);
             }
-            catch (InvalidOperationException)
+            catch (Exception error) when (MeansEnded(error))
             {
                 return false;
             }
@@ -136,6 +137,9 @@ internal sealed class ChildProcess<TReport> : IDisposable
         _reports.Dispose();
         _process.Dispose();
     }
+
+    // .NET throws the second kind if the process disappears while it is being read.
+    private static bool MeansEnded(Exception error) => error is InvalidOperationException or Win32Exception;
 
     private static void Try(Action write)
     {

@@ -1,0 +1,27 @@
+using Labs.Grader.Grading;
+using Labs.Grader.Processes;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests what the grader can ask about a child process.</summary>
+public sealed class ChildProcessTests
+{
+    private static readonly ChildKind Kind = new(WorkerProcess.Verb, WorkerJson.Default);
+
+    // The child must disappear in the middle of a question, which happens only in some tries.
+    [Test]
+    [Repeat(50)]
+    [Category("Thorough")]
+    public async Task A_child_may_end_while_its_processor_time_is_read()
+    {
+        using var child = new ChildProcess<TrialReport>(Kind, WorkerLimits.DefaultMemory);
+        var first = child.ProcessorTime;
+
+        var end = Task.Run(child.Kill);
+        while (!end.IsCompleted) _ = child.ProcessorTime;
+        await end;
+
+        Assert.That(child.ProcessorTime, Is.AtLeast(first));
+        Assert.That(child.IsReady, Is.False);
+    }
+}
