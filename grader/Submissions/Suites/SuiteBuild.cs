@@ -91,7 +91,8 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         catalog.Progress.WriteLine($"Building {suite}, because labs/{lab}/tests or a contract is new or has changed.");
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
         Folders.Delete(Output);
-        string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
+        // A suite waits for its contract, so a second process of MSBuild would only cost its start.
+        string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q", "-m:1"];
         if (!withHidden) arguments = [.. arguments, "-p:WithoutHidden=true"];
         if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}"];
         if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
