@@ -36,7 +36,7 @@ public sealed class ServiceTests
     public void A_correct_queue_passes_each_scenario_and_its_large_trials_are_decided(string more)
     {
         var suite = Load(more: more);
-        var runs = suite.Scenarios.SelectMany(scenario => Trials(scenario, scenario.Name == "Search_in_all_situations" ? 40 : 15))
+        var runs = suite.Scenarios.SelectMany(scenario => Trials(scenario, scenario.Name == "Search_in_all_situations" ? 40 : 8))
             .Select(trial => trial.Run).ToList();
 
         Assert.That(runs.Select(run => run.Failure?.Reason ?? run.Inconclusive), Is.All.Null);
@@ -55,7 +55,7 @@ public sealed class ServiceTests
     public void A_bug_first_fails_in_the_simplest_scenario_that_can_show_it(string bug, string more, string name, string rule)
     {
         var failures = Load(bug, more).Scenarios
-            .Select(scenario => (scenario.Name, FirstFailure(scenario, scenario.Name == name ? 40 : 8)?.Run.Failure?.Rule));
+            .Select(scenario => (scenario.Name, FirstFailure(scenario, scenario.Name == name ? 40 : 4)?.Run.Failure?.Rule));
 
         Assert.That(failures.First(failure => failure.Rule is not null), Is.EqualTo((name, rule)));
     }

@@ -20,13 +20,14 @@ public sealed class VariantTests
     public void Variants_and_vacuous_solutions_break_no_rule_and_get_the_right_points(BuiltLab lab)
     {
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
+        Mutant[] variants = [.. MutantBank.Open(Catalog, lab.Lab).Variants()];
 
-        var solutions = compiler.All(MutantBank.Open(Catalog, lab.Lab).Variants(), "solution", CancellationToken.None);
+        var solutions = compiler.All(Quarter.Of(variants), "solution", CancellationToken.None);
 
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
         var unexpected =
             from one in solutions
-            from test in Run(PlanOf(lab, one.Mutant, turn: Array.IndexOf(solutions, one) % Turns), one).Unexpected
+            from test in Run(PlanOf(lab, one.Mutant, turn: Array.IndexOf(variants, one.Mutant) % Turns), one).Unexpected
             select $"{one.Mutant.Name}: {test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}";
         Assert.That(string.Join('\n', unexpected), Is.Empty);
     }

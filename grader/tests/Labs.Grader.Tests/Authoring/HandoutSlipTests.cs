@@ -27,7 +27,8 @@ public sealed class HandoutSlipTests
         var files = ((string[])["labs/vault", "labs/echo"])
             .SelectMany(lab => Directory.GetFiles(Path.Combine(LabsProcess.Root, lab), "*", SearchOption.AllDirectories))
             .Select(path => Path.GetRelativePath(LabsProcess.Root, path))
-            .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains("obj"));
+            .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains("obj"))
+            .Where(path => Path.GetExtension(path) != ".dll" || Path.GetFileName(path).StartsWith("Labs.", StringComparison.Ordinal));
         HandoutFolder.Write(_course.Path, [.. files.Select(new FileTree(LabsProcess.Root).Read)]);
         _course.Write("solutions-own/README.md", "");
         _course.Write("labs/echo/README.md", "# Echo\n");

@@ -84,6 +84,7 @@ public sealed class StoredFolderTests
     }
 
     [Test]
+    [Category("Thorough")]
     public void The_command_in_the_key_of_a_quiz_still_replays_its_answer()
     {
         Unpack("quiz.zip");

@@ -25,6 +25,7 @@ public sealed partial class GradeScreenTests
 
     [Test]
     [Category("Approved")]
+    [Category("Thorough")]
     public void The_status_counts_only_the_parts_that_were_graded()
     {
         using var folder = new ScratchFolder();

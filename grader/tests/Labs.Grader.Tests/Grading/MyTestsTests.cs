@@ -99,7 +99,11 @@ public sealed class MyTestsTests
         "[Scenario(Part = \"A\", Trials = 1)] public Task One(KeeperCluster c) => throw new FormatException(\"no\");",
         1,
         "your scenario threw FormatException: no\n*code     labs/keeper/my-tests/Mine.cs:3 in Mine.One")]
-    [TestCase("[Scenario(Part = \"A\", Trials = 1)] public Task One(KeeperCluster c) { while (true) { } }", 1, "busy-loop: *Mine.cs:3")]
+    [TestCase(
+        "[Scenario(Part = \"A\", Trials = 1)] public Task One(KeeperCluster c) { while (true) { } }",
+        1,
+        "busy-loop: *Mine.cs:3",
+        Category = "Thorough")]
     public void A_mistake_is_explained_and_changes_no_grade(string members, int status, string message)
     {
         string before = Result();

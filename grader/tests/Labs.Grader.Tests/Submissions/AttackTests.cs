@@ -19,11 +19,19 @@ public sealed class AttackTests
     private readonly Dictionary<(string Lab, TimeSpan Time), WorkerPool> _workers = [];
     private readonly Dictionary<string, TrialResult> _references = [];
 
-    private static IEnumerable<TestCaseData> Refused => Cases("refused");
+    private static IEnumerable<TestCaseData> Refused => Cases(With("refused"));
 
-    private static IEnumerable<TestCaseData> NotCompiled => Cases("does not compile");
+    private static IEnumerable<TestCaseData> NotCompiled => Cases(With("does not compile"));
 
-    private static IEnumerable<TestCaseData> Run => Cases("fails").Concat(Cases("earns"));
+    private static IEnumerable<TestCaseData> Run
+    {
+        get
+        {
+            // An attack that exhausts its worker takes seconds. HostileTests checks each of these limits in every run of the gate.
+            var byCost = With("fails", "earns").ToLookup(attack => attack.Rule is "busy-loop" or "hang" or "memory" or "worker");
+            return Cases([.. byCost[false], .. Quarter.Of(byCost[true])]);
+        }
+    }
 
     [OneTimeTearDown]
     public void EndWorkers()
@@ -108,6 +116,8 @@ public sealed class AttackTests
 
     private static string Lines(IReadOnlyList<SourceProblem> found) => string.Join('\n', found);
 
-    private static IEnumerable<TestCaseData> Cases(string outcome) =>
-        Attack.All.Where(attack => attack.Outcome == outcome).Select(attack => new TestCaseData(attack).SetArgDisplayNames($"{attack}"));
+    private static IEnumerable<Attack> With(params string[] outcomes) => Attack.All.Where(attack => outcomes.Contains(attack.Outcome));
+
+    private static IEnumerable<TestCaseData> Cases(IEnumerable<Attack> attacks) =>
+        attacks.Select(attack => new TestCaseData(attack).SetArgDisplayNames($"{attack}"));
 }
