@@ -100,14 +100,10 @@ internal sealed class FailureTests
     [Test]
     public async Task Code_that_sleeps_is_reported()
     {
-        using var reported = new ManualResetEventSlim();
         await using var run = new TestRun("server/0");
-        var faulty = run.Start("server/0", _ => reported.Wait(), 1.Seconds());
+        var faulty = run.Start("server/0", _ => Thread.Sleep(5000), 1.Seconds());
 
-        var failure = await faulty.Host.Failure;
-        reported.Set();
-
-        Assert.That(failure.Message, Does.StartWith("server/0 hangs"));
+        Assert.That((await faulty.Host.Failure).Message, Does.StartWith("server/0 hangs"));
     }
 
     [Test]
