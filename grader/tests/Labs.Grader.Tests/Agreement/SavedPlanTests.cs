@@ -22,9 +22,7 @@ public sealed class SavedPlanTests
     private static IEnumerable<TestCaseData> Released => Sampled.Select(lab =>
         lab.Name == "kv-server" ? new TestCaseData(lab) : new TestCaseData(lab).SetCategory("Thorough"));
 
-    private static IEnumerable<BuiltLab> InTurn => Quarter.Of(BuiltLab.All);
-
-    [TestCaseSource(nameof(InTurn))]
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.InTurn))]
     [Category("Thorough")]
     public void Every_step_of_every_search_can_be_written_and_read(BuiltLab lab)
     {

@@ -11,10 +11,10 @@ public sealed class SmallerRunTests
 {
     private const int ServersMin = 3;
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.InTurn))]
     public void The_reference_never_fails_with_fewer_faults_and_servers(BuiltLab lab)
     {
-        var results = Quarter.Of(lab.Suite.Scenarios.Index()).Select(one => RunSmaller(lab, one.Item, (ulong)one.Index)).ToList();
+        var results = lab.Suite.Scenarios.Select((scenario, index) => RunSmaller(lab, scenario, (ulong)index)).ToList();
 
         Assert.That(results.Where(result => result.Verdict == Verdict.Failed).Select(result => result.Run.Failure), Is.Empty);
         // Many of these runs lack a fault or a majority that the scenario needs. They are inconclusive, and prove nothing.
