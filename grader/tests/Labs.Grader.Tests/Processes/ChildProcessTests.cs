@@ -11,15 +11,15 @@ public sealed class ChildProcessTests
     // The child must disappear in the middle of a question, which happens only in some tries.
     [Test]
     [Repeat(50)]
+    [Platform("Linux")]
     [Category("Thorough")]
-    public async Task A_child_may_end_while_its_processor_time_is_read()
+    public void A_child_may_end_while_its_processor_time_is_read()
     {
         using var child = new ChildProcess<TrialReport>(Kind, WorkerLimits.DefaultMemory);
         var first = child.ProcessorTime;
 
-        var end = Task.Run(child.Kill);
-        while (!end.IsCompleted) _ = child.ProcessorTime;
-        await end;
+        child.Signal(ProcessSignal.Kill);
+        while (Directory.Exists($"/proc/{child.Id}")) _ = child.ProcessorTime;
 
         Assert.That(child.ProcessorTime, Is.AtLeast(first));
         Assert.That(child.IsReady, Is.False);
