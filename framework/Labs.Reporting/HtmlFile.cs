@@ -20,7 +20,7 @@ public static class HtmlFile
         ArgumentNullException.ThrowIfNull(stream);
         ArgumentNullException.ThrowIfNull(report);
         string title = $"{report.Lab}: {report.HeadlinePoints}";
-        var page = new Markup();
+        var page = new HtmlFormat();
         page.Add($"""
             <!DOCTYPE html>
             <html lang="en">
@@ -50,7 +50,7 @@ public static class HtmlFile
         stream.Write(Encoding.UTF8.GetBytes(page.ToString()));
     }
 
-    private static void AddTable(Markup page, StudentReport report)
+    private static void AddTable(HtmlFormat page, StudentReport report)
     {
         page.Add($"<table>\n<tr><th>Scenario<th class=\"n\">Points<th>Outcome");
         foreach (var part in report.Tests.GroupBy(test => test.Part))

@@ -57,6 +57,9 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         return [.. before, $"Start here: {first[0]}", .. first.Skip(1)];
     }
 
+    /// <summary>Whether two failures count as the same bug.</summary>
+    internal static bool AreAlike(FailureReport one, FailureReport other) => MessageOf(one) == MessageOf(other);
+
     private static string[] Describe(FailureReport[] alike)
     {
         var failure = alike[0];

@@ -108,6 +108,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The observations about the student's fields; none if the run has not recorded them.</summary>
     private IReadOnlyList<StateFact> Facts { get; init; } = [];
 
+    /// <summary>Whether the fields are missing, because reading them failed or took too long.</summary>
+    internal bool LacksFields { get; init; }
+
     internal bool IsSearch => Testing.Scenario.NamesSearch(Scenario);
 
     /// <summary>Whether a trial that failed in this way ends by itself, and is the same each time, so that its events are useful.</summary>

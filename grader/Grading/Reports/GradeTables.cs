@@ -21,7 +21,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool isMine)
     ];
 
     /// <summary>Returns a line for each part, with its points and its outcome.</summary>
-    public IReadOnlyList<Spectre.Console.Markup> PartLines()
+    public IReadOnlyList<Markup> PartLines()
     {
         var rows = Parts.Select(part => (part.Part.Name, Title: Short(part.Part.Title), Points: PointsOf(part.Tests), part.Tests)).ToList();
         return

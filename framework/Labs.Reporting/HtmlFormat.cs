@@ -6,7 +6,7 @@ namespace Labs.Reporting;
 /// <summary>Builds HTML from interpolated strings, and escapes each value in them.</summary>
 /// <remarks>A value becomes one line of text, unless its format is <c>lines</c> for several, or <c>raw</c> for markup. This library uses no
 /// packages, so it has no template engine.</remarks>
-internal sealed class Markup : IFormatProvider, ICustomFormatter
+internal sealed class HtmlFormat : IFormatProvider, ICustomFormatter
 {
     private readonly StringBuilder _text = new();
 
