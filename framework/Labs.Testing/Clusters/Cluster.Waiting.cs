@@ -84,7 +84,7 @@ public abstract partial class Cluster
     /// <summary>Waits for an operation of a client, within <see cref="Patience"/>.</summary>
     internal Task AnswerAsync(ClientOperation operation, Task pending, ClientHistory history)
     {
-        const string What = "the end of an operation";
+        const string What = "an operation to return";
         return PatienceRule is { } rule
             ? WithinAsync(rule, What, $"{operation}", pending)
             : WaitAsync(Patience!.Value, What, $"{operation}", pending, Late(Patience.Value));

@@ -123,7 +123,7 @@ public static class Expect
         ArgumentNullException.ThrowIfNull(server);
         Budget(server.Node.World, bytes, limit, what, stall is null
             ? $"look at the last save of {server}"
-            : $"{stall}, so it can't discard the rest; find out why it makes no progress before you look at its snapshots");
+            : $"{stall}, so it can't compact its log; first find out why it is stuck");
     }
 
     /// <summary>Fails the run if too little was done. Scenarios use it so that a solution which does nothing can't pass.</summary>

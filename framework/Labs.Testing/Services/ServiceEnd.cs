@@ -74,7 +74,7 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
     }
 
     private Task WithinAsync(TimeRule rule, ServiceCall call, Task done) =>
-        service.Cluster.WithinAsync(rule, "the end of an operation", $"{call}", done);
+        service.Cluster.WithinAsync(rule, "an operation to return", $"{call}", done);
 
     private async Task UntilBlockedAsync(ServiceCall call, TimeSpan period)
     {

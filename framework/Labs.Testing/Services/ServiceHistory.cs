@@ -38,7 +38,7 @@ internal sealed class ServiceHistory
         if (_service.Cluster.Patience is { } patience)
         {
             var rule = _service.Cluster.PatienceRule ?? _service.Rules.AfterFaults with { Limit = patience };
-            await _service.Cluster.WithinAsync(rule, "the end of an operation", $"{call}", call.Ended);
+            await _service.Cluster.WithinAsync(rule, "an operation to return", $"{call}", call.Ended);
         }
 
         await call.Ended;

@@ -8,7 +8,7 @@ internal static class Rules
     public static readonly Rule Alone = Rule.Safety(
         "alone",
         "A",
-        "A server answers from its own data. It has each change that it has accepted at once, even if it is cut off for hours.");
+        "A server answers from its own data. A change that it accepts is visible there immediately, even if it is cut off for hours.");
 
     public static readonly Rule NothingInvented = Rule.Safety(
         "nothing-invented", "A", "A server has only elements and values that a client gave to some server.", "different-sets");
@@ -25,7 +25,7 @@ internal static class Rules
     public static readonly TimeRule SameTotal = Rule.Within(
         "same-total",
         "A",
-        "Within the same {}, all servers show the total in which each accepted change counts once.",
+        "Within the same {}, all servers show the same total, which counts each accepted change once.",
         5.Seconds(),
         "different-totals");
 
@@ -56,7 +56,7 @@ internal static class Rules
     public static readonly AmountRule BytesPerElement = Rule.AtMost(
         "bytes-per-element",
         "A",
-        "When two groups of servers are connected again, they send at most {} bytes more for each short element in which they differ.",
+        "When two groups of servers are connected again, they send at most {} extra bytes for each short element in which they differ.",
         1_000,
         "budget") with
     {
@@ -101,8 +101,8 @@ internal static class Rules
     public static readonly Rule SomethingIsMissing = Rule.Safety(
         "something-is-missing",
         "C",
-        "*Monotonic writes* and *writes follow reads*: a server that returns a put also has the puts that this put's session had made or "
-            + "read before.");
+        "*Monotonic writes* and *writes follow reads*: if a server returns a put, it also has all puts that the writer had made or read "
+            + "before.");
 
     public static readonly Rule Behind = Rule.Safety(
         "behind", "C", "A session that stays with its server always gets a result from it, and never `Behind`.");

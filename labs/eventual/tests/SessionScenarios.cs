@@ -197,6 +197,6 @@ public sealed class SessionScenarios
         var get = await client.GetAsync(server, "stayed");
         Rules.Behind.Check(
             put.Status == AnswerStatus.Ok && get.Status == AnswerStatus.Ok,
-            $"{server} has all that {client} has seen, but told it {put.Status} and {get.Status}");
+            $"{server} answered {put.Status} and {get.Status}, although it has everything that {client} has seen");
     }
 }

@@ -57,7 +57,7 @@ public sealed class SpreadScenarios
         await cluster.PassAsync(1.Seconds());
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
         Rules.BytesPerElement.Times(2 * Each).Plus(seconds * Limits.QuietBytes).Check(
-            cluster.World, cluster.Network.Bytes - bytes, "bytes until two halves agreed that differed in 20 elements");
+            cluster.World, cluster.Network.Bytes - bytes, "bytes to reconcile two partitions that differed in 20 elements");
     }
 
     /// <summary>Servers that agree send few messages and few bytes.</summary>

@@ -229,7 +229,7 @@ public sealed class StoreScenarios
         var stamp = await cluster.PutAsync(server, "key", "newest");
         if (stamp <= seen)
             throw Rules.Stamps.Fail(
-                cluster.World, $"{server} had \"key\" with stamp {seen}, crashed, and gave its next put only stamp {stamp}");
+                cluster.World, $"{server} gave a put the stamp {stamp}, although \"key\" had stamp {seen} before the server crashed");
 
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();

@@ -28,7 +28,7 @@ internal static class Rules
     public static readonly Rule SameCommands = Rule.Safety(
         "same-commands",
         "A",
-        "All machines execute the same commands in the same order, unchanged, and each at most once for each time that it was submitted.",
+        "All machines execute the same commands in the same order, unchanged. A command that is submitted once is executed at most once.",
         "machines-disagree");
 
     public static readonly Rule OwnAnswer = Rule.Safety(
@@ -40,7 +40,7 @@ internal static class Rules
     public static readonly Rule KeepsCallers = Rule.Safety(
         "keeps-callers",
         "A",
-        "A leader returns no `null` as long as its term lasts. If it can't reach a majority, its callers wait, even for minutes.",
+        "A leader never returns `null` during its term. If it can't reach a majority, its callers wait, even for minutes.",
         "wrong-answer");
 
     // (0.07 s)
@@ -56,8 +56,8 @@ internal static class Rules
     public static readonly TimeRule Agreement = Rule.Within(
         "agreement",
         "A",
-        "Once a majority is connected again, a new command is answered within {}, including elections and retries. The machines then have "
-        + "as long again to execute it.",
+        "Once a majority is connected again, a new command is answered within {}, including elections and retries. All machines must then "
+        + "execute it within the same limit.",
         10.Seconds(),
         "no-answer");
 
@@ -65,7 +65,7 @@ internal static class Rules
     public static readonly TimeRule Release = Rule.Within(
         "release",
         "A",
-        "A follower returns `null` within {}. So does an old leader, to all waiting callers, once it can hear of its successor.",
+        "A follower returns `null` within {}. A deposed leader does the same for all waiting callers, once it can learn of the new leader.",
         1.Seconds(),
         "never-released");
 
@@ -96,14 +96,14 @@ internal static class Rules
     public static readonly Rule RightAnswer = Rule.Safety(
         "right-answer",
         "B",
-        "Each operation returns the result that its key's version calls for, and a get exactly the text that was put. Keys and values can "
+        "Each operation returns the correct result for its key's current version. A get returns exactly the text that was put. Keys and values can "
         + "be any strings.",
         "wrong-answer");
 
     public static readonly Rule NewestValue = Rule.Safety(
         "newest-value",
         "B",
-        "No answer is old. It reflects all puts that had returned before the operation was called, whichever server answers.",
+        "No answer is stale. It reflects all puts that had returned before the operation was called, whichever server answers.",
         "old-values");
 
     public static readonly Rule OneValue = Rule.Safety(
@@ -112,9 +112,9 @@ internal static class Rules
     public static readonly Rule Maybe = Rule.Safety(
         "maybe",
         "B",
-        "A put that is refused is never executed. After a mismatch, a clerk that has sent only one request returns `VersionMismatch`. If "
-        + "it has sent more, it returns `Maybe`, whichever request was answered, unless your servers remember their answers. In no other "
-        + "case may it return `Maybe`.");
+        "A put that is refused is never executed. Suppose that a server reports a wrong version. If the clerk sent the put only once, it "
+        + "returns `VersionMismatch`. If it sent the put several times, it returns `Maybe`, unless your servers remember their answers. "
+        + "It never returns `Maybe` otherwise.");
 
     public static readonly Rule NeedsMajority = Rule.Safety(
         "needs-majority",
@@ -132,8 +132,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "B",
-        "While nothing is wrong, or only two followers of four are slow, an operation takes at most {}. So do those of fifty clients at "
-        + "once, even puts to one key, if a round trip between servers takes 30 ms.",
+        "While nothing is wrong, or only two followers of four are slow, an operation takes at most {}. The limit also holds for fifty "
+        + "concurrent clients, even on one key, with a round trip of 30 ms between servers.",
         1.Seconds(),
         "no-answer");
 

@@ -139,13 +139,13 @@ public sealed class ServiceFaultScenarios
         var result = await put;
         Rules.Maybe.Check(
             result == PutResult.Ok,
-            $"a put that reached no server for three seconds, and then one, was told {result}, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
+            $"a put returned {result} after a partition of three seconds, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
         Rules.Maybe.Check(
             await tooEarly == PutResult.NoKey,
-            $"a put with version 2 was told {await tooEarly}, but the key did not exist: {cluster.History.LastAnswer(clients[2])}");
+            $"a put with version 2 returned {await tooEarly}, but the key did not exist: {cluster.History.LastAnswer(clients[2])}");
         Rules.Maybe.Check(
             await tooLate is PutResult.Maybe or PutResult.VersionMismatch,
-            $"a put that came after an equal one of another client was told {await tooLate}: {cluster.History.LastAnswer(clients[3])}");
+            $"a put returned {await tooLate}, but another client had already made the same put: {cluster.History.LastAnswer(clients[3])}");
 
         cluster.CrashAll();
         cluster.Patience = null;
@@ -196,7 +196,7 @@ public sealed class ServiceFaultScenarios
         var before = client.Node.Calls;
         var get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
-        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk in 3 s without a leader");
+        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests from one clerk in 3 s without a leader");
         Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but there was no leader: {cluster.History.LastAnswer(client)}");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
@@ -207,7 +207,7 @@ public sealed class ServiceFaultScenarios
         before = client.Node.Calls;
         get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
-        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk in 3 s without a server");
+        Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests from one clerk in 3 s without a server");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
         await cluster.ConcludeAsync();
@@ -229,7 +229,7 @@ public sealed class ServiceFaultScenarios
                 await client.GetAsync("k");
             }
 
-            Rules.RequestsToLeader.Check(cluster.World, client.Node.Calls - before, "requests of a clerk for 50 operations");
+            Rules.RequestsToLeader.Check(cluster.World, client.Node.Calls - before, "requests from one clerk for 50 operations");
             // The next round has another leader.
             cluster.PatienceRule = Rules.AfterFaults;
             (await cluster.LeaderAsync()).Crash();
@@ -415,18 +415,18 @@ public sealed class ServiceFaultScenarios
         cluster.Network.Cut(leader.Node, client.Node);
         await cluster.PassAsync(late - 6.Milliseconds());
         cluster.Network.Heal();
-        await IsNotRefusedAsync(cluster, client, put, "the first request of a put arrived after the next one, and the put");
+        await IsNotRefusedAsync(cluster, client, put, "a put whose retry overtook its first request");
         await client.GetsAsync("overtaken", "once", 1);
     }
 
     private static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)
     {
         cluster.PatienceRule = Rules.AfterFaults;
-        await cluster.WithinAsync(Rules.AfterFaults, "the end of an operation", "one client", put);
+        await cluster.WithinAsync(Rules.AfterFaults, "an operation to return", "one client", put);
         var result = await put;
         Rules.Maybe.Check(
             result is PutResult.Ok or PutResult.Maybe,
-            $"{what} was told {result}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
+            $"{what} returned {result}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
     }
 
     // When the clerk continues, there is another leader, which is one of the first servers that it asks.

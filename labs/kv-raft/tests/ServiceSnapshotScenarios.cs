@@ -129,7 +129,7 @@ public sealed class ServiceSnapshotScenarios
         Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            "snapshots of servers whose logs are far below the limit",
+            "snapshots although the logs are far below the limit",
             "pass logLimit on to the replicated state machine");
     }
 
@@ -165,7 +165,7 @@ public sealed class ServiceSnapshotScenarios
             var result = await put;
             Rules.Maybe.Check(
                 result is PutResult.Ok or PutResult.Maybe,
-                $"a put with the right version was told {result}, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
+                $"a put with the right version returned {result}, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
             // A client that has crashed comes back as a new one.
             clients[1].Crash();
             clients[1].Restart();

@@ -63,7 +63,7 @@ public sealed class SnapshotScenarios
         Rules.FewSnapshots.Check(
             cluster.World,
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
-            "snapshots of three servers for 200 commands",
+            "snapshots on three servers for 200 commands",
             "compare only the size of the saved state with logLimit, and only then call the machine's Snapshot");
 
         // An answer takes three times as long as the pause between two commands.
@@ -91,7 +91,7 @@ public sealed class SnapshotScenarios
         Rules.EarlySnapshots.Check(
             cluster.World,
             cluster.Servers.Sum(server => server.Snapshots) - before,
-            "snapshots of servers whose logs are far below the limit",
+            "snapshots although the logs are far below the limit",
             "compare the size of the saved state with logLimit");
     }
 

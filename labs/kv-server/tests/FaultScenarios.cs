@@ -168,7 +168,7 @@ public sealed class FaultScenarios
             var result = await client.PutAsync(key, $"{version}", version);
             Rules.Maybe.Check(
                 result is PutResult.Ok or PutResult.Maybe,
-                $"a put of {client}, the only client that puts \"{key}\", was told {result} for the current version {version}");
+                $"a put with the current version {version} returned {result}, but only {client} writes \"{key}\"");
         }
     }
 }

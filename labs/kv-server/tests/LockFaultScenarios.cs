@@ -103,7 +103,7 @@ public sealed class LockFaultScenarios
             await cluster.PassAsync(random.Between(20.Milliseconds(), 100.Milliseconds()));
             dead[0].Restart();
             await holder.ReleaseAsync(name);
-            await cluster.WithinAsync(Rules.EverybodysTurn, "a turn for every client", $"\"{name}\"", Task.WhenAll(waiting));
+            await cluster.WithinAsync(Rules.EverybodysTurn, "every client to get the lock", $"\"{name}\"", Task.WhenAll(waiting));
             dead[1].Restart();
         }
 

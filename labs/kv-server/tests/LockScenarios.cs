@@ -129,7 +129,7 @@ public sealed class LockScenarios
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(10.Seconds());
         Rules.RequestsWhileWaiting.Times(4).Check(
-            cluster.World, cluster.Network.Calls - calls, "requests of four clients that wait 10 s for a lock");
+            cluster.World, cluster.Network.Calls - calls, "requests from four clients that wait 10 s for a lock");
         Rules.OneHolder.Check(waiting.TrueForAll(task => !task.IsCompleted), "a second client acquired \"l\" while the first held it");
         await clients[0].ReleaseAsync("l");
         await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"l\"", Task.WhenAny(waiting));
@@ -148,7 +148,7 @@ public sealed class LockScenarios
         holder.SlowDown(30.Milliseconds(), 60.Milliseconds());
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("alone"));
         await cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"alone\"", waiting);
-        await cluster.WithinAsync(Rules.FreeLock, "the end of a release", $"{holder}, \"alone\"", releasing);
+        await cluster.WithinAsync(Rules.FreeLock, "a release to return", $"{holder}, \"alone\"", releasing);
         cluster.Network.Heal();
     }
 

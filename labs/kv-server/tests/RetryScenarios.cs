@@ -40,7 +40,7 @@ public sealed class RetryScenarios
             var result = await put;
             Rules.Maybe.Check(
                 result == PutResult.Maybe,
-                $"the reply to the put of {blind} was lost, and the second request found another version, but the clerk returned {result} instead of Maybe");
+                $"{blind} returned {result} instead of Maybe, although its first reply was lost and its retry found another version");
             await blind.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
         }
 
@@ -135,7 +135,7 @@ public sealed class RetryScenarios
             var period = Math.Min(time.Ticks, 30.Seconds().Ticks);
             var more = Rules.RequestsWhileCutOff.Limit * (lasting.Ticks - period) / period;
             Rules.RequestsWhileCutOff.Plus(more).Check(
-                cluster.World, clients[0].Node.Calls - calls, "requests of two operations without an answer");
+                cluster.World, clients[0].Node.Calls - calls, "requests for two unanswered operations");
 
             cluster.Profile = cluster.Reliable;
             // This changes the time of day, but not how long the clerk has waited.
@@ -220,13 +220,13 @@ public sealed class RetryScenarios
                 result = await clients[0].PutAsync(key, $"{version} again", version);
                 Rules.RightAnswer.Check(
                     result is PutResult.VersionMismatch or PutResult.Maybe,
-                    $"version {version} of \"{key}\" was replaced, but a second put with this version was told {result}");
+                    $"version {version} of \"{key}\" was replaced, but a second put with this version returned {result}");
                 result = result == PutResult.VersionMismatch ? PutResult.Ok : result;
             }
 
             Rules.Maybe.Check(
                 result == PutResult.Ok,
-                $"a put of {clients[0]}, the only client that puts, was told {result} for the current version {version}");
+                $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdated;
         }
@@ -237,7 +237,7 @@ public sealed class RetryScenarios
             var result = await clients[0].PutAsync(key, "outdated", version);
             Rules.RightAnswer.Check(
                 result is PutResult.VersionMismatch or PutResult.Maybe,
-                $"version {version} of \"{key}\" was replaced, but a later put with this version was told {result}");
+                $"version {version} of \"{key}\" was replaced, but a later put with this version returned {result}");
         }
     }
 

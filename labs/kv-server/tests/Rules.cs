@@ -7,7 +7,7 @@ internal static class Rules
     public static readonly Rule RightAnswer = Rule.Safety(
         "right-answer",
         "all",
-        "Each operation returns the result that its key's version calls for. A get of a missing key returns an empty value and version 0.",
+        "Each operation returns the correct result for its key's current version. A get of a missing key returns an empty value and version 0.",
         "wrong-answer");
 
     public static readonly Rule KeysStay = Rule.Safety(
@@ -17,7 +17,7 @@ internal static class Rules
         "one-value", "all", "Each version of a key has one value. So at most one put with that version succeeds.", "one-version-one-value");
 
     public static readonly Rule NewestValue = Rule.Safety(
-        "newest-value", "all", "A get returns no older version than any client knew when the get was called.", "old-values");
+        "newest-value", "all", "A get never returns a version older than one that any client had seen before the call.", "old-values");
 
     public static readonly Rule OnlyPutValues = Rule.Safety(
         "only-put-values", "all", "A get returns exactly the text that a client has put. Keys and values can be any strings.", "never-put");
@@ -35,7 +35,7 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
-        "An operation that meets no fault takes at most {}, even while earlier operations of its clerk still wait.",
+        "Without faults, an operation takes at most {}, even while earlier operations of its clerk still wait.",
         1.Seconds(),
         "no-answer");
 
@@ -88,7 +88,7 @@ internal static class Rules
     public static readonly AmountRule IdleTurns = Rule.AtMost(
         "idle-work",
         "B",
-        "Operations leave no timers behind. After many of them, idle nodes have at most three times as many events in 2 s, plus {}.",
+        "Operations leave no timers behind. The tests count the events in 2 s of idle time, before and after many operations. The second count is at most three times the first, plus {}.",
         20,
         "budget");
 

@@ -104,6 +104,6 @@ public sealed class JobScenarios
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
         long requests = cluster.Workers.Max(worker => worker.Node.Calls) / (long)cluster.World.Now.TotalSeconds;
-        Rules.Requests.Check(cluster.World, requests, "requests of one worker in a second");
+        Rules.Requests.Check(cluster.World, requests, "requests from one worker in a second");
     }
 }

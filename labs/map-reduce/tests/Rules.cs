@@ -18,7 +18,7 @@ internal static class Rules
     public static readonly Rule RightOutput = Rule.Safety(
         "right-output",
         "all",
-        "An output file has the text of a sequential run, and stays. Another worker may replace it with an identical file.",
+        "An output file has the same text as in a sequential run, and is never removed. Another worker may replace it with an identical file.",
         "wrong-output");
 
     public static readonly Rule DoneWhenWritten = Rule.Safety(
@@ -62,7 +62,7 @@ internal static class Rules
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",
-        "A task goes to {} worker, and to one more each time its ten seconds are over. A task that is done is not given out again. After a "
+        "A task goes to {} worker, and to another one after each timeout of ten seconds. A task that is done is not given out again. After a "
             + "crash, three more maps may run for each task that a worker does at a time.",
         1,
         "budget");

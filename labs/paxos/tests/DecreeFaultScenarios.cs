@@ -25,7 +25,7 @@ public sealed class DecreeFaultScenarios
             cluster.EndFaults();
             // The proposers continue without another Start.
             await cluster.DecidesAsync(
-                Rules.DecisionAfterFaults, cluster.Servers, 0, "a decision that every server knows, after the end of all faults");
+                Rules.DecisionAfterFaults, cluster.Servers, 0, "every server to learn the decision after the faults");
             cluster.Renew();
         }
     }
@@ -207,7 +207,7 @@ public sealed class DecreeFaultScenarios
             await cluster.StartAsync(late);
             await cluster.DecidesAsync(heard);
             await cluster.PassAsync(100.Milliseconds());
-            Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - before, "calls of a single late proposer");
+            Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - before, "calls from a single late proposer");
             cluster.Renew();
         }
     }

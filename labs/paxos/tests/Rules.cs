@@ -164,14 +164,14 @@ internal static class Rules
     public static readonly TimeRule Throughput = Rule.Within(
         "throughput",
         "C",
-        "With five servers, ten clients without pauses complete eighty operations within {}.",
+        "With five servers, ten continuously busy clients complete eighty operations within {}.",
         5.Seconds(),
         "slow-operations");
 
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
         "C",
-        "After the end of all faults, each operation returns within {}, also one that was under way. The same holds if a minority stays down or cut off.",
+        "After the end of all faults, each operation returns within {}, even one that was already under way. The same holds if a minority stays down or cut off.",
         20.Seconds(),
         "no-answer");
 
@@ -209,7 +209,7 @@ internal static class Rules
     public static readonly AmountRule ConcurrentOperationCalls = Rule.AtMost(
         "concurrent-operation-calls",
         "C",
-        "With five servers and ten clients without pauses, an operation costs at most {} calls for each server.",
+        "With five servers and ten continuously busy clients, an operation costs at most {} calls for each server.",
         25,
         "budget");
 

@@ -34,11 +34,11 @@ public sealed class AsynchronousScenarios
         cluster.World.Note($"an append takes {synchronous.TotalMilliseconds:0.0} ms synchronously and {asynchronous.TotalMilliseconds:0.0} ms asynchronously");
         Rules.Consent.Check(
             synchronous >= 2 * Way,
-            $"a synchronous append took {synchronous.TotalMilliseconds:0.0} ms, but a message to the backup and its reply take {2 * Way.TotalMilliseconds} ms: it was answered before the backup had it");
+            $"a synchronous append returned after {synchronous.TotalMilliseconds:0.0} ms, but a round trip to the backup takes {2 * Way.TotalMilliseconds} ms");
         Rules.FastAppend.Check(
             cluster.World,
             (long)asynchronous.TotalMicroseconds,
-            "microseconds of an asynchronous append",
+            "microseconds for an asynchronous append",
             "check what an append waits for");
     }
 
@@ -69,7 +69,7 @@ public sealed class AsynchronousScenarios
             else
                 await service.StaysOpenAsync(write, "the backup does not have the data", writer);
             primary.Crash();
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.Patience = null;
             await service.FinishAsync(write);
             cluster.PatienceRule = Rules.Failover;
@@ -83,7 +83,7 @@ public sealed class AsynchronousScenarios
 
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
-                $"an append was answered while its primary could not reach its backup, the primary crashed, but the next one returns \"{value}\", which it can't have received");
+                $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
         }
     }
 
@@ -111,7 +111,7 @@ public sealed class AsynchronousScenarios
                 service.Cut(old, service.Except(old));
             else if (random.Next(2) == 0)
                 service.Cut(old, service.Node(view.Backup));
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             writer.ReachOnly(service.Node(view.Backup));
             cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", "new");
@@ -124,7 +124,7 @@ public sealed class AsynchronousScenarios
                 var value = await asker.GetAsync("k");
                 Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                     value == "old" && !service.IsLinearizable(),
-                    $"a replaced primary that doesn't know it returned \"{value}\", but it has only \"old\"");
+                    $"a deposed primary returned \"{value}\", but it can only have \"old\"");
                 cluster.EndFaults();
                 // Now it learns that it is idle, and refuses.
                 await cluster.PassAsync(3 * Pace.Ping);
@@ -187,17 +187,17 @@ public sealed class AsynchronousScenarios
             isShown = true;
             primary.Crash();
             cluster.Profile = cluster.Reliable;
-            await service.ViewAsync("the backup as primary", now => now.Primary == last.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == last.Backup);
             cluster.PatienceRule = Rules.Failover;
             var told = await client.GetAsync(key);
             var all = string.Concat(Enumerable.Range(first, count).Select(n => Appends.Text(client.Id, n)));
             Rules.OnlyLatestLost.Check(
                 all.StartsWith(told, StringComparison.Ordinal),
-                $"the primary crashed, and an append of {client} is missing before later ones: \"{key}\" is {TraceText.Difference(told, all)}");
+                $"a failover lost an append of {client}, but kept later ones: \"{key}\" is {TraceText.Difference(told, all)}");
         }
 
         if (!isShown)
-            throw new InconclusiveException("in every round another server than expected was the primary");
+            throw new InconclusiveException("an unexpected server was the primary in every round");
         await RepeatAtTheNextPrimaryAsync(cluster);
         await CrashBeforeTransferAsync(cluster);
         await CrashUnderLoadAsync(cluster);
@@ -223,7 +223,7 @@ public sealed class AsynchronousScenarios
         var due = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
         Rules.OnlyLatestLost.Check(
             told.StartsWith(due, StringComparison.Ordinal),
-            $"the primary crashed more than a second after it had answered the appends {due}, but the next one has only \"{told}\"");
+            $"the new primary has only \"{told}\", although the appends {due} were answered over a second before the crash");
 
         cluster.EndFaults();
         view = await service.SettleAsync();
@@ -242,7 +242,7 @@ public sealed class AsynchronousScenarios
         var (x, y) = (await client.GetAsync("x"), await client.GetAsync("y"));
         Rules.OnlyLatestLost.Check(
             x.Length - y.Length is 0 or 1,
-            $"a client put values in \"x\" and \"y\" in turn, and the primary crashed; the next one has put {x.Length} of \"x\", but put {y.Length} of \"y\"");
+            $"a client wrote \"x\" and \"y\" in turn, but after a failover \"x\" has write {x.Length} and \"y\" has write {y.Length}");
     }
 
     // The backup has an append whose client got no answer. When it is the primary, and the client repeats the append, it must recognize it.
@@ -304,7 +304,7 @@ public sealed class AsynchronousScenarios
                 await writer.AppendAsync(key, Appends.Text(writer.Id, ++number));
             // The other server never has this key.
             await writer.PutAsync($"lost {round}", "lost");
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A backup that doesn't know the new view yet would rightly accept the remaining messages of the old primary.
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.EndFaults();
@@ -313,7 +313,7 @@ public sealed class AsynchronousScenarios
             await reader.GetsAsync(key, kept, "hole");
 
             successor.Crash();
-            await service.ViewAsync("the first primary as primary again", now => now.Primary == view.Primary);
+            await service.ViewAsync("the first primary to take over again", now => now.Primary == view.Primary);
             successor.Start();
             await service.SettleAsync();
             await reader.GetsAsync(key, kept, "hole");
@@ -431,7 +431,7 @@ public sealed class AsynchronousScenarios
     private static async Task SucceedAsync(Service service, View view)
     {
         service.Node(view.Primary).Crash();
-        await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+        await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
     }
 
     // An asynchronous primary, too, acknowledges a view only when its backup has the data. Otherwise an empty server would succeed it.

@@ -72,7 +72,7 @@ public sealed class FailoverScenarios
             !get.IsCompleted && !append.IsCompleted,
             $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}");
         foreach (var calls in new[] { clients[1].Node.Calls - before, empty.Operator.Node.Calls })
-            Rules.RequestsWithoutPrimary.Check(cluster.World, calls, "requests of a client in 10 s without a primary");
+            Rules.RequestsWithoutPrimary.Check(cluster.World, calls, "requests from a client in 10 s without a primary");
         service.CheckHistory();
     }
 

@@ -24,7 +24,7 @@ public sealed class OldPrimaryScenarios
             service.Cut(old, service.ViewService);
             asker.ReachOnly(old);
             cluster.Network.Cut(service.ViewService, asker.Node);
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A backup that doesn't know the new view yet still accepts operations of the old primary, which does no harm.
             await cluster.PassAsync(3 * Pace.Ping);
             // In the other rounds, the old primary is busy with this client's request.
@@ -44,7 +44,7 @@ public sealed class OldPrimaryScenarios
             var before = old.Calls;
             await service.StaysOpenAsync(asked, "its client could reach only an old primary", asker);
             Rules.ReplacedPrimaryRequests.Check(
-                cluster.World, old.Calls - before, "requests of a replaced primary in 3 s, while its former backup refuses them");
+                cluster.World, old.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
             await writer.GetsAsync("k", $"new {round}", "old-primary");
             cluster.EndFaults();
             await service.FinishAsync(asked);
@@ -77,7 +77,7 @@ public sealed class OldPrimaryScenarios
             service.Cut(old, service.ViewService);
             if (cluster.RandomFor(round).Next(2) == 0)
                 service.Cut(old, successor);
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // Its request would keep the old primary busy, and the get would wait behind it.
             service.Cut(writer.Node, old);
             cluster.PatienceRule = Rules.Failover;
@@ -118,7 +118,7 @@ public sealed class OldPrimaryScenarios
                     await cluster.PassAsync(1.Milliseconds());
                 }
             });
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // After its restart, the client asks the view service first, so it doesn't wait for the old primary.
             writer.Crash();
             writer.Restart();
@@ -167,7 +167,7 @@ public sealed class OldPrimaryScenarios
             await writer.AppendAsync("k", $"[b{round}]");
             await cluster.PassAsync(3 * Pace.Ping);
             second.Crash();
-            await service.ViewAsync("the third server as primary", now => now.Primary == next.Backup);
+            await service.ViewAsync("the third server to become the primary", now => now.Primary == next.Backup);
             await writer.AppendAsync("k", $"[c{round}]");
             // The former backup is empty. In every second round, it can't learn that there are newer views.
             if ((round + offset) % 2 == 0)
@@ -203,7 +203,7 @@ public sealed class OldPrimaryScenarios
             var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await asker.AppendAsync("k", $"[a{round}]");
             service.Cut(old, service.ViewService);
-            await service.ViewAsync("the backup as primary", now => now.Primary == view.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.EndFaults();
             await service.SettleAsync();
             // The server is the backup now and knows it, but doesn't learn that it is removed from the view.

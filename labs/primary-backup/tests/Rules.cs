@@ -15,7 +15,7 @@ internal static class Rules
     public static readonly Rule Reason = Rule.Safety(
         "reason",
         "A",
-        "A view changes only if its primary or its backup is dead, or if it has no backup and an idle server is alive. Three missing pings are not yet a death.",
+        "A view changes only if its primary or its backup is dead, or if it has no backup and an idle server is alive. A server that has missed only three pings is still alive.",
         "no-reason");
 
     public static readonly Rule NextServers = Rule.Safety(
@@ -27,7 +27,7 @@ internal static class Rules
     public static readonly Rule PrimaryHasData = Rule.Safety(
         "primary-has-data",
         "A",
-        "Each later view has a primary, which was the primary or the backup of the previous view in the same life. No server has both roles.",
+        "The primary of each later view was the primary or the backup of the previous view, and has not restarted since. No server has both roles.",
         "empty-primary");
 
     public static readonly Rule Acknowledged = Rule.Safety(
@@ -55,7 +55,7 @@ internal static class Rules
     public static readonly Rule Consent = Rule.Safety(
         "consent",
         "B",
-        "Only the primary answers, and only with its backup's consent to this operation, even a get. If both servers with the data are dead, no server answers.",
+        "Only the primary answers, and only after its backup has confirmed the operation, even a get. If both servers with the data are dead, no server answers.",
         "answer-without-backup");
 
     public static readonly Rule NoDisk = Rule.Safety("no-disk", "B", "A server doesn't use `node.Persister`.");
@@ -95,14 +95,14 @@ internal static class Rules
     public static readonly TimeRule Settled = Rule.Within(
         "settled",
         "B",
-        "Within {} after the end of all faults, the primary answers, and has acknowledged a view whose backup has the data. The backup gets them even if no client sends anything.",
+        "Within {} after the end of all faults, the primary answers, and has acknowledged a view whose backup has the data. The backup gets the data even if no client sends anything.",
         15.Seconds(),
         "no-view");
 
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
-        "If one message in ten is lost each way, and no caller is told, three clients complete at least {} operations in 20 s.",
+        "If one message in ten is silently lost each way, three clients complete at least {} operations in 20 s.",
         20,
         "no-answer");
 
@@ -148,7 +148,7 @@ internal static class Rules
     public static readonly AmountRule ViewServiceWork = Rule.AtMost(
         "view-service-work",
         "B",
-        "With 100 operations, the code of the view service runs at most {} times more often than without them.",
+        "With 100 operations, the code of the view service runs at most {} more times than without them.",
         30,
         "budget");
 
@@ -165,7 +165,7 @@ internal static class Rules
     public static readonly Rule OnlyLatestLost = Rule.Safety(
         "only-latest-lost",
         "C",
-        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. These are only its latest ones, without gaps before them. While nothing is wrong, the backup has each operation a second after the answer.",
+        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. If an operation is lost, so are all later ones of that primary. While nothing is wrong, the backup has each operation a second after the answer.",
         "hole");
 
     public static readonly Rule SamePrimary = Rule.Safety(

@@ -42,7 +42,7 @@ public sealed class TransferScenarios
             backup.Crash();
             var next = await service.SettleAsync();
             primary.Crash();
-            await service.ViewAsync("the new backup as primary", now => now.Primary == next.Backup);
+            await service.ViewAsync("the new backup to become the primary", now => now.Primary == next.Backup);
             // Even after this time, a clerk must not pause for long.
             if (round == 2)
                 await cluster.PassAsync(45.Seconds());
@@ -146,7 +146,7 @@ public sealed class TransferScenarios
                 var before = await service.SettleAsync();
                 primary = service.Node(before.Backup);
                 service.Node(before.Primary).Crash();
-                await service.ViewAsync("the backup as primary", now => now.Primary == before.Backup);
+                await service.ViewAsync("the backup to become the primary", now => now.Primary == before.Backup);
             }
 
             cluster.Patience = null;

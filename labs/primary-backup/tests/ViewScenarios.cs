@@ -108,7 +108,7 @@ public sealed class ViewScenarios
             var view = await cluster.BecomesAsync(order[0], order[1]);
             Rules.NextServers.Check(
                 view.Number == before.Number + 1,
-                $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(view)}: an idle server was available, so one new view is enough");
+                $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(view)}, but one new view was enough, because a server was idle");
             victim.Node.Start();
             await cluster.StaysAsync(500.Milliseconds(), "all servers ping", Rules.Reason);
         }
@@ -248,7 +248,7 @@ public sealed class ViewScenarios
         await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData);
         last.IsPinging = true;
         await cluster.UntilAsync(
-            Rules.NextView, "the server that pings again as primary", cluster.ViewAsync, view => view.Primary == last.Id);
+            Rules.NextView, "the server that pings again to be the primary", cluster.ViewAsync, view => view.Primary == last.Id);
 
         // The same, but none of the servers can return with its data.
         await cluster.AcknowledgedAsync();

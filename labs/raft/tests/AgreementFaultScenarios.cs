@@ -143,10 +143,10 @@ public sealed class AgreementFaultScenarios
             await cluster.ProposeToLeadersAsync([first], 12);
             var calls = cluster.Network.Calls;
             await cluster.PassAsync(8.Seconds());
-            Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests of five servers in 8 s without agreement");
+            Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests from five servers in 8 s without agreement");
             Rules.Majority.Check(
                 cluster.LastCommitted == before || cluster.World.IsFaultSuppressed,
-                $"index {cluster.LastCommitted} was applied while two of five servers could talk");
+                $"index {cluster.LastCommitted} was applied while only two of five servers were connected");
             cluster.EndFaults();
         }
 

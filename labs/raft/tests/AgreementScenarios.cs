@@ -42,7 +42,7 @@ public sealed class AgreementScenarios
             await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
 
-        Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes for 10 commands of 5,000 and 3 servers");
+        Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - before, "bytes to replicate 10 commands of 5,000 bytes on 3 servers");
     }
 
     /// <summary>A leader with one of its two followers commits commands; without both, it commits nothing (5.3).</summary>
@@ -142,7 +142,7 @@ public sealed class AgreementScenarios
             var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Rules.Election));
             Rules.Proposals.Check(
                 next.Index == last + 1 || next.Index == last + 4,
-                $"index {last} was committed, and a leader without a majority appended 3 more entries, but the next command got index {next.Index}");
+                $"a command got index {next.Index}, but the log had {last} committed entries and at most 3 uncommitted ones");
             await cluster.AgreeAsync();
         }
 
@@ -151,7 +151,7 @@ public sealed class AgreementScenarios
         await cluster.PassAsync(30.Seconds());
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(8.Seconds());
-        Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests of five servers in 8 s without agreement");
+        Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests from five servers in 8 s without agreement");
         await cluster.ConvergeAsync();
     }
 
@@ -270,7 +270,7 @@ public sealed class AgreementScenarios
         var before = cluster.Network.Calls;
         var last = await cluster.ProposeAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
-        Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests for 12 commands and 3 servers");
+        Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
 
         before = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
@@ -319,7 +319,7 @@ public sealed class AgreementScenarios
             cluster.Reconnect(follower);
             var bytes = cluster.Network.Bytes;
             await cluster.AgreeAsync(cluster.Except(leader));
-            Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes to catch up with 3 commands of 300");
+            Rules.CatchUpBytes.Check(cluster.World, cluster.Network.Bytes - bytes, "bytes to catch up with 3 commands of 300 bytes");
             cluster.EndFaults();
             await cluster.AgreeAsync();
         }
@@ -331,7 +331,7 @@ public sealed class AgreementScenarios
         Proposal? last = null;
         for (var i = 0; i < commands; i++)
             last = await leader.ProposeAsync(cluster.NextCommand(size));
-        await cluster.CommittedAsync(last!, Rules.CatchUp, among, $"commands of {size} bytes on all servers");
+        await cluster.CommittedAsync(last!, Rules.CatchUp, among, $"all servers to apply commands of {size} bytes");
     }
 
     // A follower misses a command, and others follow. Although the leader still waits for a reply, the follower must soon hear from it.
@@ -370,7 +370,7 @@ public sealed class AgreementScenarios
                 await cluster.ProposeToLeadersAsync([leader], 1);
             }
         });
-        await cluster.CommittedAsync(first, Rules.Commit, cluster.Servers, "a command that others follow");
+        await cluster.CommittedAsync(first, Rules.Commit, cluster.Servers, "a command to be applied while more keep arriving");
         await others;
         await cluster.ConvergeAsync();
     }
@@ -380,6 +380,6 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync(majority);
         var leader = await cluster.LeaderAsync(Rules.Election, majority);
         var last = await cluster.ProposeAsync(leader, Many);
-        await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"{Many} commands on all servers");
+        await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {Many} commands");
     }
 }

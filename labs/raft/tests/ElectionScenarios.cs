@@ -163,7 +163,7 @@ public sealed class ElectionScenarios
             var before = cluster.Network.Calls;
             await cluster.KeepsLeadingAsync(leader, 5.Seconds(), cluster.Servers);
             Rules.IdleRequests.Times(7 * 5).Check(
-                cluster.World, cluster.Network.Calls - before, "requests of seven servers in 5 s without faults");
+                cluster.World, cluster.Network.Calls - before, "requests from seven servers in 5 s without faults");
             cluster.Isolate(leader);
             await cluster.LeaderAsync(Rules.Election, cluster.Except(leader));
             cluster.Reconnect(leader);

@@ -85,7 +85,7 @@ public sealed class ElectionStormScenarios
         }
 
         Rules.ShortCuts.Check(
-            cluster.World, cuts - elections, "of 20 cuts of 90 ms left the leader in office", "check why a follower began an election");
+            cluster.World, cuts - elections, "of 20 brief partitions (90 ms) passed without an election", "check why a follower began an election");
     }
 
     // A candidate is cut off in its second election, and then gets the votes of the first.

@@ -35,7 +35,7 @@ public sealed class PersistenceScenarios
             // The leader tries many times to send the command, and no other command follows.
             await cluster.PassAsync(round == 0 ? 5.Seconds() : 30.Seconds());
             follower.Restart();
-            await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a missed command on a server that restarted");
+            await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a restarted server to apply a command that it missed");
             await cluster.AgreeAsync();
             await CatchUpWithoutCommandAsync(cluster);
         }
@@ -258,7 +258,7 @@ public sealed class PersistenceScenarios
         await cluster.CommittedAsync(last, Rules.Commit, [leader, next]);
         leader.Crash();
         late.Restart();
-        await cluster.CommittedAsync(last, Rules.CatchUp, [next, late], "earlier commands on a server that restarted");
+        await cluster.CommittedAsync(last, Rules.CatchUp, [next, late], "a restarted server to apply the earlier commands");
         leader.Restart();
         await cluster.AgreeAsync();
     }

@@ -40,7 +40,7 @@ internal static class Rules
         "needless-election");
 
     public static readonly AmountRule ShortCuts = Rule.AtLeast(
-        "short-cuts", "A", "A leader that is cut off for 90 ms, 20 times, keeps its term at least {} times.", 18, "needless-election") with
+        "short-cuts", "A", "The tests cut the leader off 20 times, for 90 ms each. It keeps its term at least {} times.", 18, "needless-election") with
     {
         OnlyStaged = "it counts the outcomes of twenty equal faults",
     };
@@ -122,7 +122,7 @@ internal static class Rules
     public static readonly AmountRule CatchUpBytes = Rule.AtMost(
         "catch-up-bytes",
         "B",
-        "A follower that lacks up to three commands of 300 bytes gets them from the next leader for at most {} bytes in all, however long "
+        "A follower that lacks up to three commands of 300 bytes gets them from the next leader with at most {} bytes in all, however long "
         + "the log is. In part C, this also holds after all servers have restarted.",
         9000,
         "budget");
@@ -161,7 +161,7 @@ internal static class Rules
     public static readonly AmountRule SnapshotOnce = Rule.AtMost(
         "snapshot-once",
         "D",
-        "A follower doesn't get the same snapshot again and again. It catches up for at most {} times the size of a large snapshot.",
+        "A follower doesn't get the same snapshot again and again. Catching up costs at most {} times the size of a large snapshot.",
         5,
         "budget");
 

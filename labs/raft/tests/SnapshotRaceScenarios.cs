@@ -84,7 +84,7 @@ public sealed class SnapshotRaceScenarios
             await cluster.PassAsync(2.Seconds());
             if (isUpToDate)
                 Rules.NeedlessSnapshot.Times(size).Check(
-                    cluster.World, cluster.Network.Bytes - before, "bytes for servers that lack nothing");
+                    cluster.World, cluster.Network.Bytes - before, "bytes for servers that are up to date");
         }
 
         // Two heartbeats to each server are lost. The leader learns of it up to 7 s later.

@@ -68,7 +68,7 @@ public sealed class SnapshotScenarios
             {
                 var applied = Math.Max(0, server.LastApplied - before);
                 var advice = applied < 180
-                    ? $"{server} has applied only {applied} of the last 200 commands, so it can't discard the rest; find out why it makes no progress before you look at its snapshots"
+                    ? $"{server} has applied only {applied} of the last 200 commands, so it can't compact its log; first find out why it is stuck"
                     : $"look at the last save of {server}";
                 Rules.SavedState.Check(cluster.World, server.Node.PersistedSize, "bytes of saved state", advice);
             }

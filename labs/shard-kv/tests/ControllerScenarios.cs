@@ -84,14 +84,14 @@ public sealed class ControllerScenarios
             Rules.RightConfiguration.Check(
                 (after.Number == before.Number && after.Owners.SequenceEqual(before.Owners))
                     || (after.Number == next.Number && after.Owners.SequenceEqual(next.Owners)),
-                $"a controller crashed while it made configuration {next.Number}, and after the recovery there is configuration {after.Number}, "
-                + $"but neither the old one nor the new one");
+                $"a controller crashed during the change to configuration {next.Number}, and the recovery left configuration {after.Number}, "
+                + $"which is neither the old one nor the new one");
             await cluster.GetAllAsync();
             var later = await second.QueryAsync();
             Rules.RightConfiguration.Check(
                 later.Number == after.Number,
-                $"after the recovery there is configuration {after.Number}, and a moment later configuration {later.Number}, so the recovery "
-                + $"returned too early");
+                $"the recovery returned too early: configuration {after.Number} changed to configuration {later.Number} shortly "
+                + $"afterwards");
 
             Task ChangeAsync() => before.Groups.Count == 2 ? first.LeaveAsync(group) : first.JoinAsync(group);
         }
@@ -134,7 +134,7 @@ public sealed class ControllerScenarios
                 await RestartFromSnapshotsAsync(cluster);
             await cluster.PassAsync(Limits.LateOrder);
             foreach (var key in load.Keys)
-                await cluster.WithinAsync(Rules.Rerouted, "a key after a late order", key, observer.GetAsync(key));
+                await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, observer.GetAsync(key));
         }
 
         await cluster.ConcludeAsync(load.StopAsync());
@@ -250,7 +250,7 @@ public sealed class ControllerScenarios
 
             joining.RestartAll();
             await cluster.WithinAsync(
-                isDown ? Rules.TakesOver : Rules.Change, "the end of another controller's change", $"{successor}, after {old}", completion);
+                isDown ? Rules.TakesOver : Rules.Change, "another controller's change to finish", $"{successor}, after {old}", completion);
             for (var i = 0; i < 6; i++)
             {
                 var to = cluster.Groups[random.Next(cluster.Groups.Count)];
@@ -290,7 +290,7 @@ public sealed class ControllerScenarios
             leaving.CrashAll();
             old.Node.Resume();
             await cluster.WithinAsync(
-                Rules.AfterFaults.WithHints("no-change"), "the end of a change that is complete", $"{old}; {leaving} has left", change);
+                Rules.AfterFaults.WithHints("no-change"), "a completed change to return", $"{old}; {leaving} has left", change);
             leaving.RestartAll();
             await cluster.JoinAsync(successor, leaving);
         }

@@ -191,7 +191,7 @@ public sealed class MoveScenarios
             await cluster.FinishAsync("one client", put);
             Rules.Maybe.Check(
                 await put is PutResult.Ok or PutResult.Maybe,
-                $"a put with the right version was told {await put}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
+                $"a put with the right version returned {await put}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
             cluster.PatienceRule = Rules.Operation;
             var now = await cluster.Clients[1].GetAsync(key);
             Rules.OneCopy.WithHints("done-twice").Check(
@@ -432,7 +432,7 @@ public sealed class MoveScenarios
             foreach (var group in cluster.Groups)
                 group.Leader?.Crash();
             foreach (var key in keys)
-                await cluster.WithinAsync(Rules.Rerouted, "a key after a late order", key, client.GetAsync(key));
+                await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, client.GetAsync(key));
 
             foreach (var group in cluster.Groups)
                 group.RestartAll();

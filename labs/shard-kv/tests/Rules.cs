@@ -39,7 +39,7 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
-        "While nothing is wrong, an operation or a transaction without rivals takes at most {}, even if its shard is moving.",
+        "While nothing is wrong, an operation or an uncontended transaction takes at most {}, even if its shard is moving.",
         2.Seconds(),
         "no-answer");
 
@@ -47,7 +47,7 @@ internal static class Rules
     public static readonly TimeRule UndisturbedOperation = Rule.Within(
         "staying-shard",
         "A",
-        "An operation on a shard that stays takes at most {}, even while a change waits for a group that is down.",
+        "An operation on a shard that is not moving takes at most {}, even while a change waits for a group that is down.",
         1.Seconds(),
         "no-answer");
 
@@ -141,7 +141,7 @@ internal static class Rules
     public static readonly Rule AllOrNothing = Rule.Safety(
         "all-or-nothing",
         "D",
-        "`PutAllAsync` executes all of its puts or none. It fails only if a version is wrong, or if another client is in the way.",
+        "`PutAllAsync` executes all of its puts or none. It fails only if a version is wrong, or if it conflicts with another client.",
         "several-puts");
 
     public static readonly Rule Serializable = Rule.Safety(

@@ -40,12 +40,12 @@ public sealed class TransactionScenarios
             if (isLossy)
                 await LoseAnswersAsync(cluster, client);
             var limit = isLossy || isMoving ? Rules.AfterFaults : Rules.Operation;
-            await cluster.WithinAsync(limit, "the end of several puts", $"{client}", coming);
+            await cluster.WithinAsync(limit, "PutAllAsync to return", $"{client}", coming);
             bool isDone = await coming;
             Rules.AllOrNothing.Check(
                 isDone == (wrong < 0),
-                $"{client} is alone, and {(wrong < 0 ? "all versions are right" : $"the version of \"{keys[wrong]}\" is wrong")}, but {(isMoving ? "while a group joins, " : "")}several puts "
-                + $"return {isDone}");
+                $"{client} is the only client, and {(wrong < 0 ? "all versions are right" : $"the version of \"{keys[wrong]}\" is wrong")}, but {(isMoving ? "while a group joins, " : "")}PutAllAsync "
+                + $"returned {isDone}");
             await change;
             foreach (var put in puts.Where(put => isDone && put.Value is not null))
                 held[put.Key] = new GetReply(GetStatus.Ok, put.Value!, put.Version + 1);
@@ -95,7 +95,7 @@ public sealed class TransactionScenarios
                 var found = await GetAsync(cluster, key, Rules.AfterFaults);
                 Rules.AllOrNothing.Check(
                     found.Status == (isDone ? GetStatus.Ok : GetStatus.NoKey),
-                    $"two puts at one instant return {isDone}, but \"{key}\" holds {found}");
+                    $"PutAllAsync returned {isDone}, but \"{key}\" holds {found}");
             }
         }
 
@@ -297,13 +297,13 @@ public sealed class TransactionScenarios
     {
         var client = cluster.Clients[0];
         var coming = client.LookAsync(key);
-        await cluster.WithinAsync(within, "the end of an operation", $"{client} gets \"{key}\"", coming);
+        await cluster.WithinAsync(within, "an operation to return", $"{client} gets \"{key}\"", coming);
         return await coming;
     }
 
     /// <summary>Waits until a client has used keys that a silent client has locked.</summary>
     internal static Task UseLockedAsync(ShardCluster cluster, Client client, Task use) => cluster.WithinAsync(
-        Rules.OldLocks, "the use of keys that a silent client has locked", $"{client}", use);
+        Rules.OldLocks, "access to keys that an unresponsive client has locked", $"{client}", use);
 
     /// <summary>Crashes the leader of a transaction's home right after it has told the decision, and pauses the client. Another client must
     /// get the same decision from the next leader.</summary>
@@ -449,7 +449,7 @@ public sealed class TransactionScenarios
         await cluster.PassAsync(random.Between(0.Milliseconds(), 100.Milliseconds()));
         var both = Task.WhenAll(first, log.TransactAsync(near, reads, key => !appended.Contains(key)));
         var all = Task.WhenAll(both, LookAsync(cluster.Clients[2], lists), LookAsync(cluster.Clients[3], [lists[1], lists[0]]));
-        await cluster.WithinAsync(Rules.OldLocks, "the end of two transactions on the same keys", $"{distant} and {near}", all);
+        await cluster.WithinAsync(Rules.OldLocks, "two transactions on the same keys to finish", $"{distant} and {near}", all);
 
         async Task LookAsync(Client client, string[] keys)
         {

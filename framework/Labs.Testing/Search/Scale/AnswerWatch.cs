@@ -35,7 +35,7 @@ internal sealed class AnswerWatch(SearchParts search)
     /// <summary>Whether a client waits for an answer.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
 
-    private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.WaitingFor ?? "the end of an operation";
+    private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.WaitingFor ?? "an operation to return";
 
     /// <summary>Ends the run if too much work was done since the last answer.</summary>
     /// <param name="work">The trial's work so far.</param>

@@ -112,7 +112,7 @@ public sealed class CutPagesTests
 
             ## Old values
 
-            - A get returns no older version than any client knew when the get was called.
+            - A get never returns a version older than one that any client had seen before the call.
 
             """));
     }

@@ -85,7 +85,7 @@ public sealed class PromptClient(INode node, IReadOnlyList<string> servers, Func
         {
             AnswerStatus.Ok => new(CommandOutcome.Done, Describe(request.Key, value, answer.Stamp)),
             AnswerStatus.Behind =>
-                new(CommandOutcome.NotDone, "behind; it lacks something that this session has seen or written", CanRetry: true),
+                new(CommandOutcome.NotDone, "behind; the server lacks something that this session has read or written", CanRetry: true),
             _ => NoAnswer(request),
         };
     }

@@ -21,6 +21,6 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
         var told = elements.ToHashSet();
         var problem = Convergence.ProblemOfSet([Elements ?? []], told, told)?.Replace("server 0", "it", StringComparison.Ordinal);
         Rules.Alone.Check(problem is null, $"{this} could reach no other server, but {problem}");
-        Rules.Alone.Check(Total == total, $"{this} could reach no other server and counted {total}, but shows {Total}");
+        Rules.Alone.Check(Total == total, $"{this} shows {Total} instead of {total} while it is partitioned from the other servers");
     }
 }

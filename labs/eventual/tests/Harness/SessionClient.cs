@@ -74,7 +74,7 @@ public sealed class SessionClient : NodeHandle
     {
         if (status == AnswerStatus.Behind)
         {
-            Rules.Behind.Check(!_isNew && _home != server, $"{server} has all that {this} has seen, but told it Behind");
+            Rules.Behind.Check(!_isNew && _home != server, $"{server} answered Behind, although it has everything that {this} has seen");
             return;
         }
 
@@ -85,7 +85,7 @@ public sealed class SessionClient : NodeHandle
     private async Task<Answer> AskAsync(string what, Func<ISession, Task<Answer>> ask)
     {
         var coming = Node.InvokeAsync(ask);
-        await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "the end of an operation", what, coming);
+        await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, coming);
         return await coming
             ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");
     }

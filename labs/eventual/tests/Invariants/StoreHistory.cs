@@ -97,7 +97,7 @@ internal sealed class StoreHistory
     {
         if (Check([.. WithPendingPuts]) + _leftOut is var gets && gets >= least)
             return;
-        string seen = $"only {gets} gets had a result that could show a broken guarantee, but this scenario leads to at least {least}";
+        string seen = $"only {gets} gets returned a result that can be checked, but this scenario needs at least {least}";
         throw new FailureException(FailureKind.Liveness, Rules.CatchUp.Describe(seen)) { DependsOnEarlierFaults = true };
     }
 

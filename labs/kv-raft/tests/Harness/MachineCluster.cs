@@ -124,7 +124,7 @@ public sealed class MachineCluster : ServiceCluster
 
     /// <inheritdoc cref="OverAsync(IReadOnlyList{Command}, TimeSpan, string)"/>
     public Task OverAsync(IReadOnlyList<Command> commands, TimeRule rule, string of) => UntilAsync(
-        rule.WithHints(Rules.Release.Hints), "the end of every submitted command", of, () => commands.All(command => command.IsOver));
+        rule.WithHints(Rules.Release.Hints), "every submitted command to return", of, () => commands.All(command => command.IsOver));
 
     /// <summary>Ends all faults, and waits until a new command is answered and executed by every server, and so all commands before
     /// it.</summary>
@@ -171,7 +171,7 @@ public sealed class MachineCluster : ServiceCluster
     internal void CheckNoSnapshots(int earlier) => Rules.EarlySnapshots.Check(
         World,
         Servers.Sum(server => server.Snapshots) - earlier,
-        "snapshots of servers whose logs have no limit",
+        "snapshots although the log has no size limit",
         "create one only when the saved state reaches logLimit, which is long.MaxValue here; a calculation with it can overflow");
 
     /// <summary>Returns the number of commands that a server's machine contains; 0 while the server is down.</summary>

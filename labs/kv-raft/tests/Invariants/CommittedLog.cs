@@ -27,7 +27,7 @@ internal sealed class CommittedLog
         var first = _entries[message.Index - 1];
         Rules.RaftContract.Check(
             first.Term == message.Term && first.Command.AsSpan().SequenceEqual(command),
-            $"the Raft of {first.By} applied at index {message.Index} an entry of term {first.Term}, and that of {server} another one, of term {message.Term}");
+            $"Raft applied different entries at index {message.Index}: term {first.Term} on {first.By}, and term {message.Term} on {server}");
     }
 
     private sealed class Life(CommittedLog committedLog, Server server) : IRaftHost

@@ -43,7 +43,7 @@ internal sealed class ExecutionLog(World world)
         if (fitting.Count == 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but the machine's answer was \"{Machine.Answer(positions[^1], command)}\"");
         if (fitting.Find(position => position > before && !_answered.Contains(position)) is not (> 0 and var own))
-            throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller with an equal command");
+            throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller that submitted the same command");
         _answered.Add(own);
     }
 

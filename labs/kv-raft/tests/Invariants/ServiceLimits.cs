@@ -56,7 +56,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
         var (calls, committed) = (Client.Node.Calls, cluster.LastCommitted);
         for (var i = 0; i < Gets; i++)
             await Client.GetAsync(Key);
-        Rules.RequestsToLeader.Check(cluster.World, Client.Node.Calls - calls, "requests of a clerk for 50 operations");
+        Rules.RequestsToLeader.Check(cluster.World, Client.Node.Calls - calls, "requests from one clerk for 50 operations");
         if (cluster.OffersReads)
             Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committed, "entries for 50 gets", "use the read index");
     }
@@ -90,7 +90,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
         var calls = Client.Node.Calls;
         var get = Client.GetAsync(Key);
         await cluster.PassAsync(Outage);
-        Rules.RequestsWithoutLeader.Check(cluster.World, Client.Node.Calls - calls, "requests of a clerk in 3 s without a leader");
+        Rules.RequestsWithoutLeader.Check(cluster.World, Client.Node.Calls - calls, "requests from one clerk in 3 s without a leader");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
     }

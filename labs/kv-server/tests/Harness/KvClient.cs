@@ -39,7 +39,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         _cluster.Locks.Released(call);
         Rules.Released.Check(
             Node.CallsAnswered > answered || _cluster.IsReal,
-            $"no reply has reached {this} since it began to release \"{name}\", but the release returned at {_cluster.Locks.MarkRelease(name)}");
+            $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(name)}, before any reply had reached {this}");
     }
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------

@@ -122,7 +122,7 @@ public sealed class KvCluster : Cluster
 
     /// <summary>Waits until a client has released a lock, on a network without faults.</summary>
     public Task ReleasesLockAsync(KvClient client, string name) =>
-        WithinAsync(Rules.FreeLock, "the end of a release", $"{client}", client.ReleaseAsync(name));
+        WithinAsync(Rules.FreeLock, "a release to return", $"{client}", client.ReleaseAsync(name));
 
     /// <summary>Counts the events of the server and its clients in two seconds without operations.</summary>
     public async Task<long> CountIdleTurnsAsync()
@@ -144,7 +144,7 @@ public sealed class KvCluster : Cluster
         Rules.IdleTurns.Check(
             World,
             Math.Max(0, turns - (3 * idle)),
-            "events in 2 s without an operation, beyond three times as many as before",
+            "extra events in 2 s of idle time after the operations",
             "look for timers that an operation leaves behind");
     }
 

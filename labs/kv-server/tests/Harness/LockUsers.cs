@@ -34,7 +34,7 @@ internal sealed class LockUsers(KvCluster cluster, string name)
     {
         _isOver = true;
         return cluster.WithinAsync(
-            Rules.EverybodysTurn, "the last turn of every client with the lock", $"\"{name}\"", Task.WhenAll(_loops));
+            Rules.EverybodysTurn, "every client to finish with the lock", $"\"{name}\"", Task.WhenAll(_loops));
     }
 
     /// <summary>Starts no further turns, and doesn't wait for the current ones.</summary>

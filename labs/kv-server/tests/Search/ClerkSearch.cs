@@ -149,7 +149,7 @@ internal sealed class ClerkSearch : ClientSearch
         long calls = client.Node.Calls;
         Task[] operations = [client.GetAsync("resent"), client.PutAsync("resent", "last", LossyOperations)];
         await Cluster.PassAsync(10.Seconds());
-        Rules.RequestsWhileCutOff.Check(World, client.Node.Calls - calls, "requests of two operations in 10 s without an answer");
+        Rules.RequestsWhileCutOff.Check(World, client.Node.Calls - calls, "requests in 10 s for two unanswered operations");
         Cluster.EndFaults();
         await Cluster.FinishAsync(operations);
         await StaysQuietAsync();
@@ -170,7 +170,7 @@ internal sealed class ClerkSearch : ClientSearch
         {
             await Cluster.WithinAsync(
                 IsSlow(client) ? Rules.SlowOperation : Rules.Operation,
-                IsSlow(client) ? "an operation on a slow link" : "an operation that meets no fault",
+                IsSlow(client) ? "an operation on a slow link" : "an operation without faults",
                 $"{Cluster.History.Operations[^1]}",
                 Task.WhenAny(done, operation.Excused.Task));
         }

@@ -117,7 +117,7 @@ internal sealed class LockSearch : ClientSearch
         var turns = _holders.ConvertAll(holder => (holder.Name, Done: Cluster.RunAsync(() => TakeLastTurnAsync(holder))));
         await Cluster.WithinAsync(
             Rules.EverybodysTurn,
-            "the last turn of every client with the lock",
+            "every client to finish with the lock",
             "after the end of all faults",
             Task.WhenAll(turns.Where(turn => !_lost.Contains(turn.Name)).Select(turn => turn.Done)));
         if (_endsWithRace && _lost.Count == 0)
@@ -130,7 +130,7 @@ internal sealed class LockSearch : ClientSearch
     protected override async Task WorkAsync(KvClient client, bool hasBadLink)
     {
         var rule = hasBadLink ? Rules.BadLinks : Rules.FreeLock;
-        string what = hasBadLink ? "a call of a lock on a bad link" : "a call of a lock while another client is away";
+        string what = hasBadLink ? "a lock operation on a bad link" : "a lock operation while another client is away";
         string name = $"lock of {client}";
         // A plan can use any name.
         while (_used.Contains(name))
@@ -159,7 +159,7 @@ internal sealed class LockSearch : ClientSearch
         var waiting = Cluster.RunAsync(() => Cluster.Clients[1].AcquireAsync("busy"));
         await Cluster.PassAsync(10.Seconds());
         // One client may be above the average, so it gets the requests of two.
-        Rules.RequestsWhileWaiting.Times(2).Check(World, Cluster.Network.Calls - calls, "requests of a client that waits 10 s for a lock");
+        Rules.RequestsWhileWaiting.Times(2).Check(World, Cluster.Network.Calls - calls, "requests from a client that waits 10 s for a lock");
         await Cluster.ReleasesLockAsync(first, "busy");
         await Cluster.WithinAsync(Rules.FreeLock, "a lock that was released", "\"busy\"", waiting);
     }
@@ -172,7 +172,7 @@ internal sealed class LockSearch : ClientSearch
         var wanted = _holders.Where(holder => !_lost.Contains(holder.Name)).GroupBy(holder => holder.Name);
         await Cluster.WithinAsync(
             Rules.EverybodysTurn,
-            "a holder for each free lock that clients wait for",
+            "a waiting client to acquire each free lock",
             "after the end of all faults",
             Task.WhenAll(wanted.Select(rivals => Task.WhenAny(rivals.Select(holder => holder.Acquired.Task)))));
         if (_holders.TrueForAll(holder => holder.Phase == Phase.Holding))
@@ -193,7 +193,7 @@ internal sealed class LockSearch : ClientSearch
             var winner = waiting.Find(one => one.Has.IsCompleted);
             waiting.Remove(winner);
             await Cluster.WithinAsync(
-                Rules.FreeLock, "the end of a release", $"{winner.Client}", winner.Client.ReleaseAsync(name, winner.Number));
+                Rules.FreeLock, "a release to return", $"{winner.Client}", winner.Client.ReleaseAsync(name, winner.Number));
             (limit, what) = (Rules.FreeLock, "a lock that was released");
         }
     }

@@ -144,10 +144,10 @@ public sealed class JobCluster : Cluster
     /// <summary>Waits for the end of the job, and then for the end of all workers, which get more time for a slow folder.</summary>
     internal async Task FinishAsync(TimeRule rule, TimeSpan forFiles)
     {
-        await UntilAsync(rule, "the end of the job", "IsDone", () => IsDone);
+        await UntilAsync(rule, "the job to finish", "IsDone", () => IsDone);
         Watch.CheckDone();
         if (DemandsEndOfWorkers)
-            await UntilAsync(Rules.WorkersEnd.Plus(forFiles), "the end of all workers", "after the end of the job", HaveEnded);
+            await UntilAsync(Rules.WorkersEnd.Plus(forFiles), "all workers to exit", "after the end of the job", HaveEnded);
         // Workers that are still busy can damage the output, so the trial waits for them in any case.
         var end = World.Now + Rules.WorkersEnd.Limit;
         while (!HaveEnded() && World.Now < end)

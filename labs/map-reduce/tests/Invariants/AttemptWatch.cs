@@ -98,7 +98,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         if (!_hasOtherFaults && still > limit)
         {
             _ = Rules.NextWorker.Fail(
-                cluster.World, $"worker {task.Worker.Id} begins {task.Name} only after {TraceText.Seconds(still)} in which it was idle");
+                cluster.World, $"worker {task.Worker.Id} begins {task.Name} only after being idle for {TraceText.Seconds(still)}");
         }
     }
 

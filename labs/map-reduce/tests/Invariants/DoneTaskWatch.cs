@@ -98,7 +98,7 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
             return;
         _ = Rules.OneWorker.Fail(
             world,
-            $"worker {task.Worker.Id} begins {task.Name}, which is done: worker {done.By.Id} wrote its result at {TraceText.Time(done.Written)}, and the coordinator has answered that worker's next request");
+            $"worker {task.Worker.Id} begins {task.Name} again, although worker {done.By.Id} finished it at {TraceText.Time(done.Written)} and has reached the coordinator since");
     }
 
     private Worker WorkerOn(SimulatedNode node)

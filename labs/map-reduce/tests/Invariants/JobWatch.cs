@@ -135,7 +135,7 @@ internal sealed class JobWatch
         if (text != right)
         {
             return Refuse(
-                Rules.RightCalls, worker, $"maps '{file}' with another text than the file's: {TraceText.Difference(text, right)}");
+                Rules.RightCalls, worker, $"maps '{file}' with a text that differs from the file: {TraceText.Difference(text, right)}");
         }
 
         _maps[file] = _maps.GetValueOrDefault(file) + 1;
@@ -167,11 +167,11 @@ internal sealed class JobWatch
         if (values.Count != right.Count)
         {
             var rule = values.Count < right.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
-            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} values, but the maps have {right.Count}");
+            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} values, but the maps returned {right.Count}");
         }
 
         string difference = TraceText.Difference(string.Join(", ", values), string.Join(", ", right));
-        return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with other values than those of the maps: {difference}");
+        return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
     }
 
     // Says what became of the task that writes a missing file. One without keys calls no function.

@@ -123,7 +123,7 @@ internal sealed class JobSearch : PlanSearch
             Repair();
         // A saved plan can make the folder slow. Each pair of a map and a reduce has a file, which is written, renamed and read.
         var forFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
-        await _cluster.UntilAsync(Rules.JobWithFaults.Plus(forFiles), "the end of the job", "IsDone", () => _cluster.IsDone);
+        await _cluster.UntilAsync(Rules.JobWithFaults.Plus(forFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
         Repair();
         await _cluster.FinishAsync(Rules.Job, forFiles);
         if (Faults.Allowed == Harm.None)
@@ -191,7 +191,7 @@ internal sealed class JobSearch : PlanSearch
     {
         long seconds = (World.Now.Ticks / TimeSpan.TicksPerSecond) + 1;
         long requests = _cluster.Workers.Max(worker => worker.Node.Calls) - (RequestsPerTask * (_job.Inputs.Count + _job.Reduces));
-        Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests of one worker in a second, besides those for its tasks");
+        Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests from one worker in a second, besides those for its tasks");
     }
 
     // The coordinator gets its job before the first step, so these steps only say which input it has got.

@@ -52,7 +52,7 @@ internal sealed class DuelingProposers
 
         var overtaken = _proposers.Sum(proposer => proposer.Overtaken);
         _cluster.World.Tell(_cluster.Decided() is null
-            ? $"for {time.TotalSeconds} s the adversary has kept the two proposers from deciding, through {overtaken} ballots that a majority had promised"
+            ? $"the adversary has kept the two proposers from deciding for {time.TotalSeconds} s; {overtaken} promised ballots were preempted"
             : "a decision despite the adversary");
     }
 

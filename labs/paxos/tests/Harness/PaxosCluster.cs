@@ -72,7 +72,7 @@ public class PaxosCluster : PaxosGroup
         // Lets restarted servers run their first events.
         await PassAsync(PollInterval);
         await StartAsync(Servers.Where(server => !server.HasDecided(sequence)), sequence);
-        await DecidesAsync(Rules.DecisionAfterFaults, Servers, sequence, "a decision that every server knows, after the end of all faults");
+        await DecidesAsync(Rules.DecisionAfterFaults, Servers, sequence, "every server to learn the decision after the faults");
     }
 
     public override string Describe() =>

@@ -59,7 +59,7 @@ public sealed class SequenceCluster : PaxosCluster
         {
             var sequence = Next();
             await StartAsync([server], sequence);
-            await DecidesAsync(Rules.DecisionAfterFaults, [server], sequence, "a decision that the proposer knows");
+            await DecidesAsync(Rules.DecisionAfterFaults, [server], sequence, "the proposer to learn the decision");
         }
     }
 
@@ -89,7 +89,7 @@ public sealed class SequenceCluster : PaxosCluster
             await StartAsync(Servers.Where(server => !Knows(server, sequence)), sequence);
         await UntilAsync(
             Rules.DecisionAfterFaults,
-            "decisions that every server knows, after the end of all faults",
+            "every server to learn the decisions after the faults",
             $"{DecisionLog.Begun.Count} instances",
             () => DecisionLog.Begun.All(sequence => AllHave(Servers, server => Knows(server, sequence), ShownState.NameOf(sequence))));
     }

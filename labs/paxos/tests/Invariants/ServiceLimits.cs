@@ -67,7 +67,7 @@ internal static class ServiceLimits
     /// <summary>Waits until a server without clients knows a decision that it has missed.</summary>
     public static Task LearnsAsync(KvCluster cluster, PaxosServer server, int missed) => cluster.UntilAsync(
         Rules.IdleServersLearn,
-        "a decision that a server without clients has missed",
+        "an idle server to learn a decision that it missed",
         $"instance {missed}, {server}",
         () => cluster.DecisionLog.IsDone(server, missed) || server.HasDecided(missed));
 

@@ -53,7 +53,7 @@ internal sealed class Watch
         var most = _decisions.MinMax(_servers.Count);
         Rules.Min.Check(
             min <= most || server.Node.World.IsFaultSuppressed,
-            $"Min of {server} is {min}, but by the Done calls of all servers it can be at most {most}");
+            $"Min of {server} is {min}, but the servers' Done calls allow at most {most}");
         (memory.Min, memory.MinLife) = (min, life);
     }
 

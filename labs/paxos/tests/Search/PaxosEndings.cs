@@ -67,7 +67,7 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         await cluster.PassAsync(Durations.InFlight);
         await UntilKnownAsync(
             Rules.DecisionAfterFaults,
-            "the decisions that servers have started, without another call of Start",
+            "the started instances to be decided without another call of Start",
             [.. _starts.Where(start => start.Life == start.Server.Node.Incarnation).Select(start => (start.Server, start.Instance))]);
         // The limit for the saved state allows for the few instances that three servers need to tell each other their Done.
         if (sequence is not null && cluster.Servers.Count <= 3)

@@ -182,7 +182,7 @@ public sealed partial class Service
             if (_mode == ReplicationMode.Asynchronous)
                 await Cluster.PassAsync(Durations.Lag);
             Node(view.Primary).Crash();
-            await ViewAsync("the backup as primary", now => now.Primary == backup);
+            await ViewAsync("the backup to become the primary", now => now.Primary == backup);
             Cluster.PatienceRule = Rules.Failover;
             foreach (var key in History.Keys)
                 await Operator.GetAsync(key);

@@ -43,7 +43,7 @@ public sealed class ViewCluster : Cluster
         $"a view with {primary} as primary and {backup?.ToString() ?? "no server"} as backup",
         ViewAsync,
         view => view.Primary == primary.Id && view.Backup == backup?.Id,
-        view => $"the last answer: {ViewWatch.Say(view)}; the expected primary is {ViewWatch.Say(primary.Id)}, and the expected backup {ViewWatch.Say(backup?.Id)}");
+        view => $"expected primary {ViewWatch.Say(primary.Id)} and backup {ViewWatch.Say(backup?.Id)}, but got {ViewWatch.Name(view)}");
 
     /// <summary>Checks for some time that the view doesn't change.</summary>
     /// <param name="time">The length of the check.</param>
@@ -59,7 +59,7 @@ public sealed class ViewCluster : Cluster
         {
             await PassAsync(20.Milliseconds());
             var now = await ViewAsync();
-            rule.Check(now == before, $"the view changed from {ViewWatch.Say(before)} to {ViewWatch.Say(now)}, although {why}");
+            rule.Check(now == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(now)}, although {why}");
         }
     }
 

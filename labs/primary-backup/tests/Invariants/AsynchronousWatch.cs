@@ -97,14 +97,14 @@ internal sealed class AsynchronousWatch(Service service)
             throw service.History.Unsafe($"{lost}, and its primary must have sent it to the backup, but {Say(get)}", "hole", lost, get);
         if (readings.Find(later => later.Get.Called > get.Returned && later.Kept.Contains(lost)) is { } back)
             throw service.History.Unsafe(
-                $"{lost}, which is lost: {Say(get)}; but it comes back: {Say(back.Get)}", "hole", lost, get, back.Get);
+                $"a lost write came back: {lost}; then {Say(get)}; later {Say(back.Get)}", "hole", lost, get, back.Get);
 
         // A later write of the same primary can't have survived, whatever its key is.
         var after = readings.Where(other => other.Tenure >= reading.Tenure).SelectMany(other => other.Kept)
             .FirstOrDefault(write => tenure >= 0 && TenureOf(write) == tenure && write.Called > lost.Returned);
         if (after is not null)
             throw service.History.Unsafe(
-                $"{lost}, which is lost: {Say(get)}; but a later write is not lost: {after}", "hole", lost, get, after);
+                $"a write was lost, but a later one survived: {lost}; then {after}; but {Say(get)}", "hole", lost, get, after);
     }
 
     private int TenureOf(ClientOperation operation) =>

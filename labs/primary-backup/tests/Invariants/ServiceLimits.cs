@@ -21,13 +21,13 @@ internal static class ServiceLimits
         }
 
         Rules.ClientRequests.Check(
-            cluster.World, Math.Max(0, client.Node.Calls - before - 100), "requests of a client for 100 operations, beyond one each");
+            cluster.World, Math.Max(0, client.Node.Calls - before - 100), "extra requests from a client for 100 operations");
         var left = 10.Seconds() - (cluster.World.Now - start);
         await cluster.PassAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero);
         Rules.ViewServiceWork.Check(
             cluster.World,
             Math.Max(0, service.ViewService.Turns - turns - idle),
-            "extra turns of the view service in 10 s with 100 operations, compared with 10 s without any");
+            "extra events on the view service during 100 operations");
         foreach (var server in service.Servers)
         {
             // The primary sends an operation, or its backup asks for it.
@@ -35,7 +35,7 @@ internal static class ServiceLimits
             Rules.ServerRequests.Check(
                 cluster.World,
                 Math.Max(0, server.Calls - calls[server] - own),
-                "requests of a server in 10 s, beyond two for each operation of primary and backup");
+                "requests from a server in 10 s, not counting two per operation");
         }
     }
 
@@ -105,7 +105,7 @@ internal static class ServiceLimits
         await cluster.PassAsync(Rules.NextView.Limit);
         var after = await service.ViewAsync();
         Rules.Pings.Check(
-            after == before, $"only the answers to the pings of {primary.Address} were late, but now {ViewWatch.Say(after)}");
+            after == before, $"the service moved to {ViewWatch.Name(after)}, although all pings of {primary.Address} arrived in time");
         cluster.EndFaults();
         await cluster.PassAsync(late);
     }
@@ -137,7 +137,7 @@ internal static class ServiceLimits
         service.Cut(old, service.ViewService);
         asker.ReachOnly(old);
         cluster.Network.Cut(service.ViewService, asker.Node);
-        await service.ViewAsync("the backup as primary", view => service.Node(view.Primary) == backup);
+        await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) == backup);
         // A backup that doesn't know the new view yet still consents, which does no harm.
         await cluster.PassAsync(3 * Pace.Ping);
         cluster.PatienceRule = Rules.Failover;
@@ -146,7 +146,7 @@ internal static class ServiceLimits
         var (get, before) = (asker.GetAsync("replaced"), old.Calls);
         await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
         Rules.ReplacedPrimaryRequests.Check(
-            cluster.World, old.Calls - before, "requests of a replaced primary in 3 s, while its former backup refuses them");
+            cluster.World, old.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
         cluster.EndFaults();
         await service.FinishAsync(get);
     }
@@ -183,6 +183,6 @@ internal static class ServiceLimits
         await cluster.PassAsync(10.Seconds());
         Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted, $"an operation returned, but all servers had crashed: {service.History.LastAnswer(client)}");
-        Rules.RequestsWithoutPrimary.Check(cluster.World, client.Node.Calls - before, "requests of a client in 10 s without a primary");
+        Rules.RequestsWithoutPrimary.Check(cluster.World, client.Node.Calls - before, "requests from a client in 10 s without a primary");
     }
 }

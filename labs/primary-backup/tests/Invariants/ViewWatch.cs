@@ -45,12 +45,12 @@ internal sealed class ViewWatch(World world)
         Lives.Told(view, asked);
         if (view.Number < floor)
             throw Broken(
-                $"{to} was told view {view.Number}, but view {floor} had been told to a caller before {to} asked",
+                $"{to} got view {view.Number}, but the service had already returned view {floor}",
                 Rules.ViewNumbers.WithHints("views-go-back"));
         if (_views.TryGetValue(view.Number, out var known))
         {
             if (known != view)
-                throw Broken($"view number {view.Number} was given to two views: {Say(known)}, and {Say(view)}", Rules.ViewNumbers);
+                throw Broken($"two views have the number {view.Number}: {SayWho(known)} and {SayWho(view)}", Rules.ViewNumbers);
             return;
         }
 
@@ -77,13 +77,13 @@ internal sealed class ViewWatch(World world)
                 "view 0 names a server, but it must be empty: it is the view before the first primary",
                 Rules.ViewNumbers.WithHints("wrong-view"));
         if (view is { Number: > 0, Primary: null })
-            throw Broken($"{Say(view)}: it has no primary", Rules.PrimaryHasData.WithHints("no-primary"));
+            throw Broken($"view {view.Number} has no primary", Rules.PrimaryHasData.WithHints("no-primary"));
         if (view.Primary is not null && view.Primary == view.Backup)
-            throw Broken($"{Say(view)}: one server is both primary and backup", Rules.PrimaryHasData.WithHints("no-primary"));
+            throw Broken($"{Say(view.Primary)} is both primary and backup in view {view.Number}", Rules.PrimaryHasData.WithHints("no-primary"));
         foreach (var server in new[] { view.Primary, view.Backup })
         {
             if (server is not null && !_pinged.Contains(server))
-                throw Broken($"{Say(view)}: {Say(server)} has never pinged", Rules.PrimaryHasData);
+                throw Broken($"view {view.Number} contains {Say(server)}, which has never pinged", Rules.PrimaryHasData);
         }
     }
 
@@ -111,11 +111,14 @@ internal sealed class ViewWatch(World world)
     /// <summary>Describes a view, with the last digits of each server's life.</summary>
     public static string Say(View view) => $"view {view.Number} is {SayWho(view)}";
 
-    private static string SayStep(View before, View after) => $"view {before.Number} was {SayWho(before)}, and {Say(after)}";
+    /// <summary>Returns a view's number and servers, for use inside a sentence.</summary>
+    internal static string Name(View view) => $"view {view.Number} {SayWho(view)}";
 
-    private static string SayWho(View view) => view.Backup is null
-        ? $"({Say(view.Primary)} alone)"
-        : $"(primary {Say(view.Primary)}, backup {Say(view.Backup)})";
+    private static string SayStep(View before, View after) => $"{Name(before)} changed to {Name(after)}";
+
+    private static string SayWho(View view) => $"({SayRole("primary", view.Primary)}, {SayRole("backup", view.Backup)})";
+
+    private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Say(server)}";
 
     /// <summary>Describes a server, with the last digits of its life.</summary>
     public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life % 10_000}";

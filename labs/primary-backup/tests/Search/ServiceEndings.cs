@@ -60,7 +60,7 @@ internal sealed class ServiceEndings(
             return;
         var primary = service.Node(views.Newest.Primary);
         primary.Crash();
-        await service.ViewAsync("the backup as primary", view => service.Node(view.Primary) != primary);
+        await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) != primary);
         await service.FinishAsync(readAll());
         service.CheckHistory();
     }
@@ -76,7 +76,7 @@ internal sealed class ServiceEndings(
         primary.Crash();
         await Cluster.UntilAsync(
             Rules.Settled,
-            "the backup as primary, after a long time without faults and operations",
+            "the backup to become the primary, after a long time without faults and operations",
             service.ViewAsync,
             view => service.Node(view.Primary) != primary,
             ViewWatch.Say);
@@ -108,7 +108,7 @@ internal sealed class ServiceEndings(
         {
             var time = await ServiceLimits.TimeAppendsAsync(service);
             Rules.FastAppend.Check(
-                Cluster.World, (long)time.TotalMicroseconds, "microseconds of an asynchronous append", "check what an append waits for");
+                Cluster.World, (long)time.TotalMicroseconds, "microseconds for an asynchronous append", "check what an append waits for");
             await ServiceLimits.CheckLonePrimaryAsync(service);
         }
     }

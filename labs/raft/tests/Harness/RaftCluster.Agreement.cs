@@ -167,12 +167,12 @@ public sealed partial class RaftCluster
     /// <param name="among">The servers that must apply it.</param>
     /// <param name="what">A description of what the scenario waits for. It must be the same in every trial.</param>
     public Task CommittedAsync(
-        Proposal proposal, TimeSpan within, IReadOnlyList<RaftServer> among, string what = "a command on all servers") =>
+        Proposal proposal, TimeSpan within, IReadOnlyList<RaftServer> among, string what = "all servers to apply a command") =>
         CommittedAsync(proposal, Rules.Commit.Plus(within - Rules.Commit.Limit), among, what);
 
     /// <summary>Waits until all of these servers have applied a command that a leader has accepted, within the time of a rule.</summary>
     public async Task CommittedAsync(
-        Proposal proposal, TimeRule rule, IReadOnlyList<RaftServer> among, string what = "a command on all servers")
+        Proposal proposal, TimeRule rule, IReadOnlyList<RaftServer> among, string what = "all servers to apply a command")
     {
         World.WaitingFor = $"{what} ({Name(among)})";
         var start = World.Now;
@@ -186,7 +186,7 @@ public sealed partial class RaftCluster
         EndWait(rule, what, start);
         Rules.KeepsTerm.Check(
             _committedLog[proposal.Index].Term == proposal.Term,
-            $"a leader that could reach a majority took a command as index {proposal.Index} of term {proposal.Term}, but was replaced: an entry of term {_committedLog[proposal.Index].Term} was committed there");
+            $"the leader of term {proposal.Term} could reach a majority, but its entry at index {proposal.Index} was replaced by one of term {_committedLog[proposal.Index].Term}");
     }
 
     /// <summary>Waits, and fails the trial if a command is applied that a leader accepted without a majority.</summary>
@@ -221,7 +221,7 @@ public sealed partial class RaftCluster
     }
 
     private FailureException NotTaken(RaftServer leader) =>
-        Unexpected(Rules.KeepsTerm, $"{leader} was the leader, but did not take a command");
+        Unexpected(Rules.KeepsTerm, $"{leader} was the leader, but refused a command");
 
     private async Task<(string Command, Proposal? Proposal)> ProposeOnceAsync(IReadOnlyList<RaftServer> among, int first)
     {

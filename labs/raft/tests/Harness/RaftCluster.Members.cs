@@ -27,7 +27,7 @@ public sealed partial class RaftCluster
     /// <param name="among">The servers that are connected; by default, all that are up.</param>
     /// <returns>The leader that has committed the command. It is a member, and still leads.</returns>
     public Task<RaftServer> MembersAgreeAsync(IReadOnlyList<RaftServer>? among = null) =>
-        RetryAsync("a command on all members", among, _ => Task.FromResult(true));
+        RetryAsync("all members to apply a command", among, _ => Task.FromResult(true));
 
     /// <summary>Adds a member, and waits until all members that are up have applied a command after the change.</summary>
     /// <returns>The leader.</returns>
@@ -46,7 +46,7 @@ public sealed partial class RaftCluster
         return await leader.ChangeAsync(ids)
             ?? throw Unexpected(
                 Rules.Change,
-                $"{leader} had committed a command of its term and all changes, but refused a change to {MemberWatch.Show(ids)}");
+                $"{leader} refused a change to {MemberWatch.Show(ids)}, although all earlier changes and a command of its term were committed");
     }
 
     /// <summary>Waits, and fails the trial if an entry is applied that no majority of the members can have.</summary>
@@ -69,7 +69,7 @@ public sealed partial class RaftCluster
     }
 
     private Task<RaftServer> ChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
-        RetryAsync("a change on all members", among, async leader =>
+        RetryAsync("all members to apply a change", among, async leader =>
         {
             if (_members!.Committed.SequenceEqual(members))
                 return true;

@@ -81,10 +81,10 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     public Task StepsDownAsync(RaftServer leader, int term)
     {
         if (!Servers.Any(server => server.Term > term))
-            throw new InconclusiveException($"{leader} is to learn of a newer term than {term}, and no server is in one");
+            throw new InconclusiveException($"{leader} should learn of a term after {term}, but no server has reached one");
         return UntilAsync(
             Rules.StepDown,
-            "the end of an old leadership",
+            "an old leader to step down",
             $"{leader}, term {term}",
             () => AllHave([leader], server => !server.LeadsIn(term), "role", "term"));
     }

@@ -107,7 +107,7 @@ internal sealed class CommittedLog
             last--;
         Rules.LeaderComplete.Check(
             promise.Index > last,
-            $"{leader} leads in term {promise.Term} and proposes at index {promise.Index}, but {this[promise.Index].By} applied {Commands.Show(this[promise.Index].Command)} there before term {promise.Term} began, so the leader lacks an entry");
+            $"{leader} leads in term {promise.Term}, but lacks an entry: it proposes at index {promise.Index}, where {this[promise.Index].By} had already applied {Commands.Show(this[promise.Index].Command)}");
     }
 
     // ---- What is applied -----------------------------------------------------------------------------------------------------

@@ -128,14 +128,14 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
             last--;
         Rules.LeaderComplete.Check(
             last == 0 || log.Has(last, _committed[last - 1].Term),
-            $"{leader} was elected in term {term}, but {(last <= log.Last ? $"has term {log[last].Term} there" : $"has a log that ends with index {log.Last}")}: index {last} (term {_committed[last - 1].Term}) was already committed");
+            $"{leader} was elected in term {term} without the committed index {last} (term {_committed[last - 1].Term}): its log {(last <= log.Last ? $"has term {log[last].Term} there" : $"ends at index {log.Last}")}");
     }
 
     private void CheckCommit(RaftServer server, View? before, View now)
     {
         OldTerms.Check(
             now.Role != RaftRole.Leader || !now.LedBefore(before) || TermOf(server, now.CommitIndex) == now.Term,
-            $"{server} leads in term {now.Term} and committed up to index {now.CommitIndex}, an entry of term {TermOf(server, now.CommitIndex)}; a leader counts copies only of entries of its own term");
+            $"{server} leads in term {now.Term} and committed up to index {now.CommitIndex}, an entry of term {TermOf(server, now.CommitIndex)}; a leader may count replicas only for entries of its own term");
         for (var index = (before?.CommitIndex ?? 0) + 1; index <= now.CommitIndex; index++)
         {
             var term = TermOf(server, index);

@@ -66,7 +66,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         Rules.Members.Check(
             members.SequenceEqual(At(applied))
                 || _changes.Exists(change => !(change.Index <= applied) && change.Term >= term && change.Members.SequenceEqual(members)),
-            $"the Members of {server} are {Show(members)}, but it has applied up to index {applied}, where they are {Show(At(applied))}, and no change to {Show(members)} can come later in its log");
+            $"the Members of {server} are {Show(members)}, but they were {Show(At(applied))} at index {applied}, and no later entry makes that change");
     }
 
     private IReadOnlyList<int> At(int index)

@@ -37,7 +37,7 @@ public sealed class MembershipScenarios
         cluster.ConnectOnly(pair);
         leader = await cluster.MembersAgreeAsync(pair);
         var change = await cluster.AcceptsChangeAsync(leader, [.. members, newcomer]);
-        await cluster.LacksMajorityAsync(change, "it makes four members, of which only two were connected");
+        await cluster.LacksMajorityAsync(change, "only two of the four new members were connected");
         cluster.EndFaults();
         await cluster.MembersAgreeAsync();
         await cluster.AddAsync(newcomer);
@@ -169,7 +169,7 @@ public sealed class MembershipScenarios
         var followers = cluster.Except(leader);
         followers[0].Crash();
         change = await cluster.AcceptsChangeAsync(leader, followers);
-        await cluster.LacksMajorityAsync(change, "it leaves two members, and one of them was down");
+        await cluster.LacksMajorityAsync(change, "one of the two remaining members was down");
         await cluster.MembersConvergeAsync();
     }
 

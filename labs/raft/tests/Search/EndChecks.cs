@@ -123,7 +123,7 @@ internal static class EndChecks
         if (cluster.UsesLeases)
             return;
         Rules.IdleRequests.Times(cluster.Servers.Count * IdleSeconds).Check(
-            cluster.World, cluster.Network.Calls - before, $"requests of {cluster.Servers.Count} idle servers in {IdleSeconds} s");
+            cluster.World, cluster.Network.Calls - before, $"requests from {cluster.Servers.Count} idle servers in {IdleSeconds} s");
     }
 
     // The old leader is cut off, and then hears only its successor.

@@ -39,7 +39,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
         Rules.RightAnswer.Check(result == PutResult.Maybe, told);
         throw sent > requests
-            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests, but the group's leader has not changed")
+            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests to the store and the groups, although the leader has not changed")
             : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
     }
 

@@ -48,7 +48,7 @@ internal static class LockedKeys
         lost.Restart();
         Rules.Maybe.Check(
             await put is PutResult.Ok or PutResult.Maybe,
-            $"a put with the right version was told {await put}, but no other client has changed this key");
+            $"a put with the right version returned {await put}, but no other client has changed this key");
     }
 
     /// <summary>Returns a new key of each group.</summary>

@@ -124,7 +124,7 @@ internal sealed class TransactionLog
         if (_cluster.Patience is { } patience)
         {
             var rule = _cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
-            await _cluster.WithinAsync(rule, "the end of an operation", $"{client} {text}", coming);
+            await _cluster.WithinAsync(rule, "an operation to return", $"{client} {text}", coming);
         }
 
         var told = await coming;

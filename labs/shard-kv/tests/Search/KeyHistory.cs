@@ -84,7 +84,7 @@ internal sealed class KeyHistory
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {Describe(order.Keys.GetValueOrDefault(put.Key))}");
         bool isGivenUp = blocked is { IsTransaction: true, Claims: Claim.Refused };
         string reason = $"no order of the operations explains that {blocked}: in the longest order that works, {string.Join(", ", keys)}"
-            + $"{(isGivenUp ? ", and no other client was in the way" : "")}";
+            + $"{(isGivenUp ? ", and no other client conflicted with it" : "")}";
         var rule = isGivenUp ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
         if (_hasTransactions)
             _world.NoteOperation(blocked.Client.Node, "conflict", reason, blocked.Puts[0].Key, blocked.Events.Began, blocked.Events.Ended);

@@ -91,7 +91,7 @@ internal sealed class ShardEndings(
             await FindAsync(lost, key);
         }
 
-        await TransactAsync("a transaction without rivals", client, alone);
+        await TransactAsync("an uncontended transaction", client, alone);
         if (locked.Length == 1)
             return;
         lost.CrashAt(EffectKind.Send, 1, Boundary.After);
@@ -99,7 +99,7 @@ internal sealed class ShardEndings(
         var (calls, start) = (client.Node.Calls, cluster.World.Now);
         await TransactionScenarios.UseLockedAsync(cluster, client, UseAsync());
         Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
-            .Check(cluster.World, client.Node.Calls - calls, "requests of a client that waits for locked keys");
+            .Check(cluster.World, client.Node.Calls - calls, "requests from a client that waits for locked keys");
         lost.Restart();
 
         // Gets and transactions must each release old locks.
@@ -126,15 +126,15 @@ internal sealed class ShardEndings(
         var move = cluster.RunAsync(() => make(new Change.Move(Shards.Of(key), down)));
         await cluster.PassAsync(100.Milliseconds());
         if (staying is not null)
-            await GetAsync(Rules.UndisturbedOperation, "a get of a shard that stays", client, staying);
+            await GetAsync(Rules.UndisturbedOperation, "a get of a shard that is not moving", client, staying);
         if (staying is not null && hasTransactions)
-            await TransactAsync("a transaction on a shard that stays", client, [staying]);
+            await TransactAsync("a transaction on a shard that is not moving", client, [staying]);
 
         // The limit leaves out a third group.
         long before = Calls();
         var get = cluster.RunAsync(() => history.GetAsync(client, key));
         await cluster.PassAsync(Limits.NoAnswer);
-        Rules.CallsOfWaiting.Check(cluster.World, Calls() - before, "requests of a client and a group while a shard can't arrive");
+        Rules.CallsOfWaiting.Check(cluster.World, Calls() - before, "requests from a client and a group while a shard can't arrive");
         down.RestartAll();
         await cluster.ChangedAsync("a move to a group that was down", move);
         await cluster.FinishAsync($"{client}", get);

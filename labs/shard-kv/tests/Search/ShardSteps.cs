@@ -222,7 +222,7 @@ internal abstract class ShardSteps : PlanSearch
     }
 
     private Task WithinAsync(string of, Task task) => Has.Transactions
-        ? Cluster.WithinAsync(Rules.OldLocks, "the use of keys after all faults", of, task)
+        ? Cluster.WithinAsync(Rules.OldLocks, "access to the keys after the faults", of, task)
         : Cluster.FinishAsync(of, task);
 
     // ---- Operators -----------------------------------------------------------------------------------------------------------
