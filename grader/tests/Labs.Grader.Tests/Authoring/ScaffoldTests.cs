@@ -39,9 +39,9 @@ internal sealed class ScaffoldTests
     }
 
     [Test]
-    public void The_front_page_shows_the_declaration_of_a_new_lab()
+    public void The_authors_guide_shows_the_declaration_of_a_new_lab()
     {
-        string shown = Regex.Match(Kit.Files.Read("README.md").Text(), "(?<=```csharp)[^`]*").Value;
+        string shown = Regex.Match(Kit.Files.Read("framework/LAB-AUTHORS.md").Text(), "(?<=```csharp)[^`]*").Value;
         string written = Files(_root.Path)["labs/keeper/tests/KeeperService.cs"].Replace("Keeper", "Auction", StringComparison.Ordinal);
 
         Assert.That(shown, Is.Not.Empty);
