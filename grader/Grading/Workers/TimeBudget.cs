@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Labs.Simulation;
 using Labs.Testing;
 
@@ -21,6 +22,7 @@ internal sealed class TimeBudget(TimeSpan total)
 
     private const int ShareOfFirstTrials = 20;
 
+    private readonly ConcurrentDictionary<string, int> _costlyByScenario = new();
     private long _spent;
     private long _spentByLargeTrials;
 
@@ -48,6 +50,21 @@ internal sealed class TimeBudget(TimeSpan total)
     {
         var mean = (lab.TrialCost ?? TimeSpan.Zero) * TimeLimits.TimesReference;
         return (limit * HangsMax) + ((mean > TimeLimits.TrialMean ? mean : TimeLimits.TrialMean) * trials);
+    }
+
+    /// <summary>Subtracts the cost of a run, unless a grade with one worker and without a report would not have it.</summary>
+    public void Charge(TrialOrder order, TrialResult result, TimeSpan cost, bool isSecondTry)
+    {
+        // A trial is repeated with its events only to be shown.
+        if (order.KeepTrace) return;
+        if (TrialQueue.IsCostly(result) && !isSecondTry)
+        {
+            // When a scenario is abandoned, all other workers may already be stuck in it, too.
+            int costly = _costlyByScenario.AddOrUpdate(order.Scenario, 1, (_, before) => before + 1);
+            if (costly > TrialQueue.CostlyMax) return;
+        }
+
+        Charge(cost, isLarge: result.Run.Search?.IsLarge == true);
     }
 
     /// <summary>Subtracts the cost of a trial.</summary>

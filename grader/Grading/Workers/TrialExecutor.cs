@@ -80,4 +80,7 @@ internal sealed record TrialReport(TrialResult? Result = null, string? Rejected 
 {
     /// <summary>The sandbox of the worker; null if it did not answer.</summary>
     public SandboxFeatures? Sandbox { get; init; }
+
+    /// <summary>Whether the trial has left a thread behind, whose memory or processor time would count against later trials.</summary>
+    public bool HasLeftovers { get; init; }
 }

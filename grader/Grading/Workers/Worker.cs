@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -24,9 +25,13 @@ internal static class Worker
             var report = missing == SandboxFeatures.None
                 ? executor.Answer(order)
                 : new TrialReport(Broken: $"isolation is required, and this system lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
-            side.Outgoing.Write(report with { Sandbox = side.Sandbox });
+            side.Outgoing.Write(report with { Sandbox = side.Sandbox, HasLeftovers = HasLeftovers(report) });
         }
     }
+
+    // Even a trial that passes can park a thread, that of a crashed node. Work on the thread pool may run forever.
+    private static bool HasLeftovers(TrialReport report) =>
+        StepBudget.ParkedThreads > 0 || report.Result?.Run.Failure?.Kind == FailureKind.LeftSimulation;
 }
 
 /// <summary>JSON types of the messages between the grader and a worker.</summary>

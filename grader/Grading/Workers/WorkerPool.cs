@@ -7,8 +7,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The worker processes of a command.</summary>
-/// <remarks>A worker that dies, hangs or runs out of memory is replaced, and only its trial fails. If the worker can't start or
-/// the runtime crashes, the trial begins again at no cost.</remarks>
+/// <remarks>A worker that dies, hangs, runs out of memory or keeps a thread of its trial is replaced, so no other trial is affected. If
+/// the worker can't start or the runtime crashes, the trial begins again at no cost.</remarks>
 /// <param name="size">The number of workers.</param>
 /// <param name="limits">The limits at which the host ends a trial.</param>
 /// <param name="trials">The number of trials to expect, if there are many.</param>
@@ -174,7 +174,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     private TrialResult Run(WorkerProcess worker, WorkerJob job, TrialOrder order, TimeSpan time, CancellationToken cancel)
     {
         var report = worker.Run(job, order with { TimeIfLarge = _budget.IsSpentForLargeTrials ? TimeSpan.Zero : time / 2 }, time, cancel);
-        _budget.Charge(worker.Cost, isLarge: report.Result?.Run.Search?.IsLarge == true);
+        if (report.Result is { } result) _budget.Charge(order, result, worker.Cost, isSecondTry: time > limits.Time);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _sandbox, (int)sandbox);
         if (report.Rejected is { } rejected) throw new InputException(rejected);
         return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");

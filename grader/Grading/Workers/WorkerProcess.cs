@@ -13,8 +13,6 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>The hidden command that starts a worker.</summary>
     public const string Verb = "worker";
 
-    private const int LeftoversMax = 4;
-
     // The runtime never unloads a submission, and 'labs watch' loads a new one each time a file is saved.
     private const int SubmissionsMax = 100;
 
@@ -41,7 +39,6 @@ internal sealed class WorkerProcess : IDisposable
     private WorkerJob? _unsent;
     private IReadOnlyList<SubmissionAssembly>? _loaded;
     private MyTests? _myTests;
-    private int _leftovers;
     private int _submissions;
 
     /// <summary>Starts a worker.</summary>
@@ -103,7 +100,7 @@ internal sealed class WorkerProcess : IDisposable
         string? hung = Await(out var report, before, limit, cancel);
         if (report is not null)
         {
-            Remember(report.Result?.Run.Failure?.Kind);
+            IsSpent = report.HasLeftovers || _submissions >= SubmissionsMax;
             Cost = _process.ProcessorTime - before;
             return report;
         }
@@ -116,7 +113,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Kills the process with all its children, or keeps it for the next command.</summary>
     public void Dispose()
     {
-        if (IsSpent || _leftovers > 0 || !KeptProcesses.IsOn)
+        if (IsSpent || !KeptProcesses.IsOn)
         {
             _process.Dispose();
             return;
@@ -124,13 +121,6 @@ internal sealed class WorkerProcess : IDisposable
 
         _former.Add(_process);
         KeptProcesses.Release(_process, _key);
-    }
-
-    // A busy loop never releases its thread and memory, and work on the thread pool may run forever.
-    private void Remember(FailureKind? kind)
-    {
-        if (kind is FailureKind.BusyLoop or FailureKind.LeftSimulation) _leftovers++;
-        IsSpent = _leftovers == LeftoversMax || _submissions >= SubmissionsMax;
     }
 
     // Waits for the report. A busy machine must not end a trial, so only processor time and idle time count.
