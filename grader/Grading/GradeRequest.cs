@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -37,6 +38,16 @@ internal sealed record GradeRequest : GradeSettings
 
     /// <summary>Whether a scenario ends once its points are lost, and a result would list no more of its failures.</summary>
     public bool EndsLostScenarios { get; init; }
+
+    /// <summary>The scenarios that ended early in the grade that is being verified, by name, with their numbers of failures.</summary>
+    public IReadOnlyDictionary<string, int> EarlyEnds { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>Returns the number of failures after which a scenario ends if its points are lost; null if all its trials run.</summary>
+    public int? FailuresToEnd(Scenario scenario)
+    {
+        if (EarlyEnds.TryGetValue(scenario.Name, out int failures)) return failures;
+        return EndsLostScenarios ? TestResult.FailuresMax : null;
+    }
 
     /// <summary>Whether some trials cost a scenario its points, even if all others pass.</summary>
     public bool HasLost(Scenario scenario, TrialTally finished) =>

@@ -34,11 +34,8 @@ internal sealed class GradingRun : IDisposable
         {
             Skipped = Skip,
         };
-        if (request.EndsLostScenarios)
-        {
-            foreach (var scenario in request.Scenarios)
-                _queue.Ends[scenario.Name] = new ScenarioEnd(failures => AreEnough(scenario, failures));
-        }
+        foreach (var scenario in request.Scenarios.Where(scenario => request.FailuresToEnd(scenario) is not null))
+            _queue.Ends[scenario.Name] = new ScenarioEnd(failures => AreEnough(scenario, failures));
 
         // Under the user's own total limit, a single slow trial of a later scenario might leave no time for the earlier ones.
         bool hasDefaultBudget = request.Limits.TotalTime == TimeBudget.Unlimited;
@@ -116,7 +113,7 @@ internal sealed class GradingRun : IDisposable
     }
 
     private bool AreEnough(Scenario scenario, IReadOnlyList<TrialResult> failures) =>
-        failures.Count >= TestResult.FailuresMax && _request.HasLost(scenario, TrialTally.Of(failures));
+        failures.Count >= _request.FailuresToEnd(scenario) && _request.HasLost(scenario, TrialTally.Of(failures));
 
     private void ShowFirstFailure(int place, CancellationToken cancel)
     {

@@ -45,11 +45,16 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
     /// <summary>Gives a request the file's numbers of trials.</summary>
     /// <exception cref="InputException">The file's numbers of trials are inconsistent.</exception>
-    public GradeRequest Apply(GradeRequest request) => request with
+    public GradeRequest Apply(GradeRequest request)
     {
-        Trials = HasOwnPoints ? null : saved.Trials(Scenarios),
-        TrialsByScenario = HasOwnPoints ? Scenarios.Zip(_file.Tests).ToDictionary(pair => pair.First.Name, TrialsOf) : null,
-    };
+        IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_file.Tests);
+        if (HasOwnPoints) return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, TrialsOf) };
+
+        var whole = request with { Trials = saved.Trials(Scenarios) };
+        var endedEarly = pairs
+            .Where(pair => pair.Stored.Failed >= TestResult.FailuresMax && pair.Stored.Trials < whole.TrialsOf(pair.Scenario));
+        return whole with { EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed) };
+    }
 
     /// <summary>Prints the differences in the receipt, which make it pointless to run any trial.</summary>
     /// <returns>Whether there are any.</returns>

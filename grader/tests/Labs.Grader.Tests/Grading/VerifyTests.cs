@@ -22,6 +22,17 @@ public sealed class VerifyTests
     }
 
     [Test]
+    public void A_last_grade_whose_scenarios_ended_early_is_verified()
+    {
+        using var course = DebugTests.Forgetful();
+        Assert.That(course.Grade().Output, Does.Contain("ended early"));
+
+        var outcome = course.Grade("--verify", ".labs/keeper/part-A.json");
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+    }
+
+    [Test]
     [Category("Thorough")]
     public void A_result_with_an_abandoned_scenario_can_be_verified()
     {
