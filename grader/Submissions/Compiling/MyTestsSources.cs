@@ -13,7 +13,8 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
 {
     // The build adds these to a suite.
     private const string Usings =
-        "global using Labs.Checking; global using Labs.Framework; global using Labs.Simulation; global using Labs.Testing;";
+        "global using Labs.Checking; global using Labs.Framework; global using Labs.Simulation; global using Labs.Testing;"
+        + " global using Labs.Testing.Compatibility;";
 
     private static readonly Type[] Libraries =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(ScenarioAttribute).BaseType!];

@@ -96,6 +96,7 @@ public sealed class PublicSurfaceTests
             .. TextSurface.OfCommands(Audience.CommandsOf(Audience.All(CommandHost.Silent()))),
             .. TextSurface.OfVariables(Releases.Root),
             .. TextSurface.OfAllowedTypes(Releases.Root),
+            .. PackageSurface.Of(Releases.Root),
         ];
     }
 }
