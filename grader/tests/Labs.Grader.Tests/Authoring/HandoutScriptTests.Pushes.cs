@@ -60,6 +60,23 @@ public sealed partial class HandoutScriptTests
         Assert.That(output, wanted == 0 ? Is.Empty : Does.StartWith("::error ").And.EndWith($" {path}\n"));
     }
 
+    [TestCase("labs/one/unit/VersionTests.cs", "warning", 0)]
+    [TestCase("labs/one.zip", "warning", 0)]
+    [TestCase("old/A.cs", "warning", 0)]
+    [TestCase("scratch.cs", "warning", 0)]
+    [TestCase("labs/two/A.cs", "error", 1)]
+    [TestCase("labs/two.zip", "error", 1)]
+    public void A_file_outside_src_only_gets_a_warning_once_its_lab_is_begun(string path, string level, int wanted)
+    {
+        Write("repository/labs/one/src/A.cs", "// begun");
+        Write($"repository/{path}", "// work");
+
+        var (status, output, error) = Bash("repository/.github/misplaced", Job());
+
+        Assert.That(status, Is.EqualTo(wanted), error);
+        Assert.That(output, Does.StartWith($"::{level} ").And.EndWith($" {path}\n"));
+    }
+
     [Test]
     public void The_workflow_has_the_step_that_later_runs_look_for() => Assert.That(
         File.ReadAllText(Path.Combine(Templates, "students/.github/workflows/classroom.yml")), Does.Contain($"- name: {MarkingStep}\n"));
