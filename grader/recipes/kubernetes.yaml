@@ -1,10 +1,12 @@
 # Grades a class as an indexed job, with a pod for each share. Replace LAB and class-data: a volume that many pods can mount, with the
-# output of 'labs handout' in course/ and the submissions in class/. User 1000 must be able to write to it. Start the job, and wait until
-# it is complete or has failed:
+# output of 'labs handout' in course/ and the submissions in class/. User 1000 must be able to write to it. Make a secret for the seeds,
+# and keep its file for appeals. Start the job, and wait until it is complete or has failed:
+#   openssl rand -hex 32 > secret.txt
+#   kubectl create secret generic labs-seed --from-file=secret.txt
 #   kubectl apply -f kubernetes.yaml
 #   until kubectl get job labs-batch -o jsonpath='{.status.conditions[?(@.status=="True")].type}' | grep -E 'Complete|Failed'; do sleep 30; done
-# Then write the gradebook and the overview, in any pod with this image and volume. The command also grades what a failed pod has left:
-#   sh /data/course/lab batch LAB /data/class --out /data/results --resume
+# Then write the gradebook and the overview, in any pod with this image and both volumes. This also grades what a failed pod has left:
+#   sh /data/course/lab batch LAB /data/class --out /data/results --resume --seed-secret /seed/secret.txt
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -40,7 +42,7 @@ spec:
           args:
             - >-
               cp -R /data/course /tmp/course && sh /tmp/course/lab --version || exit 3;
-              sh /tmp/course/lab batch LAB /data/class --out /data/results --resume
+              sh /tmp/course/lab batch LAB /data/class --out /data/results --resume --seed-secret /seed/secret.txt
               --jobs 1 --shard $((JOB_COMPLETION_INDEX + 1))/$SHARES || [[ $? == [13] ]]
           resources:
             requests: { cpu: "1", memory: 1Gi }
@@ -53,6 +55,9 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: seed, mountPath: /seed, readOnly: true }
       volumes:
         - name: data
           persistentVolumeClaim: { claimName: class-data }
+        - name: seed
+          secret: { secretName: labs-seed }

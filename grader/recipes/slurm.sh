@@ -19,13 +19,19 @@ labs=$(realpath -s "$labs")
 "$labs" list "$lab" > /dev/null
 logs=$out-logs
 mkdir -p "$logs"
-command=$(printf '%q ' "$labs" batch "$lab" "$class" --out "$out" --resume --jobs 1 "$@")
+# In the name of a log, Slurm replaces what follows a percent sign. After a backslash it replaces nothing, so all shares append to one log.
+pattern=${logs//%/%%}
+[[ $logs != *\\* ]] || pattern=${logs//\\/\\\\}
+# Slurm runs the command with /bin/sh, which doesn't know all the forms in which Bash quotes a word.
+command=
+quote="'\\''"
+for word in "$labs" batch "$lab" "$class" --out "$out" --resume --jobs 1 "$@"; do command+="'${word//\'/"$quote"}' "; done
 
 # Status 1 means that points were lost, which is not an error.
-array=$(sbatch --parsable --job-name="labs-$lab" --array="1-$shares" --cpus-per-task=1 --output="$logs/share-%a.txt" \
-  --wrap "$command --shard \$SLURM_ARRAY_TASK_ID/$shares || [ \$? -eq 1 ]")
+array=$(sbatch --parsable --job-name="labs-$lab" --array="1-$shares" --cpus-per-task=1 --output="$pattern/share-%a.txt" \
+  --open-mode=append --wrap "$command --shard \$SLURM_ARRAY_TASK_ID/$shares || [ \$? -eq 1 ]")
 # If Slurm has several clusters, it prints ID;CLUSTER.
 array=${array%%;*}
-last=$(sbatch --parsable --job-name="labs-$lab-overview" --dependency="afterany:$array" --output="$logs/overview.txt" \
+last=$(sbatch --parsable --job-name="labs-$lab-overview" --dependency="afterany:$array" --output="$pattern/overview.txt" \
   --wrap "$command || [ \$? -eq 1 ]")
 echo "$shares shares are job $array, the overview is job ${last%%;*}; see $logs"
