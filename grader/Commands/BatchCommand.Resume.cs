@@ -60,6 +60,18 @@ internal sealed partial class BatchCommand
         return options.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
     }
 
+    // Stores the options of a run, and returns the warning about those that a full command line has dropped.
+    private IReadOnlyList<string> Remember(ParseResult completed, ResultsFolder results)
+    {
+        var options = OptionsOf(results.Folder);
+        string lab = completed.GetRequiredValue(LabArgument);
+        var last = options.ValueOf(LabArgument) == lab ? options.Stored : null;
+        var dropped = new DroppedOptions(results.Folder, last, options.GivenIn(completed), completed.GetValue(_forget) ?? []);
+        dropped.Save();
+        options.Save(completed);
+        return dropped.Warning(lab, completed.GetRequiredValue(_class), results.HasBatch);
+    }
+
     private bool RefersToLastRun(ParseResult parsed) =>
         parsed.GetValue(_resume) || parsed.GetValue(_regrade) || parsed.GetValue(_only) is [_, ..] || parsed.GetValue(_forget) is [_, ..];
 }

@@ -74,14 +74,15 @@ internal sealed partial class BatchCommand(CommandContext context)
         {
             if (folder is not null) matching.Write(results);
             if (results.HasBatch) report.Print($"{folder} already has results, so it won't remember the options of this dry run.");
-            else if (folder is not null) OptionsOf(folder).Save(parsed);
+            else if (folder is not null) files.Warnings = Remember(parsed, results);
             report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
-            foreach (string line in files.Incomplete(plan)) report.Write(line);
+            foreach (string line in files.Incomplete(plan).Concat(files.Warnings)) report.Write(line);
             return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
         kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
-        OptionsOf(results.Folder).Save(parsed);
+        files.Warnings = Remember(parsed, results);
+        foreach (string line in files.Warnings) report.Write(line);
         results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
         foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
         if (kept.Plan() is { } note) report.Print(note);
@@ -122,6 +123,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         }
 
         foreach (string line in new KeptResults(request, results).Describe(rows).Concat(files.Incomplete(rows))) report.Write(line);
+        foreach (string line in files.Warnings) report.Write(line);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;
         var share = request.Share.Select(submission => submission.Name).ToHashSet();

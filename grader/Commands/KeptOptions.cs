@@ -35,9 +35,10 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     /// <summary>Whether to name only the options that can change scores.</summary>
     public bool IsQuiet { get; init; }
 
-    private IEnumerable<string> OptionNames => symbols.OfType<Option>().Select(NameOf);
+    /// <summary>The options that the folder remembers, without the arguments.</summary>
+    public IEnumerable<StoredOption> Stored => _stored.Where(option => OptionNames.Contains(option.Name));
 
-    private IEnumerable<StoredOption> Stored => _stored.Where(option => OptionNames.Contains(option.Name));
+    private IEnumerable<string> OptionNames => symbols.OfType<Option>().Select(NameOf);
 
     /// <summary>Creates the option that switches off a remembered one.</summary>
     public static Option<string[]> Forget() => Inputs.Values(
@@ -69,7 +70,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
         Tell(Without(given).Except(kept), shown => $"Changed or switched off since the last run, which had: {shown}.");
         return completed;
 
-        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(Needs.GetValueOrDefault(name));
+        bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(MainOf(name));
     }
 
     /// <summary>Names the remembered options that a command line lacks, if that line is used as it is.</summary>
@@ -80,10 +81,17 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     /// <summary>Stores the options of a completed command line in the folder.</summary>
     public void Save(ParseResult completed) => StoredOption.WriteAll(folder, ValuesIn(completed, symbols));
 
-    private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
+    /// <summary>Lists the options of a command line that the folder would remember.</summary>
+    public IReadOnlyList<StoredOption> GivenIn(ParseResult parsed) => [.. ValuesIn(parsed, symbols.OfType<Option>())];
 
-    private static string Show(IEnumerable<StoredOption> options) =>
+    /// <summary>Returns the option without which another one has no meaning; for most options, that is the option itself.</summary>
+    public static string MainOf(string name) => Needs.GetValueOrDefault(name, name);
+
+    /// <summary>Writes options as a user would type them.</summary>
+    public static string Show(IEnumerable<StoredOption> options) =>
         string.Join(' ', options.Select(option => $"--{option.Name} {ShellWord.Quote(PlainText.Line(option.Value))}"));
+
+    private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
 
     private static IEnumerable<string> WordsOf(SymbolResult result)
     {

@@ -18,6 +18,9 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>The record of the files that the scores are computed from, as they were read; see <see cref="BatchInputs"/>.</summary>
     public required string Inputs { get; init; }
 
+    /// <summary>The warnings about the command's options, for the top of the overview.</summary>
+    public IReadOnlyList<string> Warnings { get; set; } = [];
+
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
     public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
 
@@ -117,7 +120,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     private string Overview(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<Grade> others, string[] notices, FilledGradeFile? filled) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
         {
-            Notices = [.. notices, .. Incomplete(rows), .. _kept.Describe(rows)],
+            Notices = [.. Warnings, .. notices, .. Incomplete(rows), .. _kept.Describe(rows)],
             Checks = Checks(filled),
             Problems = filled?.Problems ?? [],
         }.Write();

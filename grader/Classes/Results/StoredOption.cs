@@ -12,11 +12,12 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
     /// <summary>Reads the options of a folder; none if it has no such file.</summary>
     /// <param name="folder">The folder.</param>
     /// <param name="names">The names that the file may have.</param>
+    /// <param name="fileName">The file's name.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
-    public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string> names)
+    public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string> names, string fileName = ResultsLayout.Options)
     {
         const string Fix = "correct the file, or delete it and give all options again";
-        var file = folder.Combine(ResultsLayout.Options);
+        var file = folder.Combine(fileName);
         if (!File.Exists(file)) yield break;
         var columns = NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null)
             ?? throw new InputException($"{file} has no column 'option'; {Fix}");
@@ -32,10 +33,10 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
     }
 
     /// <summary>Writes the options of a folder. Paths begin at the folder, so that it can move together with its inputs.</summary>
-    public static void WriteAll(UserPath folder, IEnumerable<StoredOption> options)
+    public static void WriteAll(UserPath folder, IEnumerable<StoredOption> options, string fileName = ResultsLayout.Options)
     {
         var rows = options.OrderBy(option => option.Name, StringComparer.Ordinal).Select(option => option.CellsIn(folder));
-        new ResultsFolder(folder).WriteShared(ResultsLayout.Options, CsvFile.Write(rows.Prepend(["option", "value", "path"])));
+        new ResultsFolder(folder).WriteShared(fileName, CsvFile.Write(rows.Prepend(["option", "value", "path"])));
     }
 
     /// <summary>Returns the line in a folder's file. It doesn't depend on how a path was spelled.</summary>

@@ -29,6 +29,9 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file with the options that the folder remembers.</summary>
     public const string Options = "options.csv";
 
+    /// <summary>The name of the file with the options that a full command line has dropped.</summary>
+    public const string Dropped = "dropped.csv";
+
     /// <summary>The name of the class's page.</summary>
     public const string PageName = "index.html";
 
@@ -37,7 +40,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     private const string CopiesName = "submissions";
 
     /// <summary>The files that may be there before the first trial: a dry run writes them, or the instructor copies them.</summary>
-    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Options, Adjustments, "adjustments.xlsx"];
+    public static readonly string[] Early = ["matching.csv", Decisions.FileName, Times, Options, Dropped, Adjustments, "adjustments.xlsx"];
 
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, CopiesName, .. GradeSheet.FileNames, .. Early];

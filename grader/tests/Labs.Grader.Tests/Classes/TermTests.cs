@@ -105,6 +105,38 @@ public sealed class TermTests
     }
 
     [Test]
+    public void A_dropped_deadline_is_named_at_the_start_at_the_end_and_in_the_overview()
+    {
+        const string Warning = "graded without --deadline, which an earlier run had";
+
+        string output = GradeWithout("--deadline", Due);
+
+        Assert.That(output, Does.Match($"(?s){Warning}.*Grading 2 submissions.*{Warning}"));
+        Assert.That(output, Does.Contain($"labs batch out --deadline '{Due}'\n"));
+        Assert.That(_course.Read("out/index.html"), Does.Contain(Warning));
+    }
+
+    [TestCase("--jobs", "1", ExpectedResult = true)]
+    [TestCase("--deadline", Due, ExpectedResult = false)]
+    [TestCase("--forget", "deadline", ExpectedResult = false)]
+    public bool The_warning_stays_until_the_dropped_option_is_given_or_forgotten(string option, string value)
+    {
+        GradeWithout("--deadline", Due);
+        Run("batch", "out", option, value);
+
+        return Run("batch", "out", "--quiet").Contains("without --deadline", StringComparison.Ordinal);
+    }
+
+    [Test]
+    public void The_printed_command_grades_with_a_dropped_secret()
+    {
+        Write("secret.txt", "0123456789abcdef0123456789abcdef");
+        string command = GradeWithout("--seed-secret", "secret.txt").Split(": labs ")[1].Split('\n')[0];
+
+        Assert.That(Run(command.Split(' ')), Does.Contain("secret seed set").And.Not.Contain("Warning"));
+    }
+
+    [Test]
     public void A_folder_that_has_only_had_a_dry_run_takes_another_lab()
     {
         Run([.. Batch, "--deadline", Due, "--dry-run"]);
@@ -276,6 +308,13 @@ public sealed class TermTests
     }
 
     private string Grade() => Run([.. Batch, "--jobs", "1", .. Remembered.SelectMany(words => words)]);
+
+    // Only the dry run gets the option.
+    private string GradeWithout(string option, string value)
+    {
+        Run([.. Batch, option, value, "--dry-run"]);
+        return Run([.. Batch, "--trials", "1", "--jobs", "1"]);
+    }
 
     private string Run(params string[] arguments)
     {
