@@ -64,6 +64,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
         foreach (var file in sources.Where(file => !IsHidden(file))) StrayFiles.RefuseMisplaced(file);
         SolutionLeak.Refuse(sources.Where(file => !IsHidden(file)), catalog.SolutionsFolder);
+        SuiteBuild.BuildTogether(catalog, labs);
         var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
         if (suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList() is [_, ..] gaps)
             throw new InputException(string.Join('\n', gaps));

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Security.Cryptography;
+using System.Xml.Linq;
 using Labs.Grader.Files;
 using Labs.Testing;
 
@@ -41,32 +42,74 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
     private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, withHidden);
 
+    /// <summary>Builds all outdated suites of some labs in one run of MSBuild, which is faster than a run for each.</summary>
+    /// <remarks>It reports no errors of the build. <see cref="Find"/> builds a broken suite again, and names it.</remarks>
+    /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
+    public static void BuildTogether(LabCatalog catalog, IEnumerable<string> labs)
+    {
+        var outdated = labs.Select(lab => new SuiteBuild(catalog, lab)).Where(suite => suite.Existing() is null).ToList();
+        if (outdated.Count < 2) return;
+        var first = outdated[0];
+        using var turn = first.TakeTurn();
+        outdated.RemoveAll(suite => suite.Existing() is not null);
+        if (outdated.Count < 2) return;
+
+        catalog.Progress.WriteLine($"Building the suites of {outdated.Count} labs.");
+        var hashes = outdated.ToDictionary(suite => suite, suite => suite.SourcesHash);
+        foreach (var suite in outdated) Folders.Delete(suite.Output);
+        string solution = Path.Combine(first.Builds, "suites.slnx");
+        var projects = outdated.Select(suite => new XElement("Project", new XAttribute("Path", suite.Project())));
+        OutputFile.Write(solution, new XElement("Solution", projects).Save);
+        // The contracts are not in this solution, but need its configuration.
+        string[] options = ["-p:ShouldUnsetParentConfigurationAndPlatform=false", "-p:ImportDirectorySolutionTargets=false"];
+        string? errors = Dotnet.Run(catalog.Course, [.. first.Arguments(solution), .. options], catalog.Cancel);
+        // Editors would offer to open it.
+        File.Delete(solution);
+        if (errors is not null) return;
+        foreach (var (suite, hash) in hashes)
+        {
+            if (suite.FilesIn(suite.Output) is { } files) suite.KeepIfCurrent(files, hash);
+        }
+    }
+
     /// <summary>Returns the files of the build.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public SuiteFiles Find()
     {
-        if (Version?.Split('-')[0] is { } release && Release.IsLater(release))
-            throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
         if (Existing() is { } existing) return existing;
 
-        // Suites share the builds of their contracts.
-        using var turn = FileLock.TryTake(Path.Combine(Builds, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
-            ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
-        if (Existing() is { } builtMeanwhile) return builtMeanwhile;
-        while (true)
+        using var turn = TakeTurn();
+        var files = Existing();
+        while (files is null)
         {
             string hash = SourcesHash;
-            var files = Build();
-            // A source may have been saved during the build.
-            if (SourcesHash == hash) return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hash));
+            files = KeepIfCurrent(Build(), hash);
         }
+
+        return files;
+    }
+
+    // Suites share the builds of their contracts.
+    private IDisposable TakeTurn()
+    {
+        return FileLock.TryTake(Path.Combine(Builds, "build.lock"), BuildTimeMax, SayWaiting, catalog.Cancel)
+            ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
 
         void SayWaiting() => catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
     }
 
+    // A source may have been saved during the build.
+    private SuiteFiles? KeepIfCurrent(SuiteFiles files, string hashBefore)
+    {
+        if (SourcesHash != hashBefore) return null;
+        return IsInClone ? KeepCopy(files) : Keep(files, CopyOf(hashBefore));
+    }
+
     private SuiteFiles? Existing()
     {
+        if (Version?.Split('-')[0] is { } release && Release.IsLater(release))
+            throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
         if (!IsInClone)
         {
             string hash = SourcesHash;
@@ -92,10 +135,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         // MSBuild can report success after a signal has stopped it, so only new files prove that it has finished.
         Folders.Delete(Output);
         // A suite waits for its contract, so a second process of MSBuild would only cost its start.
-        string[] arguments = ["build", Project(), "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q", "-m:1"];
-        if (!withHidden) arguments = [.. arguments, "-p:WithoutHidden=true"];
-        if (Clone is { } clone) arguments = [.. arguments, $"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}"];
-        if (Dotnet.Run(catalog.Course, arguments, catalog.Cancel) is { } output)
+        if (Dotnet.Run(catalog.Course, [.. Arguments(Project()), "-m:1"], catalog.Cancel) is { } output)
         {
             // The SDK's host and a crashed MSBuild print no error of this form.
             if (!output.Contains(": error ", StringComparison.Ordinal))
@@ -111,6 +151,14 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
         return FilesIn(Output)
             ?? throw new InputException($"the build of {Project()} has written no suite to {Output}; if it was interrupted, run the command again");
+    }
+
+    private List<string> Arguments(string project)
+    {
+        List<string> arguments = ["build", project, "-c", Path.GetFileName(Output), "-p:ForGrading=true", "-v", "q"];
+        if (!withHidden) arguments.Add("-p:WithoutHidden=true");
+        if (Clone is { } clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(clone, Installation.Folder)}");
+        return arguments;
     }
 
     // MSBuild prints each error twice, and its project after it.
