@@ -10,7 +10,7 @@ jobs:
   run:
     # .ci/install gets some linters with conda, which the image of Ubuntu 26.04 lacks.
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -14,7 +14,7 @@ public sealed class AgreementTests(BuiltLab lab)
 
     private static IEnumerable<BuiltLab> Chosen => Environment.GetEnvironmentVariable("LABS_AGREEMENT") is { Length: > 0 } names
         ? names.Split(' ').Select(name => BuiltLab.All.Single(one => one.Name == name))
-        : Quarter.Of([BuiltLab.All.First(one => one.Lab.BuildsOn.Count == 0), BuiltLab.All.First(one => one.Lab.BuildsOn.Count > 0)]);
+        : [BuiltLab.All.First(one => one.Lab.BuildsOn.Count == 0), BuiltLab.All.First(one => one.Lab.BuildsOn.Count > 0)];
 
     // Two trials show that the grader runs the trials of a scenario in order. A single lab is enough for that.
     private int Trials => lab == Chosen.First() ? 2 : 1;

@@ -38,9 +38,6 @@ public sealed class BuiltLab
             .Select(name => new BuiltLab(name)),
     ];
 
-    /// <summary>The labs of this run's <see cref="Quarter"/>.</summary>
-    public static IReadOnlyList<BuiltLab> InTurn => Quarter.Of(All);
-
     /// <summary>Loads the lab's skeleton, with the reference solutions of the labs on which it builds.</summary>
     public Subject LoadSkeleton() => Load("labs");
 

@@ -46,7 +46,7 @@ public sealed partial class EditedPlanTests
     public void The_reference_passes_plans_with_other_values(BuiltLab lab)
     {
         var failures =
-            from search in Quarter.Of(lab.Suite.Scenarios.Where(scenario => scenario.IsSearch))
+            from search in lab.Suite.Scenarios.Where(scenario => scenario.IsSearch)
             from number in Enumerable.Range(0, TestContext.Parameters.Get("plans", 2))
             select Failure(lab, search, Seeds.Derive(2, search.SeedName, number));
 

@@ -19,7 +19,7 @@ public sealed class ModelTests
         var subject = lab.Subject.WithModels(lab.Lab.Models);
 
         var failed =
-            from scenario in Quarter.Of(lab.Suite.Scenarios)
+            from scenario in lab.Suite.Scenarios
             let result = TrialRunner.Run(scenario, subject, Seeds.Derive(Seeds.OfLab(lab.Name), scenario.SeedName, 0))
             where result.Verdict != Verdict.Passed
             select $"{scenario.Name}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}";

@@ -11,7 +11,7 @@ public sealed class SmallerRunTests
 {
     private const int ServersMin = 3;
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.InTurn))]
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void The_reference_never_fails_with_fewer_faults_and_servers(BuiltLab lab)
     {
         var results = lab.Suite.Scenarios.Select((scenario, index) => RunSmaller(lab, scenario, (ulong)index)).ToList();

@@ -22,7 +22,7 @@ public sealed class VariantTests
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
         Mutant[] variants = [.. MutantBank.Open(Catalog, lab.Lab).Variants()];
 
-        var solutions = compiler.All(Quarter.Of(variants), "solution", CancellationToken.None);
+        var solutions = compiler.All(variants, "solution", CancellationToken.None);
 
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
         var unexpected =

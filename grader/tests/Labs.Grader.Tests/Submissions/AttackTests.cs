@@ -23,15 +23,7 @@ public sealed class AttackTests
 
     private static IEnumerable<TestCaseData> NotCompiled => Cases(With("does not compile"));
 
-    private static IEnumerable<TestCaseData> Run
-    {
-        get
-        {
-            // An attack that exhausts its worker takes seconds. HostileTests checks each of these limits in every run of the gate.
-            var byCost = With("fails", "earns").ToLookup(attack => attack.Rule is "busy-loop" or "hang" or "memory" or "worker");
-            return Cases([.. byCost[false], .. Quarter.Of(byCost[true])]);
-        }
-    }
+    private static IEnumerable<TestCaseData> Run => Cases(With("fails", "earns"));
 
     [OneTimeTearDown]
     public void EndWorkers()

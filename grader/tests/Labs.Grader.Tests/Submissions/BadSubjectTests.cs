@@ -24,16 +24,9 @@ public sealed partial class BadSubjectTests
     // All tests share a worker, because starting one takes longer than most of them.
     private readonly WorkerPool _worker = new(size: 1, WorkerLimits.Default);
 
-    private static IEnumerable<TestCaseData> Files
-    {
-        get
-        {
-            // Busy loops use up workers. WrongSubmissionTests runs all of them without a worker.
-            var byCost = Directory.EnumerateFiles(Path.Combine(Folder, "bad"), "*.cs").Order(StringComparer.Ordinal).ToLookup(IsBusyLoop);
-            return byCost[false].Concat(Quarter.Of(byCost[true]))
-                .Select(file => new TestCaseData(file).SetArgDisplayNames(Path.GetFileNameWithoutExtension(file)));
-        }
-    }
+    private static IEnumerable<TestCaseData> Files => Directory.EnumerateFiles(Path.Combine(Folder, "bad"), "*.cs")
+        .Order(StringComparer.Ordinal)
+        .Select(file => new TestCaseData(file).SetArgDisplayNames(Path.GetFileNameWithoutExtension(file)));
 
     [OneTimeTearDown]
     public void EndWorker() => _worker.Dispose();
@@ -67,8 +60,6 @@ public sealed partial class BadSubjectTests
         Assert.That(FailureReport.Word(result.Run.Failure!.Kind), Is.EqualTo(expected["kind"].Value));
         Assert.That(result.Run.Failure.Reason, Does.Contain(expected["words"].Value));
     }
-
-    private static bool IsBusyLoop(string file) => Expectation().Match(File.ReadLines(file).First()).Groups["kind"].Value == "busy-loop";
 
     private static string Name(SourceProblem violation) =>
         violation.Rule is BanList.Rule or "LABS002" ? $"{violation.Rule} {violation.Message.Split('\'')[1]}" : violation.Rule;
