@@ -23,7 +23,9 @@ public interface INode
     int Majority { get; }
 
     /// <summary>This node's clock. In a simulation it is virtual, and can run faster or slower than another node's.</summary>
-    /// <remarks>Two nodes can read exactly the same time, so don't use it as an id or a seed.</remarks>
+    /// <remarks>Two nodes can read exactly the same time, so don't use it as an id or a seed. The time of day can jump, so measure
+    /// durations with <c>GetTimestamp</c> and <c>GetElapsedTime</c>. <c>CreateTimer</c> returns a timer that you can reset and stop. Its
+    /// callback never interrupts other code of this node, and a crash ends it.</remarks>
     TimeProvider Clock { get; }
 
     /// <summary>This node's random numbers. The seed of the run decides them. Use no other source.</summary>

@@ -19,7 +19,7 @@ public enum EventVariant
     /// <summary>A save includes a snapshot.</summary>
     WithSnapshot,
 
-    /// <summary>A wait is for a delay.</summary>
+    /// <summary>A wait is for a delay or a timer.</summary>
     ForDelay,
 
     /// <summary>A wait is for the reply to a call.</summary>

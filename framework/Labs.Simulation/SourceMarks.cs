@@ -12,7 +12,7 @@ public static class SourceMarks
     [field: ThreadStatic]
     internal static Kernel? Kernel { get; set; }
 
-    /// <summary>Marks a line of a method that is about to send, save, write or print.</summary>
+    /// <summary>Marks a line of a method that is about to send, save, write, print or set a timer.</summary>
     public static void Acts(string file, int line, string method) => Kernel?.Trail!.Acts(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call a method which acts or makes a reply.</summary>
@@ -95,6 +95,12 @@ public static class SourceMarks
 
     /// <summary>Marks a line that is about to await room in a channel.</summary>
     public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Code.Await(null, new SourceLine(file, line), isWriter: true);
+
+    /// <summary>Marks a line that is about to await the next tick of a <see cref="PeriodicTimer"/>.</summary>
+    public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Code.AwaitTick(new SourceLine(file, line));
+
+    /// <summary>Marks a task that <c>Task.Delay</c> has returned.</summary>
+    public static void Delays(Task task) => Kernel?.Waits!.Code.Name(task, EventVariant.ForDelay, "a delay");
 
     /// <summary>Marks a line that continues after an await.</summary>
     public static void Resumes(string file, int line)

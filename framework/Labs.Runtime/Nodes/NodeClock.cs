@@ -10,12 +10,16 @@ internal sealed class NodeClock(RealNode node) : TimeProvider
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
+    /// <summary>The timers of each <see cref="PeriodicTimer"/> whose period is infinite.</summary>
+    /// <remarks>No queue refers to them. Without this set, a finalizer could end a wait for their next tick, on another thread.</remarks>
+    public HashSet<ITimer> IdleTimers { get; } = [];
+
     public override long GetTimestamp() => Stopwatch.GetElapsedTime(0).Ticks;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ArgumentNullException.ThrowIfNull(callback);
-        var timer = new NodeTimer(node, callback, state);
+        var timer = new NodeTimer(node, this, callback, state);
         timer.Change(dueTime, period);
         return timer;
     }

@@ -9,11 +9,13 @@ internal sealed class CodeWaits(Kernel kernel)
     private static readonly Awaited Unknown = new(EventVariant.None, "a task");
     private static readonly Awaited Item = new(EventVariant.ForChannel, "an item from a channel");
     private static readonly Awaited Room = new(EventVariant.ForRoom, "room in a full channel");
+    private static readonly Awaited Tick = new(EventVariant.ForDelay, "the next tick of a timer");
 
     private readonly HashSet<int> _waitingLines = [];
     private readonly ConditionalWeakTable<Task, Awaited> _names = [];
     private readonly ConditionalWeakTable<AsyncLock, Queue<(Task Turn, TraceEvent Asked)>> _locks = [];
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
+    private readonly Dictionary<TimerTrail, (Incarnation Node, Wait Wait)> _timers = [];
 
     // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
@@ -64,8 +66,34 @@ internal sealed class CodeWaits(Kernel kernel)
             _names.TryAdd(turn, new Awaited(EventVariant.ForLock, "a lock") { Queue = queue });
     }
 
+    /// <summary>Records that a line of the running node has set a timer.</summary>
+    public void SetTimer(TimerTrail timer, TimeSpan time, SourceLine line, int activity)
+    {
+        if (Running is not { } node)
+            return;
+        var awaited = new Awaited(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
+        var begin = Reserve(node, EventKind.Waits, "", line) with { Activity = activity };
+        _timers[timer] = (node, new Wait(null, awaited, kernel.Trace.Turn) { Begin = begin });
+    }
+
+    /// <summary>Forgets the wait for a timer that is stopped or set again.</summary>
+    public void StopTimer(TimerTrail timer) => _timers.Remove(timer);
+
+    /// <summary>Ends the wait for a timer.</summary>
+    public void FireTimer(TimerTrail timer)
+    {
+        if (_timers.TryGetValue(timer, out var set))
+            End(set.Wait);
+        _timers.Remove(timer);
+    }
+
+    /// <summary>Records that a line of the running node awaits a <see cref="PeriodicTimer"/>.</summary>
+    public void AwaitTick(SourceLine line) => Await(null, line, Tick);
+
     /// <summary>Records that a line of the running node awaits a task, or a channel if the task is null.</summary>
-    public void Await(Task? task, SourceLine line, bool isWriter = false)
+    public void Await(Task? task, SourceLine line, bool isWriter = false) => Await(task, line, isWriter ? Room : Item);
+
+    private void Await(Task? task, SourceLine line, Awaited withoutTask)
     {
         _waitingLines.Add(line.Line);
         _unawaited = null;
@@ -78,7 +106,7 @@ internal sealed class CodeWaits(Kernel kernel)
             return;
         }
 
-        var awaited = isWriter ? Room : Item;
+        var awaited = withoutTask;
         if (task is not null)
             awaited = _names.TryGetValue(task, out var named) ? named : Unknown;
         var begin = Reserve(node, EventKind.Waits, "", line);
@@ -104,8 +132,14 @@ internal sealed class CodeWaits(Kernel kernel)
         waits.RemoveAt(index);
         if (waits.Count == 0)
             _open.Remove((node, Trace.Activity, line));
+        End(wait);
+    }
+
+    private void End(Wait wait)
+    {
         wait.Lasted = Now - wait.Begin.At;
-        var longer = _ended[(node.Node.Address, line)] = _ended.GetValueOrDefault((node.Node.Address, line)) ?? [];
+        var place = (wait.Begin.Node, wait.Begin.Source!);
+        var longer = _ended[place] = _ended.GetValueOrDefault(place) ?? [];
         while (longer.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
             longer.Pop();
         longer.Push(wait);
@@ -119,6 +153,7 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         const int AlikeMax = 8, Shortest = 50;
         var all = _open.Where(place => place.Key.Node.IsAlive).SelectMany(place => place.Value)
+            .Concat(_timers.Values.Where(timer => timer.Node.IsAlive).Select(timer => timer.Wait))
             // A run can end in the instant in which a delay is over, but before its code has gone on.
             .Where(wait => wait.Task?.IsCompleted != true || wait.For.Variant == EventVariant.ForDelay)
             .OrderBy(wait => wait.Begin.Id).ToList();

@@ -65,8 +65,11 @@ internal sealed class Trace(bool isKept, int limit)
     public void BeginActivity(int known = 0)
     {
         if (isKept)
-            Running.Value = known > 0 ? known : ++_activities;
+            Running.Value = known > 0 ? known : AddActivity();
     }
+
+    /// <summary>Returns the number of a new activity.</summary>
+    public int AddActivity() => ++_activities;
 
     /// <summary>Adds the execution of an event to the hash.</summary>
     public void Step(long time, int node) => Hash = KeyedRandom.Combine(Hash, ((ulong)time << 8) ^ (ulong)node);

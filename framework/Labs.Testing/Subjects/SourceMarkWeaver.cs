@@ -104,6 +104,8 @@ internal sealed class SourceMarkWeaver
     private bool Acts(Site site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
     {
         "System.Console" or "System.IO.TextWriter" => method.Name is "Write" or "WriteLine",
+        "System.TimeProvider" => method.Name is nameof(TimeProvider.CreateTimer),
+        "System.Threading.ITimer" => method.Name is nameof(ITimer.Change),
         var type when type == typeof(INode).FullName => method.Name is nameof(INode.Log) or nameof(INode.Handle),
         var type when Acting.Contains(type) =>
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
@@ -178,6 +180,9 @@ internal sealed class SourceMarkWeaver
                 (Line(nameof(SourceMarks.AwaitsChannel), site), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when Uses(previous, "ChannelWriter`1") =>
                 (Line(nameof(SourceMarks.AwaitsRoom), site), []),
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when UsesPeriodicTimer(previous) =>
+                (Line(nameof(SourceMarks.AwaitsTick), site), []),
+            (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), Call(nameof(SourceMarks.Delays))]),
             (Channels, "ChannelReader", "ReadAsync") when isPlain => (Reads(site, method), []),
             (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) => ([], [Dup(), .. Line(nameof(SourceMarks.Wrote), site)]),
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
@@ -194,6 +199,9 @@ internal sealed class SourceMarkWeaver
 
     private static bool Uses(Site? site, string channelEnd) =>
         site?.Instruction.Operand is MethodReference { DeclaringType: { Namespace: Channels } type } && type.Name == channelEnd;
+
+    private static bool UsesPeriodicTimer(Site? site) =>
+        site?.Instruction.Operand is MethodReference { DeclaringType.FullName: "System.Threading.PeriodicTimer" };
 
     // A channel of Booleans or numbers usually only wakes a loop, and is meant to refuse a second signal.
     private static bool IsSignal(MethodReference write) =>

@@ -16,7 +16,10 @@ internal sealed class BanListTests
         "M:System.Threading.Tasks.Task`1.WaitAsync(System.Threading.CancellationToken)",
         "M:System.Threading.Tasks.Task`1.WaitAsync(System.TimeSpan,System.TimeProvider)",
         "M:System.Threading.Tasks.Task`1.WaitAsync(System.TimeSpan,System.TimeProvider,System.Threading.CancellationToken)",
+        "M:System.Threading.Tasks.Task.Delay(System.TimeSpan,System.TimeProvider)",
         "M:System.Threading.CancellationTokenSource.#ctor",
+        "M:System.Threading.CancellationTokenSource.#ctor(System.TimeSpan,System.TimeProvider)",
+        "M:System.Threading.PeriodicTimer.#ctor(System.TimeSpan,System.TimeProvider)",
         "M:System.Threading.Lock.TryEnter",
         "M:System.Type.GetType",
     ];
@@ -86,7 +89,7 @@ internal sealed class BanListTests
         .OfType<IMethodSymbol>()
         .All(method => BanList.Covers(method) || !BanList.Covers(method.ReturnType.OriginalDefinition));
 
-    [TestCase("Task", "Delay", 6)]
+    [TestCase("Task", "Delay", 5)]
     [TestCase("Task", "Run", 8)]
     [TestCase("Task", "ContinueWith", 20)]
     [TestCase("Task`1", "ContinueWith", 20)]

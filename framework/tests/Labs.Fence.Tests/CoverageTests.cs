@@ -27,7 +27,7 @@ internal sealed class CoverageTests
     private static readonly string[] AllowedThreadingTypes =
     [
         "CancellationToken", "CancellationTokenRegistration", "CancellationTokenSource", "Interlocked", "LazyInitializer", "Lock",
-        "Monitor", "Timeout", "Volatile",
+        "Monitor", "PeriodicTimer", "Timeout", "Volatile",
         "Task", "Task<TResult>", "TaskAsyncEnumerableExtensions", "TaskCompletionSource", "TaskCompletionSource<TResult>", "ValueTask",
         "ValueTask<TResult>",
         "BoundedChannelOptions", "Channel", "Channel<T>", "Channel<TWrite, TRead>", "ChannelOptions", "ChannelReader<T>",
@@ -36,8 +36,8 @@ internal sealed class CoverageTests
 
     private static readonly Dictionary<string, string> AllowedMembers = new()
     {
-        ["System.Threading.Tasks.Task"] = "AsyncState CompletedTask CreationOptions Dispose Exception FromCanceled FromException FromResult"
-            + " GetAwaiter IsCanceled IsCompleted IsCompletedSuccessfully IsFaulted Status WaitAsync WhenAll WhenAny Yield",
+        ["System.Threading.Tasks.Task"] = "AsyncState CompletedTask CreationOptions Delay Dispose Exception FromCanceled FromException"
+            + " FromResult GetAwaiter IsCanceled IsCompleted IsCompletedSuccessfully IsFaulted Status WaitAsync WhenAll WhenAny Yield",
         ["System.Threading.Tasks.Task`1"] = "GetAwaiter WaitAsync",
         ["System.Threading.Tasks.ValueTask"] = ".ctor CompletedTask Equals FromCanceled FromException FromResult GetAwaiter GetHashCode"
             + " IsCanceled IsCompleted IsCompletedSuccessfully IsFaulted op_Equality op_Inequality",
@@ -49,7 +49,7 @@ internal sealed class CoverageTests
         ["System.Threading.Channels.ChannelWriter`1"] = "Complete TryComplete TryWrite WaitToWriteAsync WriteAsync",
         ["System.Threading.Lock"] = ".ctor Enter EnterScope Exit IsHeldByCurrentThread TryEnter",
         ["System.Threading.Tasks.TaskAsyncEnumerableExtensions"] = "WithCancellation",
-        ["System.TimeProvider"] = "GetElapsedTime GetLocalNow GetTimestamp GetUtcNow LocalTimeZone TimestampFrequency",
+        ["System.TimeProvider"] = "CreateTimer GetElapsedTime GetLocalNow GetTimestamp GetUtcNow LocalTimeZone TimestampFrequency",
         ["System.Console"] = "Write WriteLine",
         ["System.Environment"] = "NewLine",
         ["System.GC"] = "KeepAlive SuppressFinalize",

@@ -14,23 +14,17 @@ internal sealed class RefusedCodeTests
         // Waiting.
         ("Task.Delay(int)", "await Task.Delay(100);"),
         ("Task.Delay(TimeSpan, CancellationToken)", "await Task.Delay(1.Seconds(), cancel);"),
-        ("Task.Delay(TimeSpan, TimeProvider)", "await Task.Delay(1.Seconds(), node.Clock);"),
+        ("Task.Delay(TimeSpan, TimeProvider, CancellationToken)", "await Task.Delay(1.Seconds(), node.Clock, cancel);"),
         ("Task.WaitAsync(TimeSpan)", "await task.WaitAsync(1.Seconds());"),
         ("Task<TResult>.WaitAsync(TimeSpan, CancellationToken)", "await number.WaitAsync(1.Seconds(), cancel);"),
         ("CancellationTokenSource.CancelAfter(int)", "source.CancelAfter(5);"),
         ("CancellationTokenSource.CancelAfter(TimeSpan)", "source.CancelAfter(1.Seconds());"),
         ("CancellationTokenSource.CancellationTokenSource(TimeSpan)", "using var limit = new CancellationTokenSource(1.Seconds());"),
         ("CancellationTokenSource.CancellationTokenSource(int)", "using CancellationTokenSource limit = new(5);"),
-        (
-            "CancellationTokenSource.CancellationTokenSource(TimeSpan, TimeProvider)",
-            "using var limit = new CancellationTokenSource(1.Seconds(), node.Clock);"),
         ("CancellationTokenSource.CancelAsync()", "await source.CancelAsync();"),
-        ("PeriodicTimer", "using var timer = new PeriodicTimer(1.Seconds(), node.Clock);"),
+        ("PeriodicTimer", "using var timer = new PeriodicTimer(1.Seconds());"),
         ("Timer", "using var timer = new Timer(_ => { }, null, 0, 5);"),
         ("System.Timers", "using var timer = new System.Timers.Timer(5);"),
-        (
-            "TimeProvider.CreateTimer(TimerCallback, object?, TimeSpan, TimeSpan)",
-            "node.Clock.CreateTimer(_ => { }, null, 1.Seconds(), 1.Seconds());"),
 
         // Tasks that leave the node's thread.
         ("Task.Run(Action)", "await Task.Run(() => { });"),
@@ -145,7 +139,7 @@ internal sealed class RefusedCodeTests
         ("ImmutableHashSet", "var d = names.ToImmutableHashSet();"),
         ("IImmutableSet<T>", "bool has = default(IImmutableSet<string>)!.Contains(\"a\");"),
         ("System.Collections.Concurrent", "var d = new ConcurrentDictionary<string, int>();"),
-        ("System.Collections.Concurrent", "var d = new BlockingCollection<int>();"),
+        ("BlockingCollection<T>", "var d = new BlockingCollection<int>();"),
         ("System.Collections.Frozen", "var d = names.ToFrozenSet();"),
         ("System.Collections.Frozen", "var d = names.ToFrozenDictionary(n => n);"),
         ("Hashtable", "var d = new Hashtable();"),

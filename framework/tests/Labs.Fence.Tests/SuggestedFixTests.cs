@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Labs.Analyzers;
 using Microsoft.CodeAnalysis;
 using NUnit.Framework;
@@ -7,7 +6,7 @@ namespace Labs.Fence.Tests;
 
 /// <summary>Follows the advice of each error and warning, and checks that the result compiles without any.</summary>
 [TestFixture]
-internal sealed partial class SuggestedFixTests
+internal sealed class SuggestedFixTests
 {
     private const string Saves = "void Keep(S s) => node.Persister.Save(s);";
     private const string Reads = "S? Read(string s) => System.Text.Json.JsonSerializer.Deserialize<S>(s);";
@@ -74,35 +73,18 @@ internal sealed partial class SuggestedFixTests
             "void M() { «_ = node.Others.Select(p =>|foreach (var p in node.Others) node.Start(() =>» p.CallAsync(new Ping(1, \"\"))); }"),
         Statement("LABS009", "use its result", "«|names.AddRange(»names.Where(name => name != \"\").Order()«|)»;"),
 
-        Statement("RS0030", "use node.Delay(time)", "await «Task|node».Delay(1.Seconds());"),
-        Statement("RS0030", "use await node.Delay(time)", "«Thread.Sleep|await node.Delay»(1.Seconds());"),
-        Statement("RS0030", "use node.Start(activity).", "«await Task.Run|node.Start»(WorkAsync);"),
-        Statement("RS0030", "use node.Start(activity):", "«ThreadPool.QueueUserWorkItem(_ => { })|node.Start(WorkAsync)»;"),
-        Statement("RS0030", "use node.Every(period, action)", "«new Timer(_ => { }, null, 0, 5)|node.Every(1.Seconds(), () => { })»;"),
-        Statement("RS0030", "use task.WaitAsync(time, node.Clock)", "await task.WaitAsync(1.Seconds()«|, node.Clock»);"),
-        Statement(
-            "RS0030",
-            "use node.Start with node.Delay, then call Cancel()",
-            "«source.CancelAfter(1.Seconds())|node.Start(async () => { await node.Delay(1.Seconds()); source.Cancel(); })»;"),
-        Statement("RS0030", "use node.Clock.GetUtcNow()", "var now = «DateTime.Now|node.Clock.GetUtcNow()»;"),
-        Statement("RS0030", "use node.Clock.GetTimestamp()", "long begin = «System.Diagnostics.Stopwatch|node.Clock».GetTimestamp();"),
+        // AdviceMeaningTests has the bans of time, tasks, cancellation, signals and channels.
+        Statement("RS0030", "use InvalidOperationException", "throw new «InvalidDataException|InvalidOperationException»();"),
+        Member("RS0030", "which also has Dispose()", "void Stop(«System.Timers.Timer|ITimer» timer) => timer.Dispose();"),
         Statement("RS0030", "use node.Clock.", "var clock = «TimeProvider.System|node.Clock»;"),
         Statement("RS0030", "use node.Random.", "int wait = «Random.Shared|node.Random».Next(5);"),
         Statement("RS0030", "use node.Random,", "int wait = «new Random(node.Id)|node.Random».Next(5);"),
         Statement("RS0030", "use node.Random.NextInt64()", "var id = «Guid.NewGuid()|node.Random.NextInt64()»;"),
         Statement("RS0030", "write log lines with node.Log", "«System.Diagnostics.Debug.WriteLine|node.Log»(\"here\");"),
-        Statement("RS0030", "use await.", "int n = «number.Result|await number»;"),
-        Statement("RS0030", "use AsyncLock", "var gate = new «SemaphoreSlim(1)|AsyncLock()»;"),
-        Statement("RS0030", "use Cancel()", "«await source.CancelAsync|source.Cancel»();"),
-        Statement("RS0030", "use await await task", "await «Task.WhenAny(task).Unwrap()|await Task.WhenAny(task)»;"),
-        Statement(
-            "RS0030",
-            "use while (await reader.WaitToReadAsync())",
-            "«await foreach (int n in channel.Reader.ReadAllAsync())|while (await channel.Reader.WaitToReadAsync())» { }"),
     ];
 
-    private static readonly Lazy<ILookup<string, Diagnostic>> Before = new(() => Compile("${old}"));
-    private static readonly Lazy<ILookup<string, Diagnostic>> After = new(() => Compile("${new}"));
+    private static readonly Lazy<ILookup<string, Diagnostic>> Before = new(() => Compile(MarkedChange.Before));
+    private static readonly Lazy<ILookup<string, Diagnostic>> After = new(() => Compile(MarkedChange.After));
 
     private static IEnumerable<TestCaseData> Cases =>
         Examples.Select((example, index) => new TestCaseData(index).SetArgDisplayNames($"{index}: {example.Rule} {example.Advice}"));
@@ -126,15 +108,12 @@ internal sealed partial class SuggestedFixTests
         Assert.That(rules.Select(rule => rule.Id), Is.SubsetOf(Examples.Select(example => example.Rule)));
     }
 
-    private static ILookup<string, Diagnostic> Compile(string side) => StudentCompiler.Findings(Examples.Select((example, index) =>
-        ($"{index}.cs", new Snippet(example.Rule, Change().Replace(example.Code, side)).InFile(index))));
+    private static ILookup<string, Diagnostic> Compile(Func<string, string> side) => StudentCompiler.Findings(
+        Examples.Select((example, index) => ($"{index}.cs", new Snippet(example.Rule, side(example.Code)).InFile(index))));
 
     private static Example Statement(string rule, string advice, string code) => new(rule, advice, code);
 
     private static Example Member(string rule, string advice, string code) => new(rule, advice, $"//members\n{code}");
-
-    [GeneratedRegex(@"«(?<old>[^|]*)\|(?<new>[^»]*)»", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Change();
 
     private sealed record Example(string Rule, string Advice, string Code);
 }

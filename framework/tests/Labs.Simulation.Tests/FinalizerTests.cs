@@ -34,6 +34,17 @@ public sealed class FinalizerTests
     });
 
     [Test]
+    public void No_finalizer_ends_the_wait_for_a_timer_with_an_infinite_period() => AssertNotChangedByCollections(world =>
+    {
+        world.Add(1, node =>
+        {
+            node.Start(async () => await new PeriodicTimer(Timeout.InfiniteTimeSpan, node.Clock).WaitForNextTickAsync());
+            node.Every(10.Milliseconds(), () => { });
+        });
+        return () => world.Tester.Delay(500.Milliseconds());
+    });
+
+    [Test]
     public void Finalizing_dropped_tasks_and_token_sources_does_not_change_the_run() => AssertNotChangedByCollections(world =>
     {
         world.Add(1, node => node.Every(10.Milliseconds(), () =>

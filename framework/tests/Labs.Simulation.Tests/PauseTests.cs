@@ -93,11 +93,7 @@ public sealed class PauseTests
             node.Resume();
             await world.Tester.Delay(30.Milliseconds());
         });
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(seen.Distinct(), Is.EqualTo(new double[] { 10, 45, 50, 60, 70 }));
-            Assert.That(seen.Count(t => t == 45), Is.InRange(1, 3));
-        }
+        Assert.That(seen, Is.EqualTo(new double[] { 10, 45, 50, 60, 70 }));
     }
 
     [Test]

@@ -67,6 +67,12 @@ internal static class WaysOut
             Later(node, source.SetResult);
             return source.Task;
         }),
+        .. Combined("cancelled Task.Delay on the node's clock", node =>
+        {
+            var cancel = new CancellationTokenSource();
+            Later(node, cancel.Cancel);
+            return Task.Delay(1.Seconds(), node.Clock, cancel.Token);
+        }),
         .. Combined("SemaphoreSlim", node =>
         {
             var semaphore = new SemaphoreSlim(0);

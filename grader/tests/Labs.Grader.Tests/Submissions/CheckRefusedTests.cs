@@ -54,7 +54,7 @@ public sealed class CheckRefusedTests
         Of("RS0030", "'SemaphoreSlim'", Seen.InAssembly, "class C { void M(object o) { using (o as SemaphoreSlim) { } } } // <-"),
         Of("RS0030", "'Thread'", Seen.InAssembly, "class C { object M() => Channel.CreateUnbounded<Thread>(); } // <-"),
         Of("RS0030", "'Stopwatch'", Seen.InAssembly, "class C { async Task<bool> M() { Stopwatch? s = null; await Task.Yield(); return s == null; } } // <-"),
-        Of("RS0030", "'ITimer'", Seen.InAssembly, "class C<T> where T : ITimer; // <-"),
+        Of("RS0030", "'IThreadPoolWorkItem'", Seen.InAssembly, "class C<T> where T : IThreadPoolWorkItem; // <-"),
         Of("RS0030", "'SynchronizationContext'", Seen.InBoth, "class C : SynchronizationContext; // <-"),
         Of("RS0030", "'System.Linq.Expressions'", Seen.InAssembly, "class C { object M() { Expression<Func<int>> e = () => 1; return e; } } // <-"),
 
@@ -84,8 +84,8 @@ public sealed class CheckRefusedTests
         Of("LABS006", "P.T (object) can't be converted to JSON", Seen.InSources, "record P(object T); class C { string M(P p) => System.Text.Json.JsonSerializer.Serialize(p); } // <-"),
 
         // One message is enough, even if the compiler also uses the type at the end of the block or in a closure.
-        Of("RS0030", "'PeriodicTimer'", Seen.InBoth, "class C { void M(TimeSpan t)\n{\n    using var timer = new PeriodicTimer(t); // <-\n    Console.WriteLine();\n    Console.WriteLine(1);\n} }"),
-        Of("RS0030", "'PeriodicTimer'", Seen.InBoth, "class C { async Task M(TimeSpan t)\n{\n    using (new PeriodicTimer(t)) // <-\n    {\n        await Task.Yield();\n    }\n} }"),
+        Of("RS0030", "'Timer'", Seen.InBoth, "class C { void M(TimeSpan t)\n{\n    using var timer = new Timer(_ => { }, null, t, t); // <-\n    Console.WriteLine();\n    Console.WriteLine(1);\n} }"),
+        Of("RS0030", "'Timer'", Seen.InBoth, "class C { async Task M(TimeSpan t)\n{\n    using (new Timer(_ => { }, null, t, t)) // <-\n    {\n        await Task.Yield();\n    }\n} }"),
         Of("RS0030", "'Stopwatch'", Seen.InBoth, "class C { Func<object> M()\n{\n    var watch = Stopwatch.StartNew(); // <-\n    return () =>\n        watch;\n} }"),
 
         // Attempts to suppress a rule.
