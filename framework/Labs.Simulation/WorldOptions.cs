@@ -66,4 +66,7 @@ public sealed record WorldOptions
 
     /// <summary>Whether the steps of a plan ignore the limits that keep drawn trials cheap.</summary>
     internal bool IsFullSize { get; init; }
+
+    /// <summary>Ends the run after its current event, as undecided.</summary>
+    internal CancellationToken Cancel { get; init; }
 }

@@ -326,6 +326,8 @@ internal sealed partial class Kernel
             Judge.Fail(FailureKind.BusyLoop, loop);
         else if (!IsOver && Limits.ExceededTotal(Events) is { } total)
             Judge.FailAtTotal(total);
+        else if (_options.Cancel.IsCancellationRequested)
+            Judge.Stop(new RunEnd.Undecided("the run was cancelled", IsAtLimit: true));
         else if (node is not null)
             Checks.CheckInvariants(node);
     }

@@ -42,4 +42,7 @@ public sealed record TrialOptions
 
     /// <inheritdoc cref="WorldOptions.IsFullSize"/>
     internal bool IsFullSize { get; init; }
+
+    /// <inheritdoc cref="WorldOptions.Cancel"/>
+    internal CancellationToken Cancel { get; init; }
 }

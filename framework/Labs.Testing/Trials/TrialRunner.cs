@@ -106,6 +106,7 @@ public static class TrialRunner
             IsNearHostLimit = options.IsNearHostLimit,
             SlowSince = options.SlowSince,
             IsFullSize = options.IsFullSize,
+            Cancel = options.Cancel,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
         return new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed));
@@ -152,11 +153,17 @@ public static class TrialRunner
     /// <param name="untraced">The result of the trial without events.</param>
     /// <returns>The run with events. If the hashes differ, it fails as nondeterministic.</returns>
     /// <exception cref="SubjectException">The submission lacks something that the lab's contract requires.</exception>
-    public static TrialResult Replay(Scenario scenario, Subject subject, TrialResult untraced)
+    public static TrialResult Replay(Scenario scenario, Subject subject, TrialResult untraced) =>
+        Replay(scenario, subject, untraced, keepsFields: true, CancellationToken.None);
+
+    /// <summary>Repeats a trial with its events. If that is cancelled, it returns the result without events.</summary>
+    internal static TrialResult Replay(Scenario scenario, Subject subject, TrialResult untraced, bool keepsFields, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(untraced);
-        var options = WithSizeOf(untraced, new TrialOptions { KeepTrace = true, KeepFields = true, Schedule = Schedule.Everything });
-        var traced = Run(scenario, subject, untraced.Seed, options);
+        var options = new TrialOptions { KeepTrace = true, KeepFields = keepsFields, Schedule = Schedule.Everything, Cancel = cancel };
+        var traced = Run(scenario, subject, untraced.Seed, WithSizeOf(untraced, options));
+        if (cancel.IsCancellationRequested)
+            return untraced;
         if (traced.Run.TraceHash == untraced.Run.TraceHash)
             return traced;
 
