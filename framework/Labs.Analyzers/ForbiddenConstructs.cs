@@ -35,7 +35,7 @@ public static class ForbiddenConstructs
 
     /// <summary>A student's own implementation of <c>ICollection&lt;T&gt;.CopyTo</c>.</summary>
     public const string OwnCopyTo =
-        "The base library can lend this CopyTo an array that all servers share: implement IReadOnlyCollection<T> instead of ICollection<T>";
+        "The base library may pass this CopyTo an array that all servers share: implement IReadOnlyCollection<T> instead of ICollection<T>";
 
     /// <summary>A directive that changes the reported position of code.</summary>
     public const string LineDirective = "#line makes errors and failures point to the wrong lines: remove it";

@@ -11,7 +11,7 @@ public static class Rules
     public static readonly DiagnosticDescriptor DroppedTask = Rule(
         "LABS001",
         "A task is not awaited",
-        "This task is not awaited, so its exceptions are lost: await it in an async method, or run it on the side with node.Start(() => ...)");
+        "This task is not awaited, so its exceptions are lost: await it in an async method, or run it in the background with node.Start(() => ...)");
 
     /// <summary>State that all servers of a process share.</summary>
     public static readonly DiagnosticDescriptor MutableStatic = Rule(

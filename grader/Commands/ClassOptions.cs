@@ -24,7 +24,7 @@ internal sealed class ClassOptions
     private readonly Option<string?> _platform = new("--platform")
     {
         HelpName = "NAME",
-        Description = $"What the download is: {string.Join(", ", Platform.All.Select(platform => platform.Name))} (default: what its names show)",
+        Description = $"The platform that the download comes from: {string.Join(", ", Platform.All.Select(platform => platform.Name))} (default: detected from the file names)",
     };
 
     private readonly Option<string?> _encoding = Inputs.Value(

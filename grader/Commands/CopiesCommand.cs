@@ -10,7 +10,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs copies LAB DIR --out DIR</c>: finds similar submissions.</summary>
 internal sealed class CopiesCommand(CommandContext context)
-    : LabsCommand(context, "copies", "Finds submissions that are alike although names, comments and layout differ.")
+    : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
 {
     private const int PagesMax = 50;
     private const int PercentMin = 20;
@@ -57,7 +57,7 @@ internal sealed class CopiesCommand(CommandContext context)
         Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
         Context.Print(solutions.Count switch
         {
-            0 => "This repository has no reference solution of the lab, so copies of that solution were not looked for.",
+            0 => "This repository has no reference solution of the lab, so submissions were not compared with it.",
             1 => "Each submission was also compared with the reference solution.",
             _ => $"Each submission was also compared with the reference solution and {Quantity.Count(solutions.Count - 1, "variant")}.",
         });

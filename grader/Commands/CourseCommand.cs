@@ -28,7 +28,7 @@ internal sealed class CourseCommand(CommandContext context)
     private readonly Option<string?> _gradeFile = Inputs.Value(
         "--grade-file",
         "FILE",
-        "A grade file from Canvas, Moodle, Blackboard or Brightspace; the folder gets a file with the totals, to import there");
+        "A grade file from Canvas, Moodle, Blackboard or Brightspace; a copy with the totals is written to the output folder, ready to import");
 
     private readonly Option<string?> _gradeColumn = Inputs.Value(
         "--grade-column", "NAME", "The name or number of the assignment in the grade file (default: the one named Labs)");

@@ -35,7 +35,7 @@ internal static partial class Inputs
     public static Option<string[]> Models() => Values(
         "--with-model",
         "LAB",
-        "Use the suite's model of this lower lab instead of a solution; 'none' for no model (default: withModel in lab.json)");
+        "Use the suite's model of this earlier lab instead of a solution; 'none' for no model (default: withModel in lab.json)");
 
     /// <summary>Returns the labs after <see cref="Models"/>; null if the option is not given.</summary>
     public static IReadOnlyList<string>? ModelsIn(ParseResult parsed, Option<string[]> option) => parsed.GetValue(option) switch
@@ -56,7 +56,7 @@ internal static partial class Inputs
     public static Option<string?> Release() => Parsed<string?>(
         "--release",
         "VERSION",
-        "The release of Labs that recorded the trial, not that of a course; if its trials differ from this release's, the command says so",
+        "The version of Labs that recorded the trial; the command warns if the trial may have changed since",
         text => Testing.Release.IsVersion(text)
             ? text
             : throw new FormatException($"'{text}' is not a release of Labs; write a version such as {Testing.Release.Current}"));

@@ -23,7 +23,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     protected Option<string[]> ReferenceOption { get; } = Inputs.Values(
         "--with-reference",
         "LAB",
-        "Use the reference solution of this lab instead of the submission's own; for a lab that the graded lab builds on");
+        "Replace the submission's solution of this earlier lab with the reference solution");
 
     protected Option<string[]> ModelOption { get; } = Inputs.Models();
 

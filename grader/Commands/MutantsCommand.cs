@@ -25,7 +25,7 @@ internal sealed class MutantsCommand(CommandContext context)
         "--variants", "Use variants instead, which are correct and must pass each trial, and vacuous solutions, which must get no points");
 
     private readonly Option<int?> _sample = Inputs.Count(
-        "--sample", "Only this many mutants of each lab; all others must still apply", TrialsMax);
+        "--sample", "Run only this many mutants of each lab; for the others, check only that their edits apply", TrialsMax);
 
     private readonly Option<string?> _sampleKey = Inputs.Value(
         "--sample-key", "TEXT", "A text that decides which mutants are in the sample, such as a commit's hash");

@@ -15,7 +15,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
     public static string FirstSteps => $"""
         no command given. To begin:
 
-          {ShellWord.Launcher} list         shows the labs; each has a handout, labs/LAB/README.md
+          {ShellWord.Launcher} list         shows the labs; each has its task in labs/LAB/README.md
           {ShellWord.Launcher} grade LAB    tests your code in labs/LAB/src, and shows its points
           {ShellWord.Launcher} status       shows your last points, and what to do next
           {ShellWord.Launcher} --help       lists all commands for students, instructors and lab authors

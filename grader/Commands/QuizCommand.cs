@@ -47,7 +47,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var download = Context.PathOf(parsed.GetValue(_class));
         if (download is null && Inputs.FirstGiven(parsed, OptionsOfClass) is { } forClass)
-            throw new InputException($"{forClass.Name} is for a class; name its folder or download after the lab");
+            throw new InputException($"{forClass.Name} is for a class; add the class's folder or download as the second argument");
         if (download is not null && Inputs.FirstGiven(parsed, _seed, SubmissionOption) is { } forPractice)
             throw new InputException($"{forPractice.Name} is for practice, and can't be combined with a class; remove it");
         var suite = OpenLab(parsed);

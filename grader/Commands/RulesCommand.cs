@@ -13,7 +13,7 @@ internal sealed class RulesCommand(CommandContext context)
     private const int TrialsMax = 100_000;
 
     private readonly Option<bool> _write = Inputs.Flag("--write", "Write the rules into the tables of the lab's README");
-    private readonly Option<bool> _search = Inputs.Flag("--search", "Also check that a search finds each rule's mutant by this rule");
+    private readonly Option<bool> _search = Inputs.Flag("--search", "Also check that each rule's mutant breaks that rule in a search");
     private readonly Option<string[]> _rules = Inputs.Values("--rule", "ID", "Search only for this rule; can be repeated");
     private readonly Option<int?> _trials =
         Inputs.Count("--trials", "At most this many trials of each search (default: those of a grade)", TrialsMax);

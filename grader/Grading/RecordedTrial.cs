@@ -31,10 +31,10 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
             ? $"Only release {recorded} called this scenario {retired!.Name}"
             : $"Release {recorded} recorded this trial";
         string cause = Release.IsLater(recorded)
-            ? $"This is the older release {Release.Current}, in which the same seed may give another run."
-            : $"This is release {Release.Current}, in which the same seed gives another run.";
+            ? $"This is the older release {Release.Current}, in which the same seed may give a different run."
+            : $"This is release {Release.Current}, in which the same seed gives a different run.";
         if (Release.HasSameTrials(recorded) && !scenario.IsSearch)
-            cause = $"The scenario has changed in release {scenario.DrawnSince}, so the same seed may give another run.";
+            cause = $"The scenario has changed in release {scenario.DrawnSince}, so the same seed may give a different run.";
         return $"{evidence}. {cause}\nTo see the recorded run, use release {recorded}, without --release. "
             + $"To look for the bug with this release, grade the scenario {scenario.Name} again.";
     }
@@ -48,14 +48,14 @@ internal sealed partial class RecordedTrial(Scenario scenario, string name, stri
         if (schedule.CourseRelease is { } course && courseRelease is { } ours && course != ours)
         {
             return $"Release {PlainText.Line(course, most: 100)} of the course recorded this run, and this is release {ours}. "
-                + "If the scenario has changed since, the same seed gives another run; grade the scenario again to find a new one.";
+                + "If the scenario has changed since, the same seed gives a different run; grade the scenario again to find a new one.";
         }
 
         if (_named is not null || result.Run.UnusedKeys.Count == 0) return null;
         // The key of a message ends with a hash, which release 1.0.0 calculated in another way.
         if (schedule.Deviations.Select(deviation => deviation.Key).Except(result.Run.UnusedKeys).Any(MessageKey().IsMatch)) return null;
-        return "The schedule doesn't name its release, so it is older than 1.2.0. If release 1.0.0 wrote it, the release is the cause: "
-            + $"the same seed gives another run in {Release.Current}.\nIf release 1.1.0 wrote it, the submission has changed; add --release 1.1.0.";
+        return "The schedule doesn't name its release, so it is older than 1.2.0. If release 1.0.0 wrote it, that explains the difference: "
+            + $"the same seed gives a different run in {Release.Current}.\nIf release 1.1.0 wrote it, the submission has changed; add --release 1.1.0.";
     }
 
     [GeneratedRegex(" (request|reply) .+ [0-9a-f]{16}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]

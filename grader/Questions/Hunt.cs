@@ -32,7 +32,7 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
         var passed = scenarios.GroupBy(scenario => scenario.IsSearch).OrderBy(kind => !kind.Key)
             .Select(kind => kind.Where(scenario => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes).ToList())
             .FirstOrDefault(kind => kind.Count > 0)
-            ?? throw new InputException($"a hunt needs code that works, and this passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
+            ?? throw new InputException($"a hunt needs working code, but yours passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
         var filter = new BugFilter(runner, scenarios, random);
         List<Bug> waiting = [];
         var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Mark)).Take(ChangesMax);
@@ -91,7 +91,7 @@ internal sealed partial record Hunt(CodeChange Change, Run Failing, Run Original
     private IEnumerable<string> Hints()
     {
         if (Divergence.Between(Original, Failing) is { } first)
-            yield return $"This is the first difference to your own code. {first.Tell(new Wording(Failing))}";
+            yield return $"This is the first difference from your own code. {first.Tell(new Wording(Failing))}";
         var member = CodeLines.Of(Change.Member, Change.Line);
         yield return $"The change is in {PlainText.Line(Change.Path)}.";
         yield return PlainText.Line(Change.Member switch

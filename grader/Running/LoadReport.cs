@@ -62,7 +62,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
             _ => "cut off",
         };
         string leader = fault.HitLeader && fault.Servers.Count == 1 ? ", the leader" : "";
-        PrintLine($"{verb} {servers}{leader}: no answers for {Seconds(fault.Outage!.Value)}", fault.At);
+        PrintLine($"{verb} {servers}{leader}: new operations succeeded again after {Seconds(fault.Outage!.Value)}", fault.At);
     }
 
     /// <summary>Prints a change and its effect on the service.</summary>
@@ -108,12 +108,12 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         var ended = record.Changes.Where(change => change.Until is not null);
         foreach (var changes in ended.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
             PrintLine($"  {changes.Count():N0} x {changes.Key}: {Times([.. changes.Select(change => change.Outage).Order()])}");
-        if (plan.Faults.Count > 0) PrintLine($"The longest time without an answer was {Seconds(record.LongestOutage)}.");
+        if (plan.Faults.Count > 0) PrintLine($"The longest gap between any two answers, including those to older operations, was {Seconds(record.LongestOutage)}.");
     }
 
     private static string Times(TimeSpan[] outages) => outages.Length == 0
         ? "no answers until the end"
-        : $"no answers for {Seconds(outages[outages.Length / 2])} (median), at most {Seconds(outages[^1])}";
+        : $"outage of {Seconds(outages[outages.Length / 2])} (median), at most {Seconds(outages[^1])}";
 
     private static string Group(MemberChange change) =>
         $"{change.Name}{(change is { Name: CommandCall.Remove, HitLeader: true } ? " the leader" : "")}{Circumstances(change)}"

@@ -23,7 +23,7 @@ internal sealed partial class Prompt : IDisposable
         var cancel = context.Cancel;
         _line = new PromptLine(context);
         (_request, _cancel) = (request, cancel);
-        _line.Print($"Starting {request.Suite.Suite.Lab.Name} of {request.Submission.Name} ...");
+        _line.Print($"Starting {request.Suite.Suite.Lab.Name} with the code in '{request.Submission.Name}' ...");
         _service = new RunningService(request, disks, _line.Print, _line.Print, (_, _) => { }, cancel);
         var clients = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
             ? request.Deployment.Commands.Select(ForLab)

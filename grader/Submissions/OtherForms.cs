@@ -3,7 +3,7 @@ namespace Labs.Grader.Submissions;
 /// <summary>Recognizes files that may have a student's work in a form that is not read, such as a Git bundle or a shortcut.</summary>
 internal static class OtherForms
 {
-    private const string HandIn = "hand in the files themselves, or a zip archive of them";
+    private const string HandIn = "submit the files themselves, or a zip archive of them";
 
     /// <summary>Says what a file is and what to do, as a clause that begins with its path; null for any other file.</summary>
     public static string? Describe(SourceEntry file)
@@ -18,7 +18,7 @@ internal static class OtherForms
             ".lnk" or ".url" or ".webloc" or ".desktop" => $"{file.Path} is a shortcut; {HandIn}",
             ".patch" or ".diff" => $"{file.Path} is a patch; {HandIn}",
             ".zst" or ".lz" or ".lz4" or ".lzma" or ".zipx" or ".dmg" or ".iso" or ".001" or ".z01" =>
-                $"{file.Path} is an archive in a format that is not read; hand in a zip archive",
+                $"{file.Path} is an archive in a format that is not read; submit a zip archive",
             not ".cs" when name.Contains(".cs.", StringComparison.Ordinal) => $"{file.Path} is a C# file with another extension; rename it",
             var extension when (extension.Length == 0 || name.Contains(".zip", StringComparison.Ordinal)) && !Archive.IsArchive(name)
                 && IsZip(file) =>

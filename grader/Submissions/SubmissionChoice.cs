@@ -66,7 +66,7 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
         {
             string hint = HasReference(lab.Name)
                 ? $"--with-reference {lab.Name} uses the reference solution instead"
-                : $"hand in your {lab.Name} with it";
+                : $"submit your {lab.Name} with it";
             if (above.Models.Contains(lab.Name)) hint += $"; --with-model {lab.Name} runs the scenarios without it";
             throw new InputException($"{above.Name} builds on {lab.Name}: {error.Message}; {hint}");
         }

@@ -77,7 +77,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         if (elsewhere.Length > 0) text += $", only other files in {Shown(elsewhere.Select(folder => folder.Length == 0 ? "its top folder" : folder))}";
         return _unread.Count > 0
             ? $"{text}; {string.Join("; ", _unread.Distinct().Take(ShownMax))}"
-            : $"{text}; hand in the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
+            : $"{text}; submit the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
     }
 
     // For 'labs/kv-raft', the lower lab is in 'labs/raft'.
@@ -105,11 +105,11 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         if (found.Count == 0)
             _elsewhere.AddRange(files.Sources.Select(file => within + Path.GetDirectoryName(file.Path)?.Replace('\\', '/')));
         if (found.Count == 0) _unread.AddRange(files.All.Select(OtherForms.Describe).OfType<string>().Select(form => within + form));
-        _unread.AddRange(files.Links.Select(link => $"{within}{link} is a symbolic link, which is not followed; hand in its target"));
+        _unread.AddRange(files.Links.Select(link => $"{within}{link} is a symbolic link, which is not followed; submit its target"));
         // Single files could be anything, so archives beside them are searched, too.
         if (places.Any(place => place.Form != SourceForm.Files)) return found;
         if (nestedMax > 0) found.AddRange(files.Archives.SelectMany(archive => Find(files, archive, within, nestedMax - 1)));
-        else _unread.AddRange(files.Archives.Select(archive => $"{within}{archive.Path} is nested in too many archives; hand it in directly"));
+        else _unread.AddRange(files.Archives.Select(archive => $"{within}{archive.Path} is nested in too many archives; submit it directly"));
         return found;
     }
 

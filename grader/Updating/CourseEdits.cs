@@ -27,7 +27,7 @@ internal sealed class CourseEdits(LabCatalog catalog)
     public IEnumerable<string> FileLines(IEnumerable<string> labs)
     {
         if (_state is null || catalog.IsInstructors || Find(_state, labs) is not [_, ..] edits) yield break;
-        yield return "These files of the course differ from the handout. Your instructor uses the originals, and may get another result:";
+        yield return "These files of the course differ from the handout. Your instructor uses the originals, and may get a different result:";
         foreach (var (path, how) in edits.Take(FilesMax)) yield return $"  {how,-7}  {PlainText.Line(SourcePaths.FromHere(catalog, path))}";
         if (edits.Count > FilesMax) yield return $"  and {edits.Count - FilesMax:N0} more";
     }

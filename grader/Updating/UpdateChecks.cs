@@ -30,7 +30,7 @@ internal static class UpdateChecks
         if (ours is not null && ours != theirs)
             return $"this handout is of {(theirs is null ? "a course without a name" : $"the course '{PlainText.Line(theirs)}'")}, but yours is '{PlainText.Line(ours)}'";
         return ours is null && plan.From.Current.Labs.Any() && !plan.From.Current.Labs.Intersect(plan.To.Manifest.Labs).Any()
-            ? "this handout has none of your labs, so it seems to be of another course"
+            ? "this handout has none of your labs, so it seems to belong to another course"
             : null;
     }
 

@@ -69,9 +69,9 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
     private static void RefuseIrregular(object value, int depth)
     {
         if (depth > ContentText.DepthMax)
-            throw new InvalidOperationException($"a value of the type {NameOf(value)} contains itself, or is nested more than {ContentText.DepthMax} deep; use a collection, or state what counts with CompareBy");
+            throw new InvalidOperationException($"a value of the type {NameOf(value)} contains itself, or is nested more than {ContentText.DepthMax} deep; use a collection, or define its equality with CompareBy");
         if (value is Delegate or Type or Task)
-            throw new InvalidOperationException($"Labs can't compare the type {NameOf(value)}; use a record or a collection, or state what counts with CompareBy");
+            throw new InvalidOperationException($"Labs can't compare the type {NameOf(value)}; use a record or a collection, or define its equality with CompareBy");
     }
 
     private static string NameOf(object value) => value.GetType().Name.Split('`')[0];

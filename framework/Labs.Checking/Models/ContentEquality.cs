@@ -40,13 +40,13 @@ internal sealed class ContentEquality
             if (OpaquePartOf(result) is not { } opaque) continue;
             string name = ContentShape.Of(opaque).Name;
             yield return $"the result of '{operation}' contains the type {name}, so it is compared by its private fields, and a right answer "
-                + $"may fail. Use a record or a collection, or state what counts with CompareBy(({name} value) => ...).";
+                + $"may fail. Use a record or a collection, or define its equality with CompareBy(({name} value) => ...).";
         }
 
         if (Irregular is { } irregular)
         {
             yield return $"a value of the type {ContentShape.Of(irregular).Name} contains a delegate or a cycle, so only the items of its "
-                + "collections count. State what counts with CompareBy.";
+                + "collections are compared. Define its equality with CompareBy.";
         }
     }
 

@@ -125,14 +125,14 @@ internal sealed class SessionReplay
         {
             return newer.IsRead
                 ? new(SessionGuarantee.MonotonicReads, "a get shows an older put than an earlier get of the same session", [newer, get])
-                : new(SessionGuarantee.ReadYourWrites, "a get shows an older put than the session's own", [newer, get]);
+                : new(SessionGuarantee.ReadYourWrites, "a get shows a put that is older than the session's own last put", [newer, get]);
         }
 
         var (source, put) = reader.Source(session.Index, count);
         Operation[] evidence = [newer, put.Operation, source, get];
         return !newer.IsRead && newer.Client == put.Operation.Client
-            ? new(SessionGuarantee.MonotonicWrites, "a session sees a put without an earlier put of the same writer", evidence)
-            : new(SessionGuarantee.WritesFollowReads, "a session sees a put without what its writer had seen before", evidence);
+            ? new(SessionGuarantee.MonotonicWrites, "a session sees a put, but not an earlier put by the same writer", evidence)
+            : new(SessionGuarantee.WritesFollowReads, "a session sees a put, but not an earlier put that its writer had read", evidence);
     }
 
     private static SessionAnomaly Dishonest(string summary, params IReadOnlyList<Operation> operations) =>

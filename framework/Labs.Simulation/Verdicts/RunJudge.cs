@@ -107,7 +107,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (leftOut is null)
             Fail(failure.Kind, failure.Violation);
         else
-            Stop(new RunEnd.Undecided($"the failure may depend on something that was left out ({leftOut}): {failure.Message}"));
+            Stop(new RunEnd.Undecided($"the failure may depend on a fault or step that was left out ({leftOut}): {failure.Message}"));
     }
 
     /// <summary>Ends a run that has reached its total of events or steps.</summary>

@@ -183,7 +183,7 @@ public abstract partial class Cluster
         }
 
         // The scenario's later checks may rely on the faults, or on the wait. If one of them fails, the trial is only unchecked.
-        World.Kernel.Judge.AddFault(() => "the rest of a wait for a rule of advice").Inject(happens: false);
+        World.Kernel.Judge.AddFault(() => "progress after an advisory timeout").Inject(happens: false);
         EndFaults();
     }
 

@@ -183,6 +183,6 @@ public sealed class ServiceDeployment : Deployment
             // The message below says what is right.
         }
 
-        throw new FormatException($"the input doesn't fit into {operation.Name}({string.Join(", ", operation.Words.Select(word => word.Name))})");
+        throw new FormatException($"the input doesn't match {operation.Name}({string.Join(", ", operation.Words.Select(word => word.Name))})");
     }
 }

@@ -55,7 +55,7 @@ public sealed record AmountRule : Rule
         string End() => otherwise is null ? "" : $"; {otherwise}";
     }
 
-    internal static string MarginOfProgress(string what) => $"{what}: the minimum is this percentage of what was done";
+    internal static string MarginOfProgress(string what) => $"{what}: the required minimum, as a percentage of the amount done";
 
     internal static string Write(long amount) => amount.ToString("N0", CultureInfo.InvariantCulture);
 }

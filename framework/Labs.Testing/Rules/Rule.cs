@@ -129,5 +129,5 @@ public record Rule
 
     private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)
         ? sentence.Replace("{}", limit, StringComparison.Ordinal)
-        : throw new ArgumentException($"The sentence of the rule {id} must have {{}} where its limit stands.", nameof(sentence));
+        : throw new ArgumentException($"The sentence of the rule {id} must have {{}} in place of its limit.", nameof(sentence));
 }

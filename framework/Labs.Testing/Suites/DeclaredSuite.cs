@@ -95,7 +95,7 @@ internal sealed record OwnScenarios(
         bool hasNone = !lab.Scenarios.Any(listed => Scenarios.Any(one => one.Name == listed.Name && !Scenario.NamesSearch(one.Name)));
         string fix = hasNone ? "keep the search, put these lines in place of the other scenarios of an earlier declaration" : "add these lines";
         if (missing.Count > 0)
-            throw new LabException($"{path}: 'scenarios' lacks what the declaration needs; {fix}, and set their points:{string.Concat(missing)}");
+            throw new LabException($"{path}: 'scenarios' lacks some scenarios of the declaration; {fix}, and set their points:{string.Concat(missing)}");
     }
 }
 

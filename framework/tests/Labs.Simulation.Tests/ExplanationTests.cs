@@ -54,7 +54,7 @@ public sealed class ExplanationTests
         });
         var run = Run(probe, fails: false, node => owner = node);
         Assert.That(run.Failure, Is.Null);
-        Assert.That(run.Explanation!.Reason, Does.Contain("a property or method that must only read had an effect (Save)"));
+        Assert.That(run.Explanation!.Reason, Does.Contain("a read-only property or method had a side effect (Save)"));
         Assert.That(owner!.Persister.Size, Is.Zero);
     }
 

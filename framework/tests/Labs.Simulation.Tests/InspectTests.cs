@@ -32,7 +32,7 @@ public sealed class InspectTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(result.Failure?.Kind, Is.EqualTo(FailureKind.Exception));
-            Assert.That(result.Failure?.Reason, Is.EqualTo($"n/0: a property or method that must only read had an effect ({effect})."));
+            Assert.That(result.Failure?.Reason, Is.EqualTo($"n/0: a read-only property or method had a side effect ({effect})."));
         }
     }
 

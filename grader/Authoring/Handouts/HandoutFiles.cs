@@ -31,7 +31,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         int missing = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
         if (missing > 0)
         {
-            string warning = $"The autograder for {lab} is incomplete: it lacks the hidden scenarios, with {missing} of the points. "
+            string warning = $"The autograder for {lab} is incomplete: it lacks the hidden scenarios, which are worth {missing} of the points. "
                 + "A handout and the packed tool don't have them, so make the autograder in your own course.";
             course.Warnings.Add(warning);
             more.Add(SourceFile.OfText("INCOMPLETE.txt", warning));

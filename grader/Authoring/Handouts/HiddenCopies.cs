@@ -32,8 +32,8 @@ internal static class HiddenCopies
                 int shared = secret.Where(line => text.Contains(line, StringComparison.Ordinal)).Sum(line => line.Length);
                 bool isSamePlan = IsPlan(file) && shared > 0 && PassagesOf(file).Single().SequenceEqual(passage);
                 if (isSamePlan || (shared >= SharedMin && shared == length))
-                    throw new InputException($"{file.Path}: students would get a copy of what is hidden in {source.Path}; remove the copy");
-                if (shared >= SharedMin && 2 * shared >= length) warnings.Add($"{file.Path} has much of what is hidden in {source.Path}.");
+                    throw new InputException($"{file.Path}: students would get a copy of the hidden file {source.Path}; remove the copy");
+                if (shared >= SharedMin && 2 * shared >= length) warnings.Add($"{file.Path} looks like a copy of the hidden file {source.Path}.");
             }
         }
 

@@ -25,7 +25,7 @@ internal static class HiddenLeak
             if (Find(files, $@"(?<![\w-]){string.Join(separator, words)}(?![\w-])") is { } place)
                 throw new InputException($"{place}: students would see '{name}', the name of a hidden scenario; remove the name there, or rename the scenario");
             if (Find(files, $@"(?i)(?<![a-z0-9]){string.Join(@"[\W_]{1,20}", words)}(?![a-z0-9])") is { } similar)
-                warnings.Add($"{similar} has the words of the hidden scenario '{name}'.");
+                warnings.Add($"{similar} resembles the name of the hidden scenario '{name}'.");
         }
 
         return warnings;

@@ -63,7 +63,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
             if (WithTables(text) != text)
                 yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
             foreach (var table in Table().Matches(text).Where(table => IsFolded(text[..table.Index])))
-                yield return $"{page}: the rules of '{table.Groups["name"].Value}' are inside a fold; move them out, so that every student sees them";
+                yield return $"{page}: the rules of '{table.Groups["name"].Value}' are inside a <details> block; move them out, so that every student sees them";
         }
 
         var anchors = Anchors;

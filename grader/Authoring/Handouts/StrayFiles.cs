@@ -20,7 +20,7 @@ internal static partial class StrayFiles
     {
         if (file.Path.Split('/') is [_, var lab, .. var folders, _]
             && folders.Any(folder => folder.Contains("hidden", StringComparison.OrdinalIgnoreCase)))
-            throw new InputException($"{file.Path}: students would get this file, because only the folder labs/{lab}/{Lab.HiddenFolder} is hidden, in exactly this spelling; move the file there, or rename its folder");
+            throw new InputException($"{file.Path}: students would get this file, because only the folder labs/{lab}/{Lab.HiddenFolder} is hidden, spelled exactly like that; move the file there, or rename its folder");
     }
 
     /// <summary>Refuses a plan with the path of a submission, which releases before 1.5.0 wrote into a comment.</summary>

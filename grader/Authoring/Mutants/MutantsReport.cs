@@ -132,7 +132,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         var results = matrix.Results.Where(result => result.SuiteExceptions.Count > 0).ToList();
         if (results.Count == 0) return;
-        console.Print("An exception of the suite costs the points, but names no rule, and kills no mutant. Let a check refuse the value instead.");
+        console.Print("An exception in the suite costs points, but doesn't count as killing a mutant. Reject the wrong value with a rule's check instead.");
         foreach (var result in results)
         {
             var (scenario, first) = result.SuiteExceptions[0];

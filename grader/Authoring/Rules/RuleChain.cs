@@ -77,7 +77,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
         string tried = scenarios.Count > ScenariosNamedMax
             ? $"{scenarios.Count} scenarios"
             : string.Join(", ", scenarios.Select(one => one.Name));
-        string instead = others.Count == 0 ? "it passes" : $"it fails only by {string.Join(", ", others)}";
+        string instead = others.Count == 0 ? "it passes" : $"it breaks only {string.Join(", ", others)}";
         return (false, $"  {rule.Id}: NOT FOUND in {mutant.Name}; {instead} in {tried}");
     }
 }

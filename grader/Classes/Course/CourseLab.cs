@@ -76,12 +76,12 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""]).Order()];
         List<string> notes = [];
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
-            notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and count for no total. {IncompleteGrade.Fix}");
-        if (releases.Length > 1) notes.Add($"The results of {name} are mixed from the releases {string.Join(" and ", releases)}.");
+            notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}");
+        if (releases.Length > 1) notes.Add($"The results of {name} come from the releases {string.Join(" and ", releases)}.");
         var suites = columns.Rows.Select(row => columns.Cell(row, "suite_hash")).ToHashSet();
         var batches = results.Batches.Where(batch => releases.Contains(batch.Release) && suites.Contains(batch.Suite)).ToList();
         if (releases.Length == 1 && !batches.All(batch => batch.HasSameGrader(batches[0])))
-            notes.Add($"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades all alike.");
+            notes.Add($"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.");
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Inputs)))
             notes.Add($"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.");
         return new CourseLab(name, weight ?? scores.Max(score => (decimal?)score.MaxScore) ?? 0, scores)

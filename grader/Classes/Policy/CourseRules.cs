@@ -145,7 +145,7 @@ internal sealed class CourseRules
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
             facts.Add(new($"the points of {name}{(kind == ClaimKind.Decided ? $" ({Decisions.FileName})" : member.Group.Length > 0 ? $" (team: {member.Group})" : "")}", Reasons.Team));
         else if (Authorship.CopiesOf(row.Submission).Skip(1).Any())
-            facts.Add(new($"the team handed in the same sources several times, and the earliest time counts", Reasons.Team));
+            facts.Add(new($"the team submitted the same sources several times, and the earliest time counts", Reasons.Team));
         facts.AddRange(Authorship.OthersOf(member, name).Select(other => new Fact($"{name} counts, and {other} doesn't", Reasons.Version)));
         facts.AddRange(member.Rows().Where(one => one.IsUnsent)
             .Select(one => new Fact($"it is only a draft in Moodle ({one.Place})", Reasons.Version)));
@@ -176,7 +176,7 @@ internal sealed class CourseRules
         && git.Value.Earlier.FirstOrDefault(one => lateness.ScoreAt(score, one.At) > 0) is ({ } commit, var at)
             ? new(
                 QuestionKind.Score,
-                $"{submission.Name} is too late for any points, but its commit {commit} of {Moment.Write(at)} is not",
+                $"{submission.Name} is too late for any points, but its commit {commit} of {Moment.Write(at)} is early enough",
                 "check out the commit that counts; or add --attempts latest",
                 [])
             : null;

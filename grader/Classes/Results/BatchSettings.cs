@@ -47,7 +47,7 @@ internal sealed partial record BatchSettings(
     public string? DifferenceFrom(BatchSettings earlier) =>
         Lab != earlier.Lab ? "another lab"
         : Seeds != earlier.Seeds ? "other seeds (--seed, --seed-secret)"
-        : Trials != earlier.Trials ? "another number of trials (--trials)"
+        : Trials != earlier.Trials ? "a different number of trials (--trials)"
         : !Models.SequenceEqual(earlier.Models) ? "other models (--with-model, or withModel in lab.json)"
         : ReferenceLabs != earlier.ReferenceLabs ? "other reference solutions (--with-reference)"
         : !HasSameGrader(earlier) ? null

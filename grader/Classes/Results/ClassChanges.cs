@@ -17,7 +17,7 @@ internal static class ClassChanges
         foreach (var line in Read(now, scores).DistinctBy(line => line.Name))
         {
             string? change = !old.Remove(line.Name, out var last) ? "is new"
-                : last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0 ? $"handed in again, and had {last.Points}"
+                : last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0 ? $"resubmitted, and previously had {last.Points}"
                 : last.Points != line.Points ? $"had {last.Points}"
                 : null;
             string current = line.Arithmetic.Length > 0 ? line.Arithmetic : line.Points;

@@ -92,10 +92,10 @@ internal sealed partial class GradeFile
         string[] problems =
         [
             .. NameList.Note(
-                $"Several submissions fit each of these students, so {Name} has no score for them; add a roster with their ids",
+                $"Several submissions match each of these students, so {Name} has no score for them; add a roster with their ids",
                 owned.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
             .. NameList.Note(
-                $"It is not certain which row of {Name} these students have, so their scores were not entered; add a roster with their ids",
+                $"These students can't be matched to a row of {Name} with certainty, so their scores were not entered; add a roster with their ids",
                 found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Person.Label)),
             .. NameList.Note(
                 $"Not found in the file from {_sheet.Platform}, so their scores were not entered",

@@ -21,9 +21,9 @@ internal static class Divergence
         if (Enumerable.Range(0, Repetitions).Any(_ => Differs(found.Attempt, saved) || Differs(found.Tried, found.Result))) return true;
         string why = saved.Run.Search is { WrongStep: > 0 and int step }
             ? $"step {step} of its plan can't be read back"
-            : "the list of its faults gives another run";
+            : "replaying its faults gives a different run";
         throw new GraderException(
-            $"this run can't be shrunk, because {why}. That is a fault in Labs or in the lab's tests, not in your code; please tell your "
+            $"this run can't be shrunk, because {why}. That is a bug in Labs or in the lab's tests, not in your code; please tell your "
             + $"instructor. The failure itself is real, and 'replay' with the same seed shows it: {PlainText.Line(found.Failure.Reason)}");
 
         bool Differs(Attempt attempt, TrialResult before) =>

@@ -14,7 +14,7 @@ internal static class ShrinkDoubts
     {
         List<string> lines = [];
         if (HasFaults(before) && !HasFaults(after))
-            lines.Add("This run has none of the trial's faults, although the scenario's name or the message may speak of them.");
+            lines.Add("This run has none of the trial's faults, although the scenario's name or the message may mention them.");
         if (original?.Clues.LastOrDefault(clue => clue.Source is not null) is { Source: { } line } end
             && shrunk?.Clues.Any(clue => clue.Source == line) != true)
             lines.Add($"The trial was stuck at another line, {line}: {end.Text}.");

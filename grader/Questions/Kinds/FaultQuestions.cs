@@ -138,7 +138,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
                 + (bug.Change is null ? "Your code fails this test." : $"Your code passes this test, but not with this change: {bug.Change}"),
             Rows = rows,
             Prompt = $"At {Wording.Time(failure.At)} ms the run fails: {wording.Named(Wording.Reason(failure))}. "
-                + "Without which one of these faults does it pass?",
+                + "Which one of these faults must be removed for the run to pass?",
             Options = [.. options.Select(row => $"row {row}: {rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
             Explanation = $"Without row {right}, the run passes. Without any of the others, it fails in the same way."

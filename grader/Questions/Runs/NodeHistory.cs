@@ -62,7 +62,7 @@ internal sealed class NodeHistory
 
     /// <summary>A sentence that says what the table shows.</summary>
     public string Caption =>
-        $"The table has all that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
+        $"The table shows everything that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
         + Gaps;
 
     /// <summary>Whether an event is something that others can see of a node, or that happens to it.</summary>
@@ -139,7 +139,7 @@ internal sealed class NodeHistory
             .Where(calls => IsSame(calls.First, calls.Second) && IsSame(calls.Second, calls.Third))
             .Where(calls => !news.Exists(one => one.Id > calls.First[1].Id && one.Id < calls.Second[1].Id))
             .SelectMany(calls => calls.Second).ToHashSet();
-        if (skipped.Count > 0) Gaps = " Of a series of equal calls with equal replies, it has only the first and the last.";
+        if (skipped.Count > 0) Gaps = " If identical calls and replies repeat, it shows only the first and the last.";
         return events.Where(happened => !skipped.Contains(happened));
 
         static bool IsSame(List<TraceEvent> one, List<TraceEvent> other) =>

@@ -34,7 +34,7 @@ internal abstract class HistoryModel(string name)
         }
         catch (OutOfMemoryException)
         {
-            throw new InputException($"{text.Path} has too many operations for the memory; {HistoryText.TooLargeFix}");
+            throw new InputException($"{text.Path} has too many operations to fit in memory; {HistoryText.TooLargeFix}");
         }
     }
 

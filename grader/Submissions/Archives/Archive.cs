@@ -103,7 +103,7 @@ internal sealed class Archive : IDisposable
         if (start.AsSpan().StartsWith("PK"u8)) return ListZip(names);
         return PackedFile.AllOf(start, _stream, bytes => _budget.AddUnpacked(_name, bytes)) is { } files
             ? ListInOrder(files)
-            : throw new InputException($"{_name} is damaged, or not an archive; hand in a zip archive");
+            : throw new InputException($"{_name} is damaged, or not an archive; submit a zip archive");
     }
 
     private List<SourceEntry> ListZip(Encoding? named)

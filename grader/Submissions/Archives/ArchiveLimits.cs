@@ -19,7 +19,7 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
     public const int Megabyte = 1024 * 1024;
 
     /// <summary>The limits for one student's submission, of which only C# files and archives are read.</summary>
-    public static ArchiveLimits Submission { get; } = new(100_000, 1024L * Megabyte, "hand in only the lab's source files");
+    public static ArchiveLimits Submission { get; } = new(100_000, 1024L * Megabyte, "submit only the lab's source files");
 
     /// <summary>The limits for the download of a class, of which all files can be read.</summary>
     public static ArchiveLimits Class { get; } = new(500_000, 16 * 1024L * Megabyte, "unpack it, and name the folder instead")
@@ -35,5 +35,5 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
 
     /// <summary>Creates the error for an inner archive that doesn't fit into memory.</summary>
     public static InputException TooLargeInside(string name) =>
-        new($"{name} is inside another archive and has more than {InnerBytesMax / Megabyte} MB; hand it in directly");
+        new($"{name} is inside another archive and has more than {InnerBytesMax / Megabyte} MB; submit it directly");
 }

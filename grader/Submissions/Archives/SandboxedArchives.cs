@@ -127,5 +127,5 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     }
 
     private static InputException Refusal(string name, string why) =>
-        new($"{name} is damaged or too large: unpacking it {why}; hand in a plain zip archive of the lab's sources");
+        new($"{name} is damaged or too large: unpacking it {why}; submit a plain zip archive of the lab's sources");
 }

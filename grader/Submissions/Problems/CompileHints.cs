@@ -34,7 +34,7 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         node.SyntaxTree.GetRoot().ChildNodes().FirstOrDefault(one => one is not UsingDirectiveSyntax) is GlobalStatementSyntax
             ? problem with
             {
-                Message = "a lab has no main program, so statements can't stand outside a class",
+                Message = "a lab has no main program, so statements must be inside a class",
                 Note = "The tests create your classes and call them.",
                 Help = "delete these statements, or their file; to run your code, use 'lab watch' or 'dotnet test'",
             }
@@ -59,7 +59,7 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         "CS1002" or "CS1003" or "CS1026" => "add it here; if it doesn't belong here, look for a mistake just before this place",
         "CS1513" or "CS1514" or "CS1022" or "CS1519" or "CS0116" or "CS0106" => "check that each '{' above this place has exactly one '}'",
         "CS1001" or "CS1525" or "CS1031" => "look for a mistake here, or just before this place",
-        "CS0535" or "CS0738" or "CS0737" or "CS0736" => "write this member as a public one, with the same types as in the interface",
+        "CS0535" or "CS0738" or "CS0737" or "CS0736" => "make this member public, with the same types as in the interface",
         "CS4032" or "CS4033" or "CS4034" => "add 'async' to the method or lambda; if it returns a Task already, keep its return type",
         "CS0161" => "end each path through the method with 'return' or 'throw'",
         "CS0165" => "give the variable a value where it is declared",

@@ -72,7 +72,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     [
         .. lab.BuildsOn.Except(except ?? []).Select(name =>
             lab.WithModel.Contains(name) && !File.Exists(Path.Combine(LabsFolder, name, Lab.FileName))
-                ? throw new LabException($"this course has no lab {name}, so {lab.Name} runs only on the model of it, in the simulation")
+                ? throw new LabException($"this course has no lab {name}, so {lab.Name} runs only on its model, in the simulation")
                 : LabOf(name)),
     ];
 

@@ -49,7 +49,7 @@ public sealed class SessionTests
         var answer = Put(2, "answer", "because", 12, 50);
 
         Assert.That(Describe(second, Get(1, "k", null, 0, 40)), Is.EqualTo([
-            "a get shows an older put than the session's own:",
+            "a get shows a put that is older than the session's own last put:",
             "  client 1 put \"later\" in \"k\" with stamp 11, 30 to 31",
             "  client 1 found no \"k\", 40 to 41",
         ]));

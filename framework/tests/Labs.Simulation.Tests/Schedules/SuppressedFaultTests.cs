@@ -42,7 +42,7 @@ public sealed class SuppressedFaultTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(run.Failure, Is.Null);
-            Assert.That(run.Inconclusive, Does.StartWith("the failure may depend on something that was left out (a ").And.EndsWith("): demanded"));
+            Assert.That(run.Inconclusive, Does.StartWith("the failure may depend on a fault or step that was left out (a ").And.EndsWith("): demanded"));
             Assert.That(RunAndFail(begin, end, [key], FailureKind.Liveness, isFaultActive: true).Failure?.Reason, Is.EqualTo("demanded"));
             Assert.That(RunAndFail(begin, end, [], FailureKind.Liveness, isFaultActive: false).Failure?.Reason, Is.EqualTo("demanded"));
         }
@@ -57,7 +57,7 @@ public sealed class SuppressedFaultTests
             {
                 Assert.That(
                     RunAndFail(begin, end, [], kind, isFaultActive: false).Inconclusive,
-                    Is.EqualTo($"the failure may depend on something that was left out ({key}): demanded"));
+                    Is.EqualTo($"the failure may depend on a fault or step that was left out ({key}): demanded"));
                 Assert.That(RunAndFail(begin, end, [key], kind, isFaultActive: false).Failure?.Reason, Is.EqualTo("demanded"));
             }
         }
@@ -102,7 +102,7 @@ public sealed class SuppressedFaultTests
             nodes[0].Pause();
             await world.Tester.Delay(5.Seconds());
         });
-        Assert.That(run.Inconclusive, Is.EqualTo("the failure may depend on something that was left out (a pause of n/0): the scenario was still waiting after 1 s, the limit of a run"));
+        Assert.That(run.Inconclusive, Is.EqualTo("the failure may depend on a fault or step that was left out (a pause of n/0): the scenario was still waiting after 1 s, the limit of a run"));
     }
 
     [TestCase(true, null)]
@@ -117,7 +117,7 @@ public sealed class SuppressedFaultTests
             throw new FailureException(FailureKind.Liveness, "demanded");
         });
         Assert.That(run.Failure?.Reason, Is.EqualTo(reason));
-        Assert.That(run.Inconclusive, isNeeded ? Is.EqualTo("the failure may depend on something that was left out (an operation): demanded") : Is.Null);
+        Assert.That(run.Inconclusive, isNeeded ? Is.EqualTo("the failure may depend on a fault or step that was left out (an operation): demanded") : Is.Null);
     }
 
     [Test]

@@ -32,7 +32,7 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
         }
 
         foreach (string lab in _suite.Lab.WithModel)
-            AddNote(page, $"This course gives you a model of the lab `{lab}`. Where the text speaks of your own solution of that lab, the model takes its place. `./lab run` doesn't work on a model, so skip the exercises with real processes.");
+            AddNote(page, $"This course gives you a model of the lab `{lab}`. Where the text mentions your own solution of that lab, the model takes its place. `./lab run` doesn't work on a model, so skip the exercises with real processes.");
         return page.ToString();
     }
 

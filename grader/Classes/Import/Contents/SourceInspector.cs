@@ -146,7 +146,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         return version with { Files = all, Hash = SourceHash.Of(all), Origins = [.. labs.SelectMany(one => one.Origins)] };
 
         string Several(List<SubmissionSources> found) =>
-            $"{name} has different sources of it in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
+            $"{name} has different versions of the lab in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
     }
 }
 

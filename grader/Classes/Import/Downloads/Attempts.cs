@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// <param name="leftOut">Gets the uploads that are part of no candidate.</param>
 internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<LeftOut> leftOut)
 {
-    private const string LinkRefusal = "the submission is a symbolic link; hand in the folder itself";
+    private const string LinkRefusal = "the submission is a symbolic link; submit the folder itself";
 
     private Decisions Decisions => settings.Decisions;
 
@@ -76,7 +76,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
 
     private IReadOnlyList<SourceVersion> VersionsOf(string name, Upload[] uploads)
     {
-        string? refusal = uploads.All(upload => upload.Aside is not null) ? $"the submission has only {uploads[0].Aside}; hand in a zip archive"
+        string? refusal = uploads.All(upload => upload.Aside is not null) ? $"the submission has only {uploads[0].Aside}; submit a zip archive"
             : uploads.All(upload => upload.Entry.IsLink) ? LinkRefusal
             : null;
         var files = refusal is not null || IsOnDisk(uploads) ? null : Unpacker.FilesOf(uploads);

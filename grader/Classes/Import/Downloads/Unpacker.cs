@@ -51,7 +51,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>Says why the files of an attempt can't be copied; null if they can.</summary>
     public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files)
     {
-        const string Fix = "hand in only the lab's sources";
+        const string Fix = "submit only the lab's sources";
         var code = files.Where(file => ClassEntry.IsCode(file.Entry.Path)).ToList();
         double megabytes = Math.Ceiling(code.Sum(file => (double)file.Entry.Length) / (1024 * 1024));
         if (megabytes > MegabytesMax) return $"the submission has {megabytes:N0} MB, but the limit is {MegabytesMax} MB; {Fix}";

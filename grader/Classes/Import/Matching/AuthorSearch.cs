@@ -40,13 +40,13 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         bool isGroups = group.Count > 0 && author.IdOf(IdKind.Any) is null && roster.Index.Find(author with { Ids = [] }).Rows.Count == 0;
         var match = roster.Index.Find(isGroups ? author with { Name = "" } : author, _areTurned);
         if (isGroups && match.IsCertain && !group.Contains(match.Rows[0]))
-            return Guesses(submission, author, [.. match.Rows, .. group], $"the {match.By} is that of a student who is not in this group");
+            return Guesses(submission, author, [.. match.Rows, .. group], $"the {match.By} belongs to a student who is not in this group");
         if (isGroups) match = new([], "");
         if (match.Rows.Count == 0 && group.Count > 0) return group.Select(member => new Claim(submission, member, ClaimKind.Shared, "group"));
         // A folder '7' may be that of a group, or of a student with this id.
         if (match.IsCertain && group.Count > 0 && !group.Contains(match.Rows[0]) && author.IdOf(IdKind.Any) is not null)
             return Guesses(submission, author, [.. match.Rows, .. group], "a student and a group have this name");
-        if (match is { IsCertain: true, RestsOnNumber: true }) match = match with { Doubt = $"the {match.By} fits, but the name differs" };
+        if (match is { IsCertain: true, RestsOnNumber: true }) match = match with { Doubt = $"the {match.By} matches, but the name differs" };
         if (match.Rows.Count == 0) match = InParts(author);
         if (match.Rows.Count == 0) match = new(roster.Index.Similar(author.Name), "") { Doubt = "the name is only similar" };
         if (match is { IsCertain: true, Rows: [{ Twin: var (login, doubt) }] })
@@ -92,13 +92,13 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
             return new PersonMatch<RosterStudent>(inAll, isAddress ? "e-mail address" : parts.Count > 1 ? "id and name" : "student number")
             {
                 Doubt = !isAddress && !parts.Exists(part => part.IsName) && HasOtherName(name, only)
-                    ? "the student number fits, but the name differs"
+                    ? "the student number matches, but the name differs"
                     : null,
             };
         }
 
         RosterStudent[] possible = [.. named.Union(parts.SelectMany(part => part.Group))];
-        return new PersonMatch<RosterStudent>(possible, "") { Doubt = "only a part of its name fits" };
+        return new PersonMatch<RosterStudent>(possible, "") { Doubt = "only part of its name matches" };
     }
 
     // A wrong digit leads to another student, so the words beside a number must not be another student's name.

@@ -44,7 +44,7 @@ internal sealed class Authorship
         foreach (var left in submissions.ExceptBy([.. _counted.Select(same => same.Key), .. open, .. replaced.Keys], one => one.Name))
         {
             if (!left.MayHaveWork && named[left.Name].Any(claim => claim.Kind != ClaimKind.Guess))
-                replaced[left.Name] = "it has no work, and the student or the team has handed in another";
+                replaced[left.Name] = "it contains no work, and the student or the team has another submission";
             else if (roster.Members.Count > 0 || left.Doubt is not null)
                 cases.Add(CaseOf(left, [.. named[left.Name]]));
         }
@@ -165,7 +165,7 @@ internal sealed class Authorship
         string names = NameList.Of(listed.Select(member => member.Label));
         return listed.Length == 0 ? null : new OpenQuestion(
             QuestionKind.Author,
-            $"the roster has the time of a submission, but the download has no submission, for {names}",
+            $"the roster has a submission time, but the download has no files, for {names}",
             $"download the submissions again, or set these students' scores in {ResultsLayout.Adjustments}",
             [],
             listed);
@@ -206,7 +206,7 @@ internal sealed class Authorship
                 submission => submission.Authors.Except(named[submission.Name].Select(claim => claim.Author)), (submission, author) => $"{author!.Label} ({submission.Name})");
         var notes = NameList.Note("These authors of shared submissions are not on the roster, and get no points", strangers);
         return _cases.Count * 2 <= Submissions.Count || _stranger is null ? notes : notes.Append(
-            "Most submissions fit no student, so the download may have a layout that Labs doesn't know. If so, put each student's "
+            "Most submissions match no student, so the download may have a layout that Labs doesn't know. If so, put each student's "
             + $"files into a folder that is named after the login, as in class/{Roster.Members[0].Login}, and grade the folder class.");
     }
 }

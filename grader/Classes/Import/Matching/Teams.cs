@@ -99,7 +99,7 @@ internal sealed class Teams
 
     /// <summary>Names the groups whose members share no submission, unless the instructor has said so; in at most one sentence.</summary>
     public IEnumerable<string> Notes() => _hasTeams is not null ? [] : NameList.Note(
-        $"These groups are not teams, because they have more than {SizeMax} students, or their members handed in different work",
+        $"These groups are not teams, because they have more than {SizeMax} students, or their members submitted different work",
         _roster.Members.Select(member => member.Group).DistinctBy(Names.Slug).Where(name => _roster.Group(name) is [_, _, ..] group
             && (!MayBeTeam(group) || (_areMostDivided && _divided.Contains(Names.Slug(name))))));
 
@@ -120,13 +120,13 @@ internal sealed class Teams
 
     private string? DoubtAbout(IReadOnlyList<RosterStudent> group) => LooksLikeTutorial(group)
         ?? (_areMostNumbered && !group[0].Group.Any(char.IsDigit) ? "the other teams have numbers" : null)
-        ?? (_hasTeams is null && _areMostDivided ? "the members of most groups handed in different work" : null);
+        ?? (_hasTeams is null && _areMostDivided ? "the members of most groups submitted different work" : null);
 
     private string? LooksLikeTutorial(IReadOnlyList<RosterStudent> group)
     {
         string name = group[0].Group;
         bool hasTeams = _hasTeams == true;
-        if (RosterWords.DeniesTeam(name) || (RosterWords.IsNoTeam(name) && !(hasTeams && Names.IsOfGroup(name)))) return "its name doesn't sound like one";
+        if (RosterWords.DeniesTeam(name) || (RosterWords.IsNoTeam(name) && !(hasTeams && Names.IsOfGroup(name)))) return "its name doesn't look like a team's";
         // The name may be that of a team in each section.
         int size = _roster.TeamsCalled(name).Max(team => team.Count);
         if (size > Math.Clamp(hasTeams ? 2 * _usualSize : 0, SureSizeMax, SizeMax)) return $"it has {size} students";

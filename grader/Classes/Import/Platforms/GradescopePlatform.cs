@@ -20,7 +20,7 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
                 Key = folder,
                 At = at,
             };
-            if (!named.Contains(folder)) yield return upload with { Doubt = $"is in {IndexName}, but the export has no files of it" };
+            if (!named.Contains(folder)) yield return upload with { Doubt = $"is in {IndexName}, but the export has no files for it" };
             foreach (var entry in named[folder]) yield return upload with { Entry = entry };
         }
     }

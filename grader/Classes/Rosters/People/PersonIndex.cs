@@ -43,7 +43,7 @@ internal sealed class PersonIndex<T>
         if (hits is not [var first, ..]) return FindByName(person, isTurned || person.IsFamilyFirst);
         string by = first.Id.KindInWords;
         int[] common = [.. first.Rows.Where(row => hits.TrueForAll(hit => hit.Rows.Contains(row)))];
-        if (common.Length == 0) return Match(hits.SelectMany(hit => hit.Rows), by, "the ids are those of different students");
+        if (common.Length == 0) return Match(hits.SelectMany(hit => hit.Rows), by, "the ids belong to different students");
         if (common is not [var only]) return Match(common, by, doubt: null);
 
         // A folder's name is an id or a name, but not both.
@@ -56,7 +56,7 @@ internal sealed class PersonIndex<T>
             : [.. Alike(person.Name)
                 .Where(row => LikenessOf(person.Name, row) is var other && other > likeness && other >= Likeness.Within)];
         return rivals.Length > 0
-            ? Match([only, .. rivals], by, $"the {by} is that of one student, but the name is that of another")
+            ? Match([only, .. rivals], by, $"the {by} belongs to one student, but the name is that of another")
             : Match(common, by, DoubtAbout(first, isOnlyId ? Likeness.Unknown : likeness, person, _people[only])) with
             {
                 RestsOnNumber = likeness == Likeness.Partly && hits.Count == 1 && first.Id.Kind <= IdKind.Number,
@@ -105,10 +105,10 @@ internal sealed class PersonIndex<T>
         bool isWeak = !hit.IsExact || id.Kind == IdKind.Moodle;
         if (likeness == Likeness.Different && hit.IsExact && id.Kind == IdKind.Canvas && Names.IsOfGroup(person.Name)) return null;
         if (likeness == Likeness.Different || (isWeak && likeness is Likeness.Partly or Likeness.OtherScript))
-            return $"the {id.KindInWords} fits, but the name differs";
+            return $"the {id.KindInWords} matches, but the name differs";
         if (Conflict(person, row) is { } conflict && (!hit.IsExact || likeness < Likeness.Within)) return $"the {conflict.KindInWords} differs";
         if (hit.IsExact) return null;
-        return id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && !Names.IsTelling(id.Value) ? "only a short number fits"
+        return id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && !Names.IsTelling(id.Value) ? "only a short number matches"
             : id.Kind != IdKind.Email && id.Value.Contains('@') && row.IdOf(IdKind.Email) is not null ? "the e-mail address differs"
             : null;
     }
@@ -134,9 +134,9 @@ internal sealed class PersonIndex<T>
         var found = Named(person.Name).FindAll(one => LikenessOf(person.Name, one.Row) is Likeness.Same or Likeness.Unknown);
         if (!isTurned && found.Exists(one => !one.IsTurned)) found.RemoveAll(one => one.IsTurned);
         if (found is not [var (row, isOtherOrder)]) return Match(found.Select(one => one.Row), ByName, doubt: null);
-        string? doubt = Conflict(person, _people[row]) is { } conflict ? $"the name fits, but the {conflict.KindInWords} differs"
+        string? doubt = Conflict(person, _people[row]) is { } conflict ? $"the name matches, but the {conflict.KindInWords} differs"
             // 'Lin Yang' and 'Yang Lin' may be two students, but only in Latin letters.
-            : isOtherOrder && !isTurned && person.Name.Any(char.IsAsciiLetter) ? "the name fits only in another order"
+            : isOtherOrder && !isTurned && person.Name.Any(char.IsAsciiLetter) ? "the name matches only if its words are reordered"
             : null;
         return Match([row], ByName, doubt);
     }

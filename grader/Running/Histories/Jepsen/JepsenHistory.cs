@@ -102,7 +102,7 @@ internal sealed partial class JepsenHistory
         if (!_open.Remove(process, out var open))
             return type == "info" ? null : throw new FormatException($"process {process} completes an operation that it has not invoked; add its invoke");
         if (Text(map, "f") is { } function && function != open.Function)
-            throw new FormatException($"process {process} completes another function than it has invoked in line {open.Line}");
+            throw new FormatException($"process {process} completes a different function from the one that it invoked in line {open.Line}");
         return type == "info" ? open : open with { Return = _now, Result = type == "ok" ? Field(map, "value") : null };
     }
 

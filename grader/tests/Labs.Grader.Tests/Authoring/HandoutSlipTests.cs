@@ -103,7 +103,7 @@ public sealed class HandoutSlipTests
     }
 
     [TestCase("labs/vault/my-tests/found.plan", "format: labs-plan/1\r\nlab: vault\nscenario: S\nservers: 1\nseed: 0x1\n4. double \"77\"", "a copy")]
-    [TestCase("labs/vault/my-tests/Draft.cs", $"// {Check}{Expect}", "a copy of what is hidden in labs/vault/tests/Hidden/Unlucky.cs")]
+    [TestCase("labs/vault/my-tests/Draft.cs", $"// {Check}{Expect}", "a copy of the hidden file labs/vault/tests/Hidden/Unlucky.cs")]
     [TestCase("labs/RELEASES.md", "## 2\nWe fixed 'Thirteen is\n  doubled too'.", "line 2: students would see 'Thirteen_is_doubled_too'")]
     [TestCase(Page, @"Thirteen\_is\_doubled\_too", "line 1: students would see")]
     [TestCase("labs/echo/tests/hidden/Exam.cs", "", "only the folder labs/echo/tests/Hidden is hidden")]
@@ -119,8 +119,8 @@ public sealed class HandoutSlipTests
     [TestCase("labs/vault/notes.md", "Private.", ", which is not one of a lab's usual files")]
     [TestCase("labs/exam/answers.txt", "Private.", ", which is not one of a lab's usual files")]
     [TestCase("labs/vault/tests/HiddenHelpers.cs", "", ", which is not one of a lab's usual files")]
-    [TestCase(Page, "See #thirteen-is-doubled-too.", ", line 1 has the words of the hidden scenario")]
-    [TestCase(Page, Expect, " has much of what is hidden")]
+    [TestCase(Page, "See #thirteen-is-doubled-too.", ", line 1 resembles the name of the hidden scenario")]
+    [TestCase(Page, Expect, " looks like a copy of the hidden file")]
     public void A_doubtful_file_is_named(string path, string text, string message)
     {
         _course.Write(path, text);
@@ -154,7 +154,7 @@ public sealed class HandoutSlipTests
 
         Assert.That(complete, Does.Contain("only after you publish the grades").And.Not.Contain("incomplete"));
         Assert.That(_course.Read($"complete/vault/{Settings}"), Does.Contain("\"withholdHidden\": true"));
-        Assert.That(outcome.Output, Does.Contain("for vault is incomplete: it lacks the hidden scenarios, with 20 of"), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain("for vault is incomplete: it lacks the hidden scenarios, which are worth 20 of"), outcome.Error);
         Assert.That(At("bundles/vault/INCOMPLETE.txt"), Does.Exist);
     }
 

@@ -56,7 +56,7 @@ public sealed class RuleTableTests
 
     [TestCase("1.5 s", "2 s", "labs/toy/README.md differs from the suite's rules")]
     [TestCase("<!-- rules: A -->", "", "no page of labs/toy states the rules of 'A'")]
-    [TestCase("# Toy", "<details>", "the rules of 'A' are inside a fold")]
+    [TestCase("# Toy", "<details>", "the rules of 'A' are inside a <details> block")]
     [TestCase("More text.", "<!-- rules: B -->", "no rule belongs to the table 'B'")]
     public void A_page_that_differs_is_named(string before, string after, string problem)
     {

@@ -39,7 +39,7 @@ public sealed partial class BatchTests
         Assert.That(page, Does.Contain("<a href=\"carol/failures.html\">the submission breaks the rules, so no trial is run: labs/echo/src/Theirs.cs:6:61: "));
         Assert.That(lines, Has.One.StartsWith("dave: 0 of 5 points; the submission does not compile: the compiler crashed"));
         Assert.That(lines, Has.One.StartsWith("erin: no final score yet; unresolved: erin can't be opened: erin has no C# files for the lab echo"));
-        Assert.That(lines, Does.Contain("frank: no final score yet; unresolved: frank can't be opened: frank.zip is damaged, or not an archive; hand in a zip archive"));
+        Assert.That(lines, Does.Contain("frank: no final score yet; unresolved: frank can't be opened: frank.zip is damaged, or not an archive; submit a zip archive"));
         Assert.That(lines, Does.Contain("grace: 0 of 5 points; is stuck in a loop in every scenario"));
         Assert.That(lines, Does.Contain("notes.txt is skipped: it is neither a folder nor an archive."));
         Assert.That(lines, Does.Contain("heidi.cs is skipped: to grade it, move it into a folder with the student's name."));
@@ -157,8 +157,8 @@ public sealed partial class BatchTests
         Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("handed in again"));
         Assert.That(first.Output, Does.Contain("The seeds are those of the lab (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
-        Assert.That(second.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
-        Assert.That(second.Output, Does.Contain("\nbob handed in again, and had 5 points. Now: 0 (doesn't compile, or breaks a rule).\n"));
+        Assert.That(second.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
+        Assert.That(second.Output, Does.Contain("\nbob resubmitted, and previously had 5 points. Now: 0 (doesn't compile, or breaks a rule).\n"));
         Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
         Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0 ("));
         Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"5\"").And.Not.Contain("carol"));

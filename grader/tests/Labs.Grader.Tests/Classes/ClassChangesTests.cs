@@ -8,8 +8,8 @@ public sealed class ClassChangesTests
     private const string Head = "student,login,submission_hash,final_score,arithmetic\n";
 
     [TestCase("s,,a,3,3", "s,,a,3,3", "")]
-    [TestCase("s,,a,2,2", "s,,b,3,3", "s handed in again, and had 2 points. Now: 3.")]
-    [TestCase("s,,a,1,1", "s,,b,1,1", "s handed in again, and had 1 point. Now: 1.")]
+    [TestCase("s,,a,2,2", "s,,b,3,3", "s resubmitted, and previously had 2 points. Now: 3.")]
+    [TestCase("s,,a,1,1", "s,,b,1,1", "s resubmitted, and previously had 1 point. Now: 1.")]
     [TestCase("s,ana,a,3,3", "s,ana,a,2,2 = 3 - 1 (1 day late)", "ana had 3 points. Now: 2 = 3 - 1 (1 day late).")]
     [TestCase("s,,a,,\n,ana,,,unresolved", "s,ana,a,3,3", "ana had no final score. Now: 3.")]
     [TestCase("s,ana,,,grader failed", "s,ana,,,grader failed", "")]

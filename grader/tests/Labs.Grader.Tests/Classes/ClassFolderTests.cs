@@ -96,7 +96,7 @@ public sealed class ClassFolderTests
             "öbergbo_11 canvas/öbergbo_11_2310_lab-1.zip",
         }));
         Assert.That(_folder.Read("out/submissions/lo_van_12/Theirs.cs"), Is.EqualTo("lo_van_LATE_12_2211_Theirs.cs"));
-        Assert.That(listing.Submissions[2].First.Refusal, Is.EqualTo("the submission has only a text or a link; hand in a zip archive"));
+        Assert.That(listing.Submissions[2].First.Refusal, Is.EqualTo("the submission has only a text or a link; submit a zip archive"));
     }
 
     [Test]
@@ -288,7 +288,7 @@ public sealed class ClassFolderTests
         listing.Unpacker.Write();
 
         Assert.That(listing.Submissions.Select(student => student.First.Refusal), Is.EqualTo(
-            new[] { "the submission has 500 MB, but the limit is 256 MB; hand in only the lab's sources", null }));
+            new[] { "the submission has 500 MB, but the limit is 256 MB; submit only the lab's sources", null }));
         Assert.That(
             Directory.GetFiles(At("out"), "*", SearchOption.AllDirectories), Is.EqualTo(new[] { At("out/submissions/bo/Theirs.cs") }));
     }

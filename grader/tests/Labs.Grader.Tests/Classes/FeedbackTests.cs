@@ -52,7 +52,7 @@ public sealed class FeedbackTests
 
         var outcome = course.Grade("out", "--resume", "--feedback", "back");
 
-        Assert.That(outcome.Output, Does.Contain("\nalice handed in again, and had 0 points. Now: 5.\n"));
+        Assert.That(outcome.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
     }
 
     [Test]

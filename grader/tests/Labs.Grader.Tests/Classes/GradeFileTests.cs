@@ -139,8 +139,8 @@ public sealed class GradeFileTests
             "Scores in Canvas that were replaced: Cleo 12.5 -> 30.",
             "Excused in Canvas, so no score was entered: Ana; Ben.",
             "No final score, so the old entry was kept: Eve; Flo; Gus.",
-            "Several submissions fit each of these students, so canvas.csv has no score for them; add a roster with their ids: Dan.",
-            "It is not certain which row of canvas.csv these students have, so their scores were not entered; add a roster with their ids: s07.",
+            "Several submissions match each of these students, so canvas.csv has no score for them; add a roster with their ids: Dan.",
+            "These students can't be matched to a row of canvas.csv with certainty, so their scores were not entered; add a roster with their ids: s07.",
             "Not found in the file from Canvas, so their scores were not entered: 5.",
         }));
     }

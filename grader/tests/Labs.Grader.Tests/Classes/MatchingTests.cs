@@ -43,11 +43,11 @@ public sealed class MatchingTests
         Assert.That(string.Join(' ', import.Authorship.Of(import.Submissions[0]).Select(member => member.Login)), Is.EqualTo(logins));
     }
 
-    [TestCase("raft-li-wei", "raft-li-wei may be from 王伟 (wei): only a part of its name fits")]
-    [TestCase("raft-arivera-1", "raft-arivera-1 may be from Rivera, Ana (arivera): only a part of its name fits")]
-    [TestCase("4006831_Dan Bo", "4006831_Dan Bo may be from Rivera, Ana (arivera) or Dan Bo (d-bo): only a part of its name fits")]
-    [TestCase("4006831_Eve Rivera", "4006831_Eve Rivera may be from Rivera, Ana (arivera): the student number fits, but the name differs")]
-    [TestCase("Bo Dan", "Bo Dan may be from Dan Bo (d-bo): the name fits only in another order")]
+    [TestCase("raft-li-wei", "raft-li-wei may be from 王伟 (wei): only part of its name matches")]
+    [TestCase("raft-arivera-1", "raft-arivera-1 may be from Rivera, Ana (arivera): only part of its name matches")]
+    [TestCase("4006831_Dan Bo", "4006831_Dan Bo may be from Rivera, Ana (arivera) or Dan Bo (d-bo): only part of its name matches")]
+    [TestCase("4006831_Eve Rivera", "4006831_Eve Rivera may be from Rivera, Ana (arivera): the student number matches, but the name differs")]
+    [TestCase("Bo Dan", "Bo Dan may be from Dan Bo (d-bo): the name matches only if its words are reordered")]
     [TestCase("ana@other.example", "ana@other.example may be from Rivera, Ana (arivera): the e-mail address differs")]
     [TestCase("zoe", "zoe is not on the roster")]
     public void A_guess_gives_no_points_and_is_named(string folder, string problem)
@@ -147,10 +147,10 @@ public sealed class MatchingTests
         Person[] rows = [new("Ana Alpha", [new(IdKind.Email, "a@x"), new(IdKind.Number, "1")]), new("Ben Beta", [new(IdKind.Number, "2")])];
         var index = new PersonIndex<Person>(rows, person => person);
 
-        Assert.That(index.Find(new("", [new(IdKind.Email, "a@x"), new(IdKind.Number, "2")])).Doubt, Is.EqualTo("the ids are those of different students"));
-        Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "3")])).Doubt, Is.EqualTo("the name fits, but the student number differs"));
+        Assert.That(index.Find(new("", [new(IdKind.Email, "a@x"), new(IdKind.Number, "2")])).Doubt, Is.EqualTo("the ids belong to different students"));
+        Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "3")])).Doubt, Is.EqualTo("the name matches, but the student number differs"));
         Assert.That(index.Find(new("Ben Beta", [new(IdKind.Number, "1")])).Doubt, Does.EndWith("but the name is that of another"));
-        Assert.That(index.Find(new("Cy Gamma", [new(IdKind.Number, "1")])).Doubt, Is.EqualTo("the student number fits, but the name differs"));
+        Assert.That(index.Find(new("Cy Gamma", [new(IdKind.Number, "1")])).Doubt, Is.EqualTo("the student number matches, but the name differs"));
     }
 
     [TestCase("raft-ana-1,ana,", "ana: raft-ana-1 | bo: no submission", 1)]

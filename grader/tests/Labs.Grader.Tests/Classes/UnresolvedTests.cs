@@ -46,7 +46,7 @@ public sealed class UnresolvedTests
     [TestCase("login,submitted (UTC)\nana,2026-10-15 22:30\n", "ana.zip", 0, "1 day late", TestName = "A_heading_may_name_the_zone")]
     [TestCase("login,submitted,Due date\nana,2026-10-16 08:00,2026-10-15\n", "ana.zip", 0, "1 day late", TestName = "An_unknown_column_that_changes_nothing_is_no_question")]
     [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 4, "ana is late, but .*'Extended until'", TestName = "A_second_column_of_extensions_is_a_question")]
-    [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no submission, for ben",
+    [TestCase("login,submitted\nana,2026-10-15 08:00\nben,2026-10-15 09:00\n", "ana.zip", 4, "the download has no files, for ben",
         TestName = "A_time_without_a_submission_is_a_question")]
     [TestCase(Roster, "1-55 - Ana Rivera - 16 oktober 2026 0930/lab.zip", 0, "^graded .*2026-10-16 09:30 +1 day late", TestName = "Brightspace_may_have_24_hours")]
     [TestCase("login,section\nana,Mo\nben,Tu\n", "Mo/ana.zip|Tu/ben.zip", 0, "^graded +ana.zip.*\ngraded +ben.zip", TestName = "A_class_may_have_a_folder_for_each_section")]
@@ -55,7 +55,7 @@ public sealed class UnresolvedTests
     [TestCase("login,group,team\nana,A,Red\nben,A,Blue\ncy,B,Red\n", "ana.zip", 0, "^graded .*ana; cy as a teammate", TestName = "A_column_of_teams_comes_before_one_of_groups")]
     [TestCase("login,team\nana,Red\nben,Red\n", "red.zip|ben/report.zip", 0, "^replaced +ben .*no work", TestName = "A_member_s_report_does_not_replace_the_team_s_code")]
     [TestCase("canvas id,name\n11,Ana Rivera\n12,Ben Okafor\n", "team7_11_2210_lab.zip", 4, "no teams for team7_11, whose members may include Ben", TestName = "A_team_that_the_roster_lacks_is_a_question")]
-    [TestCase("canvas id,name\n11,Anna Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the Canvas ID fits, but the name differs", TestName = "A_number_and_a_family_name_are_not_enough")]
+    [TestCase("canvas id,name\n11,Anna Klein\n", "kleinjulia_11_2210_lab.zip", 4, "the Canvas ID matches, but the name differs", TestName = "A_number_and_a_family_name_are_not_enough")]
     public void The_dry_run_shows_what_will_cost_points(string roster, string entries, int status, string pattern)
     {
         using var echo = ClassOf(roster, entries.Split('|'));

@@ -87,7 +87,7 @@ public sealed class EarlierGradingTests
     }
 
     [TestCase("schedule.json", $"Only release 1.0.0 called this scenario {Renamed}.")]
-    [TestCase("schedule-with-messages.json", "If release 1.0.0 wrote it, the release is the cause")]
+    [TestCase("schedule-with-messages.json", "If release 1.0.0 wrote it, that explains the difference")]
     [Category("Thorough")]
     public void A_schedule_of_a_release_with_other_trials_names_the_release_and_never_passes(string file, string cause)
     {

@@ -8,7 +8,7 @@ public sealed class ShrinkDoubtsTests
 {
     private const string Crash = "crash echo/0 #1";
     private const string Faultless =
-        "This run has none of the trial's faults, although the scenario's name or the message may speak of them.";
+        "This run has none of the trial's faults, although the scenario's name or the message may mention them.";
 
     private const string Advice = "So this may be another bug. After you have fixed it, run the scenario again.";
 

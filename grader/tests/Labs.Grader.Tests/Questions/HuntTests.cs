@@ -106,7 +106,7 @@ public sealed class HuntTests
         var outcome = LabsProcess.RunIn(folder.Path, "hunt", "keeper", "--html", "hunt.html");
 
         Assert.That(outcome.Status, Is.EqualTo(2));
-        Assert.That(outcome.Error, Does.StartWith("labs: a hunt needs code that works"));
+        Assert.That(outcome.Error, Does.StartWith("labs: a hunt needs working code"));
     }
 
     private (bool? IsFound, string Output) Play(string answers)

@@ -10,7 +10,7 @@ public sealed class SubmissionLocatorTests
 {
     private const string Source = "class Theirs;";
     private const string Advice =
-        "; hand in the repository, the folder echo/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
+        "; submit the repository, the folder echo/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
 
     private static readonly string[] Expected = ["echo/src/Deep/More.cs", "echo/src/Theirs.cs"];
 
@@ -168,7 +168,7 @@ public sealed class SubmissionLocatorTests
     [TestCase("work.bundle", "; work.bundle is a Git bundle; clone it", TestName = "A_Git_bundle_is_named")]
     [TestCase("work.git/HEAD", "; work.git/HEAD belongs to a Git repository without checked-out files; clone it", TestName = "A_bare_clone_is_named")]
     [TestCase("A.cs.txt", "; A.cs.txt is a C# file with another extension; rename it", TestName = "A_renamed_source_is_named")]
-    [TestCase("lab.lnk", "; lab.lnk is a shortcut; hand in the files themselves, or a zip archive of them", TestName = "A_shortcut_is_named")]
+    [TestCase("lab.lnk", "; lab.lnk is a shortcut; submit the files themselves, or a zip archive of them", TestName = "A_shortcut_is_named")]
     public void A_submission_without_sources_is_refused_with_what_was_found(string path, string found)
     {
         Write($"alice/{path}", "text");
@@ -227,7 +227,7 @@ public sealed class SubmissionLocatorTests
 
         var bob = Read("bob");
         Assert.That((bob.Files.Count, bob.Links), Is.EqualTo((1, new[] { "echo/src/Gone.cs" })));
-        Assert.That(Refusal("eve"), Does.Contain("no C# files for the lab echo; echo/src is a symbolic link, which is not followed; hand in its target"));
+        Assert.That(Refusal("eve"), Does.Contain("no C# files for the lab echo; echo/src is a symbolic link, which is not followed; submit its target"));
         Assert.That(Read("mallory").Files.Single().Content, Is.Empty);
         Assert.That(Refusal("trent.zip"), Is.EqualTo("trent.zip is empty"));
         Assert.That(Refusal("peggy"), Does.EndWith("has no C# files for the lab echo; work.zip is empty"));

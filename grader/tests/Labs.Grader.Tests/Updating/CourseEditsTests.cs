@@ -25,7 +25,7 @@ public sealed class CourseEditsTests
         course.Edit(("labs/a/tests/Suite.cs", "class Suite; // easier"), ("labs/a/tests/More.cs", ""));
 
         Assert.That(Status(course), Does.Contain(
-            "uses the originals, and may get another result:\n  added    labs/a/tests/More.cs\n  edited   labs/a/tests/Suite.cs\n"));
+            "uses the originals, and may get a different result:\n  added    labs/a/tests/More.cs\n  edited   labs/a/tests/Suite.cs\n"));
     }
 
     [Test]
