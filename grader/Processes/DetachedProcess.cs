@@ -7,7 +7,7 @@ namespace Labs.Grader.Processes;
 /// <summary>A process of the grader that outlives the command which started it, on Linux and macOS.</summary>
 internal static class DetachedProcess
 {
-    private const int GetFlags = 1;
+    private const int GetFlags = 1; // F_GETFD
     private const int StandardFiles = 3;
 
     /// <summary>Starts the process, without the command's console and folder. It must call <see cref="Detach"/>.</summary>
@@ -29,15 +29,15 @@ internal static class DetachedProcess
     /// <remarks>A script that waits for the end of a pipe, or for a lock, would otherwise wait for this process.</remarks>
     public static void Detach()
     {
-        _ = Libc.StartSession();
+        _ = Libc.SetSid();
         foreach (string name in Directory.GetFileSystemEntries("/dev/fd"))
         {
             // The runtime's own files have the flag that closes them when a program starts.
             int file = int.Parse(Path.GetFileName(name), CultureInfo.InvariantCulture);
-            if (file >= StandardFiles && Control(file, GetFlags) == 0) _ = Libc.Close(file);
+            if (file >= StandardFiles && Fcntl(file, GetFlags) == 0) _ = Libc.Close(file);
         }
     }
 
     [DllImport("libc", EntryPoint = "fcntl")]
-    private static extern int Control(int file, int command);
+    private static extern int Fcntl(int file, int command);
 }

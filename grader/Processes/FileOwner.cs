@@ -6,8 +6,8 @@ namespace Labs.Grader.Processes;
 /// <summary>Finds the owner of a file, for which .NET has no method.</summary>
 internal static class FileOwner
 {
-    private const int WorkingDirectory = -100;
-    private const uint WantsOwner = 8;
+    private const int WorkingDirectory = -100; // AT_FDCWD
+    private const uint WantsOwner = 8; // STATX_UID
 
     // The size of 'struct statx' and the place of 'stx_uid', in words. They are the same on all processors.
     private const int StatusWords = 64;
@@ -20,7 +20,7 @@ internal static class FileOwner
         try
         {
             return OperatingSystem.IsLinux()
-                && GetStatus(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), 0, WantsOwner, status) == 0
+                && Statx(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), 0, WantsOwner, status) == 0
                 && status[OwnerWord] == 0;
         }
         catch (EntryPointNotFoundException)
@@ -30,5 +30,5 @@ internal static class FileOwner
     }
 
     [DllImport("libc", EntryPoint = "statx")]
-    private static extern int GetStatus(int folder, byte[] path, int flags, uint mask, [Out] uint[] status);
+    private static extern int Statx(int folder, byte[] path, int flags, uint mask, [Out] uint[] status);
 }

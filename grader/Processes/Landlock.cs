@@ -7,29 +7,41 @@ namespace Labs.Grader.Processes;
 internal static class Landlock
 {
     // The C library has no functions for these system calls. Their numbers are the same on all processors.
-    private const nint CreateRuleset = 444;
-    private const nint AddRule = 445;
-    private const nint RestrictSelf = 446;
+    private const nint SysCreateRuleset = 444; // __NR_landlock_create_ruleset
+    private const nint SysAddRule = 445; // __NR_landlock_add_rule
+    private const nint SysRestrictSelf = 446; // __NR_landlock_restrict_self
 
-    private const uint AskVersion = 1;
+    // From <fcntl.h>.
+    private const int OpenCloseOnExec = 0x80000; // O_CLOEXEC
+    private const int OpenPath = 0x200000; // O_PATH
+    private const int OpenNonBlock = 0x800; // O_NONBLOCK
 
-    // Flags of open.
-    private const int CloseOnRestart = 0x80000;
-    private const int PathOnly = 0x200000;
-    private const int NonBlocking = 0x800;
+    // From <linux/landlock.h>; see landlock(7).
+    private const uint CreateRulesetVersion = 1; // LANDLOCK_CREATE_RULESET_VERSION
+    private const nint RulePathBeneath = 1; // LANDLOCK_RULE_PATH_BENEATH
+    private const nint RuleNetPort = 2; // LANDLOCK_RULE_NET_PORT
+    private const ulong FsWriteFile = 1 << 1; // LANDLOCK_ACCESS_FS_WRITE_FILE
+    private const ulong FsReadFile = 1 << 2; // LANDLOCK_ACCESS_FS_READ_FILE
+    private const ulong FsReadDir = 1 << 3; // LANDLOCK_ACCESS_FS_READ_DIR
+    private const ulong FsRemoveDir = 1 << 4; // LANDLOCK_ACCESS_FS_REMOVE_DIR
+    private const ulong FsRemoveFile = 1 << 5; // LANDLOCK_ACCESS_FS_REMOVE_FILE
+    private const ulong FsMakeChar = 1 << 6; // LANDLOCK_ACCESS_FS_MAKE_CHAR
+    private const ulong FsMakeDir = 1 << 7; // LANDLOCK_ACCESS_FS_MAKE_DIR
+    private const ulong FsMakeReg = 1 << 8; // LANDLOCK_ACCESS_FS_MAKE_REG
+    private const ulong FsMakeSock = 1 << 9; // LANDLOCK_ACCESS_FS_MAKE_SOCK
+    private const ulong FsMakeFifo = 1 << 10; // LANDLOCK_ACCESS_FS_MAKE_FIFO
+    private const ulong FsMakeBlock = 1 << 11; // LANDLOCK_ACCESS_FS_MAKE_BLOCK
+    private const ulong FsMakeSym = 1 << 12; // LANDLOCK_ACCESS_FS_MAKE_SYM
+    private const ulong FsRefer = 1 << 13; // LANDLOCK_ACCESS_FS_REFER
+    private const ulong FsTruncate = 1 << 14; // LANDLOCK_ACCESS_FS_TRUNCATE
+    private const ulong NetBindTcp = 1 << 0; // LANDLOCK_ACCESS_NET_BIND_TCP
+    private const ulong NetConnectTcp = 1 << 1; // LANDLOCK_ACCESS_NET_CONNECT_TCP
+    private const ulong ScopeAbstractUnixSocket = 1 << 0; // LANDLOCK_SCOPE_ABSTRACT_UNIX_SOCKET
+    private const ulong ScopeSignal = 1 << 1; // LANDLOCK_SCOPE_SIGNAL
 
-    // Types of rules in <linux/landlock.h>.
-    private const nint BelowFolder = 1;
-    private const nint OnPort = 2;
-
-    // Access rights in <linux/landlock.h>: reading; listing; writing, removing and creating; moving; truncating.
-    private const ulong ReadFiles = 0x4;
-    private const ulong ListFolders = 0x8;
-    private const ulong ChangeFiles = 0x1FF2;
-    private const ulong MoveFiles = 0x2000;
-    private const ulong CutFiles = 0x4000;
-    private const ulong BindAndConnect = 3;
-    private const ulong SocketsAndSignals = 3;
+    // All rights to change files that version 1 of the ABI has.
+    private const ulong FsChanges =
+        FsWriteFile | FsRemoveDir | FsRemoveFile | FsMakeChar | FsMakeDir | FsMakeReg | FsMakeSock | FsMakeFifo | FsMakeBlock | FsMakeSym;
 
     /// <summary>Restricts the current thread, and the threads and programs that it starts, as far as this kernel can.</summary>
     /// <param name="access">The access that remains allowed.</param>
@@ -37,17 +49,17 @@ internal static class Landlock
     public static SandboxFeatures RestrictThread(SandboxAccess access) =>
         Restrict(CanLimitReads(access) ? access : access with { Readable = null });
 
-    /// <summary>Keeps the readable paths open for the rest of this process's life, also through a restart.</summary>
+    /// <summary>Keeps the readable paths open for the rest of this process's life, even across <c>execv</c>.</summary>
     /// <remarks>A rule belongs to an inode. In <c>/proc</c>, and on the drives of Windows under WSL, a path keeps its inode only while it
     /// is open.</remarks>
     public static void HoldPaths(SandboxAccess access)
     {
-        foreach (string path in access.Readable ?? []) _ = OpenFile(path, PathOnly);
-        if (access.Folder is { } folder) _ = OpenFile(folder, PathOnly);
+        foreach (string path in access.Readable ?? []) _ = Open(path, OpenPath);
+        if (access.Folder is { } folder) _ = Open(folder, OpenPath);
     }
 
-    // On a file system whose rules don't work, the process couldn't load its own program. A thread that ends tries the rules first.
-    // A folder may open although its files don't.
+    // On a file system whose rules don't work, the process couldn't load its own program. Test the ruleset on a throwaway thread,
+    // because it can't be undone. A folder may open although its files don't.
     private static bool CanLimitReads(SandboxAccess access)
     {
         if (access.Readable is null) return false;
@@ -60,86 +72,118 @@ internal static class Landlock
         return works;
     }
 
-    private static bool CanRead(string path) => OpenFile(path, CloseOnRestart | NonBlocking) is >= 0 and var file && Libc.Close(file) == 0;
+    private static bool CanRead(string path) => Open(path, OpenCloseOnExec | OpenNonBlock) is >= 0 and var file && Libc.Close(file) == 0;
 
     private static SandboxFeatures Restrict(SandboxAccess access)
     {
-        long version = Ask(CreateRuleset, 0, 0, AskVersion);
+        long version = Syscall(SysCreateRuleset, 0, 0, CreateRulesetVersion);
         if (version < 1) return SandboxFeatures.None;
-        var (active, rules) = (SandboxFeatures.None, new Ruleset { FileAccess = ChangeFiles });
-        if (access.Readable is not null) (rules.FileAccess, active) = (rules.FileAccess | ReadFiles | ListFolders, SandboxFeatures.Reads);
-        if (version >= 2) rules.FileAccess |= MoveFiles;
-        if (version >= 3) (rules.FileAccess, active) = (rules.FileAccess | CutFiles, active | SandboxFeatures.Files);
-        if (version >= 4) (rules.Network, active) = (BindAndConnect, active | SandboxFeatures.Tcp);
-        if (version >= 6) (rules.Scopes, active) = (SocketsAndSignals, active | SandboxFeatures.Signals);
-        nint size = version >= 6 ? 3 * sizeof(ulong) : version >= 4 ? 2 * sizeof(ulong) : sizeof(ulong);
-        long handle = Create(CreateRuleset, ref rules, size, 0);
+        var (rules, active) = RulesFor(version, limitsReads: access.Readable is not null);
+        // Older kernels know only the first fields of the struct.
+        nint size = sizeof(ulong) * version switch { >= 6 => 3, >= 4 => 2, _ => 1 };
+        long handle = Syscall(SysCreateRuleset, ref rules, size, 0);
         if (handle < 0) return SandboxFeatures.None;
         AllowAccess((nint)handle, rules, access);
-        bool isApplied = Apply(RestrictSelf, (nint)handle, 0) == 0;
+        bool isApplied = Syscall(SysRestrictSelf, (nint)handle, 0) == 0;
         _ = Libc.Close((int)handle);
         return isApplied ? active : SandboxFeatures.None;
     }
 
-    // If a path or port can't be allowed, it stays blocked, and the code that needs it reports the error.
-    private static void AllowAccess(nint ruleset, Ruleset rules, SandboxAccess access)
+    // A "handled" right is denied, except where a rule allows it.
+    private static (RulesetAttr Rules, SandboxFeatures Active) RulesFor(long version, bool limitsReads)
     {
-        if (access.Folder is { } folder) AllowPath(ruleset, folder, rules.FileAccess);
+        var rules = new RulesetAttr { HandledAccessFs = FsChanges };
+        var active = SandboxFeatures.None;
+        if (limitsReads)
+        {
+            rules.HandledAccessFs |= FsReadFile | FsReadDir;
+            active |= SandboxFeatures.Reads;
+        }
+
+        if (version >= 2) rules.HandledAccessFs |= FsRefer;
+        if (version >= 3)
+        {
+            rules.HandledAccessFs |= FsTruncate;
+            active |= SandboxFeatures.Files;
+        }
+
+        if (version >= 4)
+        {
+            rules.HandledAccessNet = NetBindTcp | NetConnectTcp;
+            active |= SandboxFeatures.Tcp;
+        }
+
+        if (version >= 6)
+        {
+            rules.Scoped = ScopeAbstractUnixSocket | ScopeSignal;
+            active |= SandboxFeatures.Signals;
+        }
+
+        return (rules, active);
+    }
+
+    // If a path or port can't be allowed, it stays blocked, and the code that needs it reports the error.
+    private static void AllowAccess(nint ruleset, RulesetAttr rules, SandboxAccess access)
+    {
+        if (access.Folder is { } folder) AllowPath(ruleset, folder, rules.HandledAccessFs);
         // The kernel refuses the right to list a file.
         foreach (string path in access.Readable ?? [])
-            AllowPath(ruleset, path, Directory.Exists(path) ? ReadFiles | ListFolders : ReadFiles);
-        foreach (int port in rules.Network == 0 ? [] : access.Ports)
+            AllowPath(ruleset, path, Directory.Exists(path) ? FsReadFile | FsReadDir : FsReadFile);
+        foreach (int port in rules.HandledAccessNet == 0 ? [] : access.Ports)
         {
-            var on = new PortRule { Access = rules.Network, Port = (ulong)port };
-            _ = Allow(AddRule, ruleset, OnPort, ref on, 0);
+            var on = new NetPortAttr { AllowedAccess = rules.HandledAccessNet, Port = (ulong)port };
+            _ = Syscall(SysAddRule, ruleset, RuleNetPort, ref on, 0);
         }
     }
 
     private static void AllowPath(nint ruleset, string path, ulong rights)
     {
-        var below = new FolderRule { Access = rights, Folder = OpenFile(path, PathOnly | CloseOnRestart) };
-        if (below.Folder < 0) return;
-        _ = Allow(AddRule, ruleset, BelowFolder, ref below, 0);
-        _ = Libc.Close(below.Folder);
+        var below = new PathBeneathAttr { AllowedAccess = rights, ParentFd = Open(path, OpenPath | OpenCloseOnExec) };
+        if (below.ParentFd < 0) return;
+        _ = Syscall(SysAddRule, ruleset, RulePathBeneath, ref below, 0);
+        _ = Libc.Close(below.ParentFd);
     }
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Ask(nint number, nint rules, nint size, nuint flags);
+    private static extern long Syscall(nint number, nint rules, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Create(nint number, ref Ruleset rules, nint size, nuint flags);
+    private static extern long Syscall(nint number, ref RulesetAttr rules, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Apply(nint number, nint handle, nuint flags);
+    private static extern long Syscall(nint number, nint handle, nuint flags);
 
     [DllImport("libc", EntryPoint = "open", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    private static extern int OpenFile([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
+    private static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Allow(nint number, nint ruleset, nint kind, ref FolderRule rule, nint flags);
+    private static extern long Syscall(nint number, nint ruleset, nint kind, ref PathBeneathAttr rule, nint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Allow(nint number, nint ruleset, nint kind, ref PortRule rule, nint flags);
+    private static extern long Syscall(nint number, nint ruleset, nint kind, ref NetPortAttr rule, nint flags);
 
+    // struct landlock_path_beneath_attr
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    private struct FolderRule
+    private struct PathBeneathAttr
     {
-        public ulong Access;
-        public int Folder;
+        public ulong AllowedAccess;
+        public int ParentFd;
     }
 
+    // struct landlock_net_port_attr
     [StructLayout(LayoutKind.Sequential)]
-    private struct PortRule
+    private struct NetPortAttr
     {
-        public ulong Access;
+        public ulong AllowedAccess;
         public ulong Port;
     }
 
+    // struct landlock_ruleset_attr
     [StructLayout(LayoutKind.Sequential)]
-    private struct Ruleset
+    private struct RulesetAttr
     {
-        public ulong FileAccess;
-        public ulong Network;
-        public ulong Scopes;
+        public ulong HandledAccessFs;
+        public ulong HandledAccessNet;
+        public ulong Scoped;
     }
 }

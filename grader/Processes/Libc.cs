@@ -11,8 +11,8 @@ internal static class Libc
     public static extern int Close(int file);
 
     [DllImport("libc", EntryPoint = "setsid")]
-    public static extern int StartSession();
+    public static extern int SetSid();
 
     [DllImport("libc", EntryPoint = "prctl")]
-    public static extern int SetProcess(int option, nuint a, nuint b, nuint c, nuint d);
+    public static extern int Prctl(int option, nuint a, nuint b, nuint c, nuint d);
 }

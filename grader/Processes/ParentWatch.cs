@@ -10,11 +10,11 @@ internal static class ParentWatch
     public static void Start()
     {
         if (OperatingSystem.IsWindows()) return;
-        int parent = FindParent();
+        int parent = GetPpid();
         if (NameOf(parent) != "dotnet") return;
         new Thread(() =>
         {
-            while (FindParent() == parent) Thread.Sleep(200);
+            while (GetPpid() == parent) Thread.Sleep(200);
             // The servers end with this process.
             Process.GetCurrentProcess().Kill();
         })
@@ -35,5 +35,5 @@ internal static class ParentWatch
     }
 
     [DllImport("libc", EntryPoint = "getppid")]
-    private static extern int FindParent();
+    private static extern int GetPpid();
 }

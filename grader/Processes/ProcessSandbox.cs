@@ -26,8 +26,8 @@ internal static class ProcessSandbox
     // Tells a restarted program which features it has inherited. A user's variables never reach a child process.
     private const string InheritedVariable = "GRADER_SANDBOX";
 
-    private const int NoNewPrivileges = 38;
-    private const int NewNetwork = 0x40000000;
+    private const int SetNoNewPrivs = 38; // PR_SET_NO_NEW_PRIVS
+    private const int CloneNewNet = 0x40000000; // CLONE_NEWNET
 
     /// <summary>Enters the sandbox, with the access that the grader gave to this child process.</summary>
     /// <remarks>Landlock and a separate network restrict only the calling thread and the threads that it starts, but the runtime has
@@ -41,7 +41,7 @@ internal static class ProcessSandbox
         if (Environment.GetEnvironmentVariable(InheritedVariable) is { } inherited)
             return WithFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
 
-        var session = Libc.StartSession() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
+        var session = Libc.SetSid() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
         Landlock.HoldPaths(access);
         Restart(session | RestrictThread(access));
         // The restart has failed, so some threads are still outside.
@@ -63,8 +63,8 @@ internal static class ProcessSandbox
     private static SandboxFeatures RestrictThread(SandboxAccess access)
     {
         // Without this, only root may use Landlock and filters.
-        _ = Libc.SetProcess(NoNewPrivileges, 1, 0, 0, 0);
-        bool hasLeftNetwork = access.Ports.Count == 0 && LeaveNetwork(NewNetwork) == 0;
+        _ = Libc.Prctl(SetNoNewPrivs, 1, 0, 0, 0);
+        bool hasLeftNetwork = access.Ports.Count == 0 && Unshare(CloneNewNet) == 0;
         return (hasLeftNetwork ? SandboxFeatures.Network : SandboxFeatures.None) | Landlock.RestrictThread(access);
     }
 
@@ -82,17 +82,17 @@ internal static class ProcessSandbox
     {
         string[] command = ChildStart.CommandLine(Environment.GetCommandLineArgs()[1..]);
         // Environment.SetEnvironmentVariable would change only the runtime's copy.
-        if (SetVariable(InheritedVariable, ((int)active).ToString(CultureInfo.InvariantCulture), 1) == 0)
-            _ = Execute(command[0], [.. command, null]);
+        if (SetEnv(InheritedVariable, ((int)active).ToString(CultureInfo.InvariantCulture), 1) == 0)
+            _ = Execv(command[0], [.. command, null]);
     }
 
     [DllImport("libc", EntryPoint = "unshare")]
-    private static extern int LeaveNetwork(int flags);
+    private static extern int Unshare(int flags);
 
     // On Linux, "Ansi" means UTF-8.
     [DllImport("libc", EntryPoint = "setenv", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    private static extern int SetVariable(string name, string value, int overwrite);
+    private static extern int SetEnv(string name, string value, int overwrite);
 
     [DllImport("libc", EntryPoint = "execv", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    private static extern int Execute(string program, string?[] arguments);
+    private static extern int Execv(string program, string?[] arguments);
 }

@@ -8,9 +8,14 @@ namespace Labs.Grader.Processes;
 /// <remarks>A process that has already ended is ignored.</remarks>
 internal static class ProcessSignal
 {
-    // The arguments of waitid: P_PID and WNOHANG.
-    private const int OfProcess = 1;
-    private const int WithoutWaiting = 1;
+    private const int OfProcess = 1; // P_PID
+    private const int WithoutWaiting = 1; // WNOHANG
+    private const int SigKill = 9; // SIGKILL
+
+    // These differ between Linux and macOS.
+    private static readonly int SigStop = OperatingSystem.IsLinux() ? 19 : 17; // SIGSTOP
+    private static readonly int SigCont = OperatingSystem.IsLinux() ? 18 : 19; // SIGCONT
+    private static readonly int Stopped = OperatingSystem.IsLinux() ? 2 : 8; // WSTOPPED
 
     // A process stops only once its disk has answered.
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(30);
@@ -20,37 +25,36 @@ internal static class ProcessSignal
     public static void Kill(Process process)
     {
         if (OperatingSystem.IsWindows()) process.Kill();
-        else if (Send(-process.Id, 9) != 0) _ = Send(process.Id, 9);
+        else if (Kill(-process.Id, SigKill) != 0) _ = Kill(process.Id, SigKill);
     }
 
     /// <summary>Pauses a process, which doesn't notice it.</summary>
     public static void Pause(Process process)
     {
         if (OperatingSystem.IsWindows()) _ = NtSuspendProcess(process.SafeHandle);
-        else if (Send(process.Id, OperatingSystem.IsLinux() ? 19 : 17) == 0) TakeReportOfStop(process.Id);
+        else if (Kill(process.Id, SigStop) == 0) TakeReportOfStop(process.Id);
     }
 
     /// <summary>Resumes a paused process.</summary>
     public static void Resume(Process process) =>
-        _ = OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Send(process.Id, OperatingSystem.IsLinux() ? 18 : 19);
+        _ = OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Kill(process.Id, SigCont);
 
     // On macOS, waitid reports a stopped child even if .NET asks only for those that have ended. Until someone takes that report, .NET
     // loops on it, and holds the lock that it needs to start a process or to wait for one. So this method must not use Process.
     private static void TakeReportOfStop(int process)
     {
-        int stopped = OperatingSystem.IsLinux() ? 2 : 8;
         // This has room for a siginfo_t, whose first number stays 0 while there is no report.
         int[] report = new int[32];
         var watch = Stopwatch.StartNew();
-        while (Wait(OfProcess, process, report, stopped | WithoutWaiting) == 0 && report[0] == 0 && watch.Elapsed < StopTimeMax)
+        while (WaitId(OfProcess, process, report, Stopped | WithoutWaiting) == 0 && report[0] == 0 && watch.Elapsed < StopTimeMax)
             Thread.Sleep(1);
     }
 
     [DllImport("libc", EntryPoint = "waitid")]
-    private static extern int Wait(int kind, int process, [In, Out] int[] report, int options);
+    private static extern int WaitId(int kind, int process, [In, Out] int[] report, int options);
 
     [DllImport("libc", EntryPoint = "kill")]
-    private static extern int Send(int process, int signal);
+    private static extern int Kill(int process, int signal);
 
     [DllImport("ntdll")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

@@ -26,14 +26,14 @@ internal static class ProcessStarter
 /// <summary>Ends a process when its parent dies.</summary>
 internal static class ParentDeath
 {
-    private const int SetSignal = 1;
-    private const nuint Kill = 9;
+    private const int SetSignal = 1; // PR_SET_PDEATHSIG
+    private const nuint Kill = 9; // SIGKILL
 
     /// <summary>Lets Linux kill this process when its parent dies.</summary>
     /// <remarks>This works even if the process is paused and can't notice that its pipe has closed. Linux watches the thread that started
     /// the process, not the whole parent, so <see cref="ProcessStarter"/> uses a thread that never ends.</remarks>
     public static void EndsThisProcess()
     {
-        if (OperatingSystem.IsLinux()) _ = Libc.SetProcess(SetSignal, Kill, 0, 0, 0);
+        if (OperatingSystem.IsLinux()) _ = Libc.Prctl(SetSignal, Kill, 0, 0, 0);
     }
 }
