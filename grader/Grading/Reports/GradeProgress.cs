@@ -64,7 +64,9 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         bool isVerbose = detail == GradeDetail.Verbose;
         string seed = isVerbose || request.BaseSeed != Seeds.OfLab(lab) ? $", base seed {Seeds.Format(request.BaseSeed)}" : "";
         string jobs = isVerbose ? $", {Count(request.Jobs, "trial")} at a time" : "";
-        console.Print($"Grading {request.Submission.Name} for {lab}: {Count(request.Scenarios.Count, "scenario")}{seed}{jobs}.");
+        int withoutPoints = request.Scenarios.Count(scenario => scenario.Points == 0);
+        string optional = withoutPoints > 0 && withoutPoints < request.Scenarios.Count ? $" ({withoutPoints} optional)" : "";
+        console.Print($"Grading {request.Submission.Name} for {lab}: {Count(request.Scenarios.Count, "scenario")}{optional}{seed}{jobs}.");
         if (request.Suite.CourseRelease is { } release)
             console.Print($"Course release {PlainText.Line(release, most: 100)}, on release {Release.Current} of Labs.");
     }
