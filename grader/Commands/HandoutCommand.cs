@@ -10,6 +10,8 @@ namespace Labs.Grader.Commands;
 internal sealed class HandoutCommand(CommandContext context)
     : LabsCommand(context, "handout", "Writes the students' repository: the labs without solutions, and the grader as a package.")
 {
+    private const string PlanningPage = "grader/recipes/planning.md";
+
     private readonly Argument<string?> _students = new("DIR")
     {
         Description = "The folder for the students' repository; it must be new or empty",
@@ -45,11 +47,17 @@ internal sealed class HandoutCommand(CommandContext context)
         var labs = course.Choose(withOptIn: !hasHandout);
         var report = new HandoutReport(Catalog, course.Settings);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
+        IReadOnlyList<SourceFile> given = [];
         if (hasHandout)
         {
             var feed = source is null ? Feed.InRepository(packages.Value) : Feed.Named(source, folder is null ? null : packages.Value);
             var files = new HandoutFiles(Catalog, course, feed);
-            if (students is not null) WriteStudents(students, files.ForStudents(labs), labs, report);
+            if (students is not null)
+            {
+                given = files.ForStudents(labs);
+                WriteStudents(students, given, labs, report);
+            }
+
             if (bundles is not null) WriteBundles(bundles, files, labs, report);
             if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
         }
@@ -62,7 +70,7 @@ internal sealed class HandoutCommand(CommandContext context)
             Context.Print($"The tool has the labs {string.Join(", ", labs)}, {(course.Settings.Hints ? "with" : "without")} their hints.");
         if (SuiteBuild.Configuration != "Release")
             Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
-        if (students is not null) PrintNextSteps(students, labs);
+        if (students is not null) PrintNextSteps(students, given, labs);
         if (course.Warnings.Count > 0) Context.Print("\nCheck before you publish:");
         foreach (string warning in course.Warnings) Context.Print($"  {warning}");
         return ExitStatus.Passed;
@@ -95,11 +103,16 @@ internal sealed class HandoutCommand(CommandContext context)
         if (news.Count > 0) Context.Print($"New since your previous handout: {string.Join(", ", news)}.");
     }
 
-    private void PrintNextSteps(UserPath folder, IReadOnlyList<string> labs)
+    private void PrintNextSteps(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs)
     {
+        var command = new FirstCommand(files, [.. labs.Select(Catalog.LabOf)]);
         Context.Print("\nTo teach, give this folder to your students.\nTo learn, follow 'Your first hour' in its labs/README.md. It begins with:");
         Context.Print($"  cd {ShellWord.Quote(folder.ToString())}");
-        Context.Print($"  {ShellWord.Launcher} grade {(labs.Count == 1 ? labs[0] : "LAB")} --part A --trials 1");
+        Context.Print($"  {ShellWord.Launcher} {command.Arguments()}");
+        // Only someone who has the course sees these lines. The handout itself must not send students to the solutions.
+        if (File.Exists(Path.Combine(Catalog.Root, PlanningPage))) Context.Print($"{PlanningPage} estimates the hours for each part.");
+        if (labs.Any(lab => Directory.Exists(Path.Combine(Catalog.SolutionsFolder, lab))))
+            Context.Print($"When you have full points in a lab, compare your code with the reference in {Catalog.SolutionsFolder}.");
     }
 
     private void WriteBundles(UserPath folder, HandoutFiles handout, IReadOnlyList<string> labs, HandoutReport report)

@@ -20,7 +20,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         var files = course.Of(labs);
         course.CheckExamples(labs);
         var more = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == Agents ? OwnOr(file) : file);
-        return Complete(files, more.OfType<SourceFile>());
+        var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
+        return Complete(files.Select(command.WriteInto), more.OfType<SourceFile>().Select(command.WriteInto));
     }
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>

@@ -1,0 +1,47 @@
+using Labs.Grader.Authoring;
+using Labs.Grader.Submissions;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Checks that students can paste the first command of a handout's pages.</summary>
+public sealed class FirstCommandTests
+{
+    private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
+    private static readonly SourceFile LabsPage = Kit.Files.Read("labs/README.md");
+
+    [TestCase("broadcast,kv-server", "kv-server")]
+    [TestCase("kv-raft,raft", "raft")]
+    [TestCase("eventual", "eventual")]
+    public void The_page_of_the_labs_names_the_first_lab_that_the_handout_has(string labs, string first)
+    {
+        var page = CommandFor(labs).WriteInto(LabsPage);
+
+        Assert.That(page.Text(), Does.Contain($"    ./lab grade {first} --part A --trials 1"));
+    }
+
+    [Test]
+    public void The_front_page_names_the_first_lab()
+    {
+        var template = Kit.Files.ContentOf(Kit.Students).Single(file => file.Path == "README.md");
+
+        Assert.That(CommandFor("kv-raft,raft").WriteInto(template).Text(), Does.Contain("    ./lab grade raft --part A --trials 1"));
+    }
+
+    [Test]
+    public void An_instructors_own_choice_is_kept()
+    {
+        var page = SourceFile.OfText("labs/README.md", "Run ./lab grade raft --part B --trials 1");
+
+        Assert.That(CommandFor("kv-server,raft").WriteInto(page), Is.SameAs(page));
+    }
+
+    [Test]
+    public void A_course_without_the_page_still_has_a_first_command()
+    {
+        var command = new FirstCommand([], [Catalog.LabOf("paxos")]);
+
+        Assert.That(command.Arguments(), Is.EqualTo("grade paxos --part A --trials 1"));
+    }
+
+    private static FirstCommand CommandFor(string labs) => new([LabsPage], [.. labs.Split(',').Select(Catalog.LabOf)]);
+}
