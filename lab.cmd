@@ -3,7 +3,7 @@ rem Runs the labs command: .\lab grade raft. Builds the grader first if its sour
 rem No exit stands in parentheses, because PowerShell could then get the status 0.
 setlocal
 set "grader=%~dp0grader\bin\Release\net10.0\labs.dll"
-set "labs_get=Install the .NET SDK 10, which can stand beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
+set "labs_get=Install the .NET SDK 10, which can be installed beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
 set "labs_error="
 where dotnet > nul 2>&1 || set "labs_error=dotnet is not installed, or not in PATH. %labs_get%"
 if not defined labs_error (

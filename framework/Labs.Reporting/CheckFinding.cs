@@ -18,6 +18,6 @@ public sealed record CheckFinding
     public string? Rule { get; init; }
 
     /// <summary>The number of the trial in which it was found; <see langword="null"/> for the cause of a failure.</summary>
-    [Description("The trial's number in its scenario, from 0. The cause of a failure lacks it.")]
+    [Description("The trial's number in its scenario, from 0. It is missing if this is the cause of a failure.")]
     public int? Trial { get; init; }
 }

@@ -52,7 +52,7 @@ internal static class UpdateChecks
     private static string Obstacle(FileChange change) => change.Local switch
     {
         { IsLink: true } link => $"{link.Path} is a symbolic link, and an update never writes through one; put the real files in its place",
-        { Hash: not null } file => $"{file.Path} is yours, but the course now has a file of this name; rename yours, or add --force to replace it and get a copy",
+        { Hash: not null } file => $"{file.Path} is yours, but the course now has a file of this name; rename yours, or add --force to replace it and keep a backup",
         _ => $"{change.Local!.Path} is in the way of the course's file {change.Path}; rename or move it",
     };
 }

@@ -17,7 +17,7 @@ internal sealed record StoredFailure
     [Description("What went wrong. The wording can change between releases.")]
     public required string Reason { get; init; }
 
-    [Description("The reason without its cause and its link. Results of release 1.2.0 and earlier lack this member and the next four.")]
+    [Description("The reason, without the cause and the link. Results of release 1.2.0 and earlier lack this member and the next four.")]
     public string? Text { get; init; }
 
     [Description("The section of the handout that explains the failure, such as labs/NAME/README.md#votes.")]

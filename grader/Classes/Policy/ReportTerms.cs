@@ -17,7 +17,7 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
     {
         if (graded.Authors.Count > 0) yield return $"This result counts for {graded.Names}.";
         if (graded.Hold is { Kind: not QuestionKind.Content })
-            yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor has yet to confirm whose work this is, which version counts, or how late it is.";
+            yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
         var explained = graded.Grades.Where(grade => grade is { Score: not null, Facts.Count: > 0 });
         foreach (var same in explained.GroupBy(grade => grade.Arithmetic))
             yield return $"{string.Join("; ", same.Select(grade => grade.Recipient.Name))}: {same.Key}.";
@@ -25,7 +25,7 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
         if (rules.Deadline is not null) yield return rules.Deadline.ToString();
         foreach (string sentence in rules.Rubric.Explain(result)) yield return sentence;
         if (result.Framework != Release.Current)
-            yield return $"This was graded with release {result.Framework} of Labs. Other releases may have other scenarios, points and trials.";
+            yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
     }
 
     private string Points(decimal? score)

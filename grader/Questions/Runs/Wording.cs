@@ -64,7 +64,7 @@ internal sealed partial class Wording
             EventKind.Start when happened.Variant == EventVariant.None => "starts",
             EventKind.Start => $"restarts with {(happened.Variant == EventVariant.WithSavedState ? "its saved state" : "an empty disk")}",
             EventKind.Crash => $"crashes {Named(happened.Text)}".TrimEnd(),
-            EventKind.Pause => "is paused, from its next await on",
+            EventKind.Pause => "is paused at its next await",
             EventKind.Resume => "resumes",
             EventKind.Send => $"sends {Content(happened)} to {NameOf(happened.Peer!)}",
             EventKind.Receive => $"receives {Content(happened)} from {NameOf(happened.Peer!)}",

@@ -95,7 +95,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         var missing = past.FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
         Require(
             missing is null,
-            $"it has not delivered {missing?.Value}, which came before server {broadcast.Server} broadcast {delivery.Value}",
+            $"it has not delivered {missing?.Value}, which precedes {delivery.Value} from server {broadcast.Server}",
             because: missing);
     }
 }

@@ -17,8 +17,8 @@ internal static class Rules
     public static readonly TimeRule SameSet = Rule.Within(
         "same-set",
         "A",
-        "Within {} of the last change, or of the end of all faults, all servers have every element whose `Add` has returned. Servers that "
-            + "reach each other do this even while others are away.",
+        "Within {} of the last change, or of the end of all faults, all servers have every element whose `Add` has returned. This also "
+            + "holds among connected servers while others are unreachable.",
         5.Seconds(),
         "different-sets");
 
@@ -77,15 +77,15 @@ internal static class Rules
         "same-values",
         "B",
         "Within {} of the last put, or of the end of all faults, all servers return the put with the highest stamp for each key. A deleted "
-            + "key stays deleted, however long a server was cut off. Servers that reach each other agree even while others are away.",
+            + "key stays deleted, however long a server was cut off. Servers that reach each other agree even while others are unreachable.",
         5.Seconds(),
         "different-values");
 
     public static readonly Rule Stamps = Rule.Safety(
         "stamps",
         "B",
-        "If a client or server had seen one put of a key when it made another, the new put has the higher stamp, even after a crash. No "
-            + "two puts of a key have the same stamp, and a get returns the value and the stamp of a put that was made once.");
+        "A put has a higher stamp than every put of that key that its client or server has seen, even after a crash. No "
+            + "two puts of a key have the same stamp, and a get returns the value and the stamp of an actual put.");
 
     public static readonly AmountRule BytesPerPut = Rule.AtMost(
         "bytes-per-put", "B", "A put of a short value adds at most {} bytes of traffic, however much data is stored.", 1_000, "budget") with

@@ -164,8 +164,8 @@ internal static class Rules
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "While faults come and go for a minute, the clients together complete at least {} operation. A scenario with milder faults "
-        + "demands more, up to 40.",
+        "During a minute of intermittent faults, the clients together complete at least {} operation. A scenario with milder faults "
+        + "requires more, up to 40.",
         1,
         "no-answer") with
     {
@@ -228,7 +228,7 @@ internal static class Rules
 
     // (1)
     public static readonly AmountRule EntriesForGets = Rule.AtMost(
-        "gets-without-log", "D", "Fifty gets of one client add at most {} entries to the log, also right after an election.", 5, "budget");
+        "gets-without-log", "D", "Fifty gets of one client add at most {} entries to the log, even right after an election.", 5, "budget");
 
     /// <summary>The rule for the saved state if a snapshot is due at 1,000 bytes.</summary>
     public static AmountRule LogSizeAt1000 => LogSize.Times(2);

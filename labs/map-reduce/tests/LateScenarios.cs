@@ -38,7 +38,7 @@ public sealed class LateScenarios
         string map = cluster.Watch.Running.First(task => task.Worker == slow.Node).Name;
         slow.PauseOrResume();
         await cluster.WhenAsync(
-            Rules.NextWorker, "the same map on another worker", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2);
+            Rules.NextWorker, "another worker to begin the map", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2);
         cluster.Files.Latency = 500.Milliseconds();
         // The slow worker's map time is over, so it begins to write immediately, like the other one.
         await cluster.PassAsync(cluster.RandomFor(1).Between(1500.Milliseconds(), 2500.Milliseconds()));
@@ -51,7 +51,7 @@ public sealed class LateScenarios
         string reduce = cluster.Watch.Running.First(task => task.Worker == slow.Node && !task.IsMap).Name;
         slow.PauseOrResume();
         await cluster.WhenAsync(
-            Rules.NextWorker, "the same reduce on another worker", () => cluster.Watch.Running.Count(task => task.Name == reduce) >= 2);
+            Rules.NextWorker, "another worker to begin the reduce", () => cluster.Watch.Running.Count(task => task.Name == reduce) >= 2);
         cluster.Files.Latency = 500.Milliseconds();
         await cluster.PassAsync(cluster.RandomFor(2).Between(TimeSpan.Zero, 800.Milliseconds()));
         slow.PauseOrResume();

@@ -148,7 +148,7 @@ internal static class Rules
     public static readonly TimeRule OperationWithSlowMinority = Rule.Within(
         "operation-with-slow-minority",
         "C",
-        "If the messages of a minority take seconds, an operation at another server returns within {}. A clerk first gets time to find one.",
+        "If the messages of a minority take seconds, an operation at another server returns within {}. The clerk is first given time to find such a server.",
         2.Seconds(),
         "slow-operations");
 
@@ -179,7 +179,7 @@ internal static class Rules
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",
-        "While faults come and go, the clients together complete at least {} operations in a minute, and three times as many if messages are only lost.",
+        "During intermittent faults, the clients together complete at least {} operations in a minute, and three times as many if messages are only lost.",
         10,
         "no-answer") with
     {
@@ -216,20 +216,20 @@ internal static class Rules
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
-        "A server without clients learns the decisions that it has missed. Once it has heard of the instance, or knows a later decision, it needs at most {} for each.",
+        "A server without clients learns the decisions that it has missed. Once it has heard of the instance or of a later decision, it may take at most {} for each.",
         20.Seconds(),
         "saved-state");
 
     // 0. The limit allows for heartbeats.
     public static readonly AmountRule IdleCalls = Rule.AtMost(
-        "idle-calls", "C", "In a second without any request of a client, up to five servers make at most {} calls.", 300, "budget");
+        "idle-calls", "C", "In a second without client requests, up to five servers make at most {} calls.", 300, "budget");
 
     // 578
     public static readonly AmountRule ServiceState = Rule.AtMost(
         "service-state",
         "C",
         "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
-        + "{} bytes, without the snapshot. This includes a server that has just returned.",
+        + "{} bytes, without the snapshot. This also holds for a server that has just rejoined.",
         20_000,
         "saved-state");
 

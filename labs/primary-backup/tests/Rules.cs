@@ -63,7 +63,7 @@ internal static class Rules
     public static readonly Rule Pings = Rule.Progress(
         "pings",
         "B",
-        "A server pings every `Pace.Ping`, whatever it waits for, and stays in the view as long as its pings arrive.",
+        "A server pings every `Pace.Ping`, even while it waits for something else, and stays in the view as long as its pings arrive.",
         "no-view");
 
     // 0.14 s
@@ -87,7 +87,7 @@ internal static class Rules
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
-        "Operations that faults have delayed return within {} after their end, unless the service has stopped forever. This also holds if one server stays dead.",
+        "Once the faults have ended, pending operations return within {}, unless the service has stopped forever. This also holds if one server stays dead.",
         20.Seconds(),
         "no-answer");
 
@@ -148,7 +148,7 @@ internal static class Rules
     public static readonly AmountRule ViewServiceWork = Rule.AtMost(
         "view-service-work",
         "B",
-        "With 100 operations, the code of the view service runs at most {} more times than without them.",
+        "A hundred operations cause at most {} extra events on the view service.",
         30,
         "budget");
 

@@ -88,7 +88,7 @@ internal static class Rules
         "commit",
         "B",
         "While nothing is wrong, all servers apply a command within {}, even if up to 25 commands arrive together. For more commands, "
-        + "the limit is that of `catch-up`.",
+        + "the limit of `catch-up` applies.",
         1.Seconds(),
         "no-agreement");
 
@@ -122,7 +122,7 @@ internal static class Rules
     public static readonly AmountRule CatchUpBytes = Rule.AtMost(
         "catch-up-bytes",
         "B",
-        "A follower that lacks up to three commands of 300 bytes gets them from the next leader with at most {} bytes in all, however long "
+        "A follower that lacks up to three commands of 300 bytes gets them from the next leader with at most {} bytes in total, however long "
         + "the log is. In part C, this also holds after all servers have restarted.",
         9000,
         "budget");
@@ -255,7 +255,7 @@ internal static class Rules
         "unsafe-change");
 
     public static readonly Rule Members = Rule.Safety(
-        "members", "G", "A server's `Members` are those of the newest change in its log, or else those of its snapshot.", "wrong-members");
+        "members", "G", "A server's `Members` come from the newest change in its log, or from its snapshot if the log has none.", "wrong-members");
 
     // It can take several elections, because a newcomer may have a newer term, and a leader may have to remove itself first. (1.51 s)
     public static readonly TimeRule Change = Rule.Within(

@@ -7,7 +7,7 @@ internal static class Rules
     public static readonly Rule OneCopy = Rule.Safety(
         "one-copy",
         "all",
-        "Gets and puts are linearizable, also while shards move: no key or put is lost, and no get returns an old or invented value.",
+        "Gets and puts are linearizable, even while shards move: no key or put is lost, and no get returns an old or invented value.",
         "not-linearizable");
 
     public static readonly Rule Maybe = Rule.Safety(
@@ -67,7 +67,7 @@ internal static class Rules
     public static readonly TimeRule SlowChange = Rule.Within(
         "slow-change",
         "A",
-        "While messages get lost or come late, or a minority of each group is away, a change takes at most {}.",
+        "While messages are lost or delayed, or a minority of each group is unreachable, a change takes at most {}.",
         120.Seconds(),
         "no-change");
 
@@ -130,7 +130,7 @@ internal static class Rules
     public static readonly TimeRule TakesOver = Rule.Within(
         "takes-over",
         "C",
-        "A change that finds another one under way completes that one first, even if its controller stays paused or cut off. It needs "
+        "A controller that finds an unfinished change completes it first, even if the original controller stays paused or cut off. It needs "
             + "no call of `RecoverAsync`. Once all groups are up, this takes at most {}.",
         10.Seconds(),
         "no-change") with

@@ -14,7 +14,8 @@ internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IRea
     public string Arguments()
     {
         var lab = FirstLab();
-        return $"grade {lab.Name} --part {lab.Parts[0].Name} --trials 1";
+        string part = lab.Parts is [var first, ..] ? first.Name : "A";
+        return $"grade {lab.Name} --part {part} --trials 1";
     }
 
     /// <summary>Returns a file with the command filled in, if it is a front page whose first command names none of the labs.</summary>

@@ -2,7 +2,7 @@
 rem Runs the labs command: .\lab grade LAB. The first time, it installs the course's version of the grader into .labs\tools.
 rem No exit stands in parentheses, because PowerShell could then get the status 0.
 setlocal
-set "labs_get=Install the .NET SDK 10, which can stand beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
+set "labs_get=Install the .NET SDK 10, which can be installed beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
 set "labs_error="
 if not exist "%~dp0course\version" set "labs_error=course\version is missing. Restore the folder course, with Git or from the handout."
 dotnet --list-runtimes 2> nul | findstr /b /l /c:"Microsoft.NETCore.App 10." > nul || set "labs_error=the course needs .NET 10, and this machine has only other versions. %labs_get%"

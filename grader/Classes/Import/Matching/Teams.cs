@@ -38,7 +38,7 @@ internal sealed class Teams
     public string Fix => _hasTeams is null
         ? "add --teams yes if the lab is done in teams, and --teams no if each student works alone"
         : $"write the logins of all its authors beside the submission in {Decisions.FileName}; or, in the roster, give each team its own "
-            + "name, and none to a student who works alone; or add --roster-column section= if teams may span sections";
+            + "name, and leave it empty for students who work alone; or add --roster-column section= if teams may span sections";
 
     /// <summary>Returns a text that is the same for two submissions only if they are known to have the same sources.</summary>
     public static string WorkOf(ClassSubmission submission) =>

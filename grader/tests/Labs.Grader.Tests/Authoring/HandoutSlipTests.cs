@@ -154,7 +154,7 @@ public sealed class HandoutSlipTests
 
         Assert.That(complete, Does.Contain("only after you publish the grades").And.Not.Contain("incomplete"));
         Assert.That(_course.Read($"complete/vault/{Settings}"), Does.Contain("\"withholdHidden\": true"));
-        Assert.That(outcome.Output, Does.Contain("for vault is incomplete: it lacks the hidden scenarios, which are worth 20 of"), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain("for vault is incomplete: it lacks the hidden scenarios, which are worth 20 of"));
         Assert.That(At("bundles/vault/INCOMPLETE.txt"), Does.Exist);
     }
 

@@ -27,7 +27,7 @@ public sealed class CommandReferenceTests
         (ExitStatus.PointsLost, "The submission lost points, a trial failed, the history is illegal, a mutant survived, or trace hashes differ."),
         (ExitStatus.WrongInput, "The submission, an input file, a `lab.json` or the command line is wrong. The message says what to change."),
         (ExitStatus.GraderFailed, "The grader itself failed."),
-        (ExitStatus.Undecided, "Undecided: a history's check or a search ended too early, a real run was inconclusive, the trial is from a release with other trials, or `batch --detailed-status` has an unresolved case."),
+        (ExitStatus.Undecided, "Undecided: a history's check or a search ended too early, a real run was inconclusive, the trial has changed since the release that recorded it, or `batch --detailed-status` has an unresolved case."),
         (ExitStatus.Interrupted, "Ctrl-C or a termination signal ended the command."),
     ];
 

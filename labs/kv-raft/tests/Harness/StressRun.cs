@@ -49,8 +49,8 @@ internal sealed class StressRun(KvCluster cluster)
         var start = cluster.World.Now;
         for (var round = 1; GoesOn(load, cluster.World.Now - start); round++)
             await RoundAsync(cluster.RandomFor(round), LongerBy(cluster.World.Now - start));
-        Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, "operations while the faults went on");
-        cluster.World.NoteMargin("the operations that must get done before the faults end", cluster.World.Now - start, Limits.Faults);
+        Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, "operations completed during the faults");
+        cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
         await cluster.ConcludeAsync(load);
     }
 

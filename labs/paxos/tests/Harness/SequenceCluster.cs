@@ -65,7 +65,7 @@ public sealed class SequenceCluster : PaxosCluster
 
     /// <summary>Waits until Min has this value on every server.</summary>
     public Task MinIsAsync(int min) => UntilAsync(
-        Rules.MinRises, "the right Min on every server", $"{min}", () => AllHave(Servers, server => server.Min == min));
+        Rules.MinRises, "every server to report the right Min", $"{min}", () => AllHave(Servers, server => server.Min == min));
 
     /// <summary>Checks that no server has saved too much.</summary>
     public void CheckMemory()

@@ -45,8 +45,8 @@ internal sealed class StressRun(KvCluster cluster)
         }
 
         var rule = Rules.WorkDuringFaults;
-        rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations while the faults went on");
-        cluster.World.NoteMargin("the operations that must get done before the faults end", cluster.World.Now - start, Durations.Faults);
+        rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations completed during the faults");
+        cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
     }
 }

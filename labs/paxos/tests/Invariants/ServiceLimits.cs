@@ -15,9 +15,9 @@ internal static class ServiceLimits
         var before = cluster.Network.Calls;
         load.Start(clients);
         await cluster.UntilAsync(
-            Rules.Throughput, "the operations of clients that never pause", "10 clients", () => load.Done >= operations);
+            Rules.Throughput, "operations to return under continuous load", "10 clients", () => load.Done >= operations);
         Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
-            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls for each operation of clients that never pause");
+            cluster.World, (cluster.Network.Calls - before) / load.Done, "calls per operation under continuous load");
         return load;
     }
 
@@ -105,7 +105,7 @@ internal static class ServiceLimits
             Rules.SnapshotSize.Check(
                 cluster.World,
                 Math.Max(0, server.Node.SnapshotSize - data),
-                "more bytes in a snapshot after operations that add no data",
+                "extra bytes in a snapshot after operations that add no data",
                 $"look at the last save of {server}");
         }
     }

@@ -78,6 +78,6 @@ internal sealed class Watch
             return;
         }
 
-        Rules.DecisionStays.Check(!memory.HasDecided(sequence), $"{server} knew the decision of instance {sequence}, but no longer does");
+        Rules.DecisionStays.Check(!memory.HasDecided(sequence), $"{server} has lost the decision of instance {sequence}");
     }
 }

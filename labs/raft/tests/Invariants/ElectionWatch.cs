@@ -69,7 +69,7 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
         _callsBefore[server.Id] = server.Node.Calls;
         Rules.Elected.Check(
             calls >= server.Voters(servers).Count / 2,
-            $"{server} leads in term {term}, but sent only {calls} requests before, so a majority can't have voted for it");
+            $"{server} leads in term {term}, but sent only {calls} requests before, too few for a majority of votes");
         Rules.Elected.Check(
             term <= BarredAfter || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
             $"{server} became leader in term {term} while it could not reach a majority");

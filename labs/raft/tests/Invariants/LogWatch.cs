@@ -111,10 +111,10 @@ internal sealed class LogWatch(IReadOnlyList<RaftServer> servers, CommittedLog c
         var known = _entries.GetValueOrDefault((index, term), (Command: command, TermBefore: termBefore));
         LogMatching.Check(
             termBefore < 0 || known.TermBefore < 0 || known.TermBefore == termBefore,
-            $"index {index} of term {term} comes after term {known.TermBefore} in one log, but after term {termBefore} in that of {server}");
+            $"index {index} of term {term} comes after term {known.TermBefore} in one log, but after term {termBefore} in the log of {server}");
         LogMatching.Check(
             known.Command == command,
-            $"index {index} of term {term} is {Commands.Show(known.Command)} in one log, but {Commands.Show(command)} in that of {server}");
+            $"index {index} of term {term} is {Commands.Show(known.Command)} in one log, but {Commands.Show(command)} in the log of {server}");
         _entries[(index, term)] = (command, Math.Max(known.TermBefore, termBefore));
     }
 
