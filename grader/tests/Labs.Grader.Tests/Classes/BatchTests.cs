@@ -154,7 +154,7 @@ public sealed partial class BatchTests
         _class.Add("dora", "return \"never\";");
         var third = _class.Grade("class/results", "--only", "Alice", "--quiet");
 
-        Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("handed in again"));
+        Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("resubmitted"));
         Assert.That(first.Output, Does.Contain("The seeds are those of the lab (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
         Assert.That(second.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
