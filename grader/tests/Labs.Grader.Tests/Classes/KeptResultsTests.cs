@@ -32,7 +32,7 @@ public sealed class KeptResultsTests
         Assert.That(Results("finished"), Is.EqualTo(before));
         Assert.That(outcome.Output, Does.StartWith("finished can't remember its options, "));
         string notice = $"All results are from release {release}, and this is release {Release.Current}; --regrade grades them again.";
-        Assert.That(outcome.Output, Does.Contain(notice).And.Not.Contain("handed in again:"));
+        Assert.That(outcome.Output, Does.Contain(notice).And.Not.Contain("resubmitted, and"));
         Assert.That(_class.Read("finished/index.html"), Does.Contain(notice));
         Assert.That(Column("finished", "framework"), Is.EqualTo(new[] { release, release, release }));
         Assert.That(Column("finished", "final_score"), Is.EqualTo(new[] { "8", "0", "0" }));
