@@ -46,7 +46,8 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         // A folder '7' may be that of a group, or of a student with this id.
         if (match.IsCertain && group.Count > 0 && !group.Contains(match.Rows[0]) && author.IdOf(IdKind.Any) is not null)
             return Guesses(submission, author, [.. match.Rows, .. group], "a student and a group have this name");
-        if (match is { IsCertain: true, RestsOnNumber: true }) match = match with { Doubt = $"the {match.By} matches, but the name differs" };
+        if (match is { IsCertain: true, RestsOnNumber: true })
+            match = match with { Doubt = $"the {match.By} matches, but the name differs" };
         if (match.Rows.Count == 0) match = InParts(author);
         if (match.Rows.Count == 0) match = new(roster.Index.Similar(author.Name), "") { Doubt = "the name is only similar" };
         if (match is { IsCertain: true, Rows: [{ Twin: var (login, doubt) }] })
