@@ -18,7 +18,7 @@ internal sealed class StatusCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         string? chosen = parsed.GetValue(_lab);
-        var labs = (chosen is null ? Catalog.Labs() : [Catalog.Require(chosen)])
+        var labs = (chosen is null ? CourseOrder.Of(Catalog) : [Catalog.Require(chosen)])
             .Select(name => new LabStatus(Catalog, DroppedParts.LabWithout(Catalog, name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
         var edits = new CourseEdits(Catalog);

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Reflection;
+using System.Text.Json.Serialization;
 
 namespace Labs.Testing;
 
@@ -13,6 +14,10 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
 
     private const string SuiteSuffix = ".Tests";
     private const string Suffix = ".MyTests";
+
+    /// <summary>A copy of the student's classes, for the unit tests beside the scenarios; null if there are none.</summary>
+    [JsonInclude]
+    internal SubmissionAssembly? Submission { get; init; }
 
     /// <summary>Returns the name of the assembly, to which the lab's suite shows its internal members.</summary>
     /// <param name="suite">The name of the suite's assembly, such as <c>Labs.Raft.Tests</c>.</param>
@@ -49,8 +54,13 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     /// <param name="suite">The lab's suite, which must be loaded.</param>
     /// <returns>A suite with only the student's scenarios and plans.</returns>
     /// <exception cref="LabException">A scenario or a plan has the wrong form, or a name is used twice.</exception>
-    public Suite Load(Suite suite) =>
-        Load(suite, Image is null ? null : new SubjectLoadContext([Image], weave: true).LoadAll()[0], Plans);
+    public Suite Load(Suite suite)
+    {
+        if (Image is null)
+            return Load(suite, assembly: null, Plans);
+        SubmissionAssembly[] images = Submission is null ? [Image] : [Image, Submission];
+        return Load(suite, new SubjectLoadContext(images, weave: true).LoadAll()[0], Plans);
+    }
 
     /// <inheritdoc cref="Load(Suite)"/>
     internal static Suite Load(Suite suite, Assembly? assembly, IReadOnlyList<MyPlan> plans)

@@ -2,7 +2,7 @@ using NUnit.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The place for notes about a run of <c>dotnet test</c>, which must be visible, but are not warnings.</summary>
+/// <summary>The place for notes about a run of <c>dotnet test</c>, which must be visible with each logger.</summary>
 internal static class RunNotes
 {
     /// <summary>The stream that the runner shows as plain text.</summary>
@@ -10,7 +10,11 @@ internal static class RunNotes
     /// output, shows it as plain text, and hides the other streams.</remarks>
     public static TextWriter Writer => HasConsoleLogger ? TestContext.Error : TestContext.Progress;
 
-    /// <summary>Whether notes are shown after the failures. The terminal logger shows them before.</summary>
-    /// <remarks><c>dotnet test</c> sets this variable whenever it doesn't use the terminal logger.</remarks>
-    public static bool HasConsoleLogger => Environment.GetEnvironmentVariable("MSBUILDENSURESTDOUTFORTASKPROCESSES") == "1";
+    // `dotnet test` sets this variable whenever it doesn't use the terminal logger.
+    private static bool HasConsoleLogger => Environment.GetEnvironmentVariable("MSBUILDENSURESTDOUTFORTASKPROCESSES") == "1";
+
+    /// <summary>Writes a text that must be on the last screen.</summary>
+    /// <remarks>The terminal logger prints plain text at once, but keeps failures and warnings for the end. So after a failure, the text
+    /// must be a warning.</remarks>
+    public static void WriteLast(string text, bool hasFailures) => (hasFailures ? TestContext.Error : Writer).WriteLine($"\n{text}\n");
 }

@@ -10,7 +10,6 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
 {
     // A session that can't be created throws the same exception for each test.
     private static readonly ConcurrentDictionary<Exception, bool> Reported = new();
-    private static readonly Lazy<string?> ChosenPart = new(SuiteSettings.ChosenPart);
 
     public override TestResult Execute(TestExecutionContext context)
     {
@@ -21,12 +20,6 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
             root = parent;
         try
         {
-            if (ChosenPart.Value is { } chosen && Test.Properties.Get(PropertyNames.Category) is string part && part != chosen)
-            {
-                result.SetResult(ResultState.Ignored, $"The file .runsettings chooses only part {chosen}.");
-                return result;
-            }
-
             SuiteSession.Of((root as TestAssembly)?.Assembly ?? method.DeclaringType!.Assembly)
                 .Run(method.DeclaringType == typeof(Plans) ? Test.Name : method.Name, result);
         }

@@ -4,7 +4,7 @@ using NUnit.Framework.Internal;
 
 namespace Labs.Testing;
 
-/// <summary>Puts the tests of a suite in the order of the handout, and afterwards prints the failure to look at first. The build adds it to
+/// <summary>Puts the tests of a suite in the order of the handout, and afterwards prints the results and what to do. The build adds it to
 /// each suite's assembly.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -23,7 +23,7 @@ public sealed class StartHereAttribute : TestActionAttribute, IApplyToTest
     /// <inheritdoc/>
     public override void AfterTest(ITest test)
     {
-        if (test is TestAssembly { Assembly: { } assembly } && SuiteSession.Overview(assembly) is { Length: > 0 } overview)
-            RunNotes.Writer.WriteLine($"\n{overview}\n");
+        if (test is TestAssembly { Assembly: { } assembly })
+            SuiteSession.End(assembly);
     }
 }

@@ -12,6 +12,12 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     /// <summary>The lower labs that the suite's models replace. The build has left them out of <see cref="Below"/>.</summary>
     public IReadOnlyList<string> Models => [.. ModelOptions.Except([Lab.NoModel])];
 
+    /// <summary>Whether the submission is the code in <c>labs</c>.</summary>
+    public bool IsOwnWork => Submission == "labs";
+
+    /// <summary>Whether the submission is an instructor's solution.</summary>
+    public bool IsReference => Submission.StartsWith("solutions-", StringComparison.Ordinal);
+
     /// <summary>The value of <c>--with-model</c> that a command needs to run the same trials; empty if it needs none.</summary>
     private IReadOnlyList<string> ModelOptions { get; init; } = [];
 
@@ -30,6 +36,9 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     /// <summary>Loads the submission.</summary>
     /// <exception cref="SubjectException">The submission does not exist, or can't be loaded.</exception>
     public Subject Load(bool weave) => Testing.Subject.Load([.. Below.Prepend(Subject).Select(Read)], weave).WithModels(Models);
+
+    /// <summary>Returns the time at which the submission was built, in UTC.</summary>
+    public DateTime BuiltAt() => Below.Prepend(Subject).Max(File.GetLastWriteTimeUtc);
 
     /// <summary>Reads an assembly with its symbols.</summary>
     public static SubmissionAssembly Read(string assembly)
@@ -51,8 +60,17 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
 
     /// <summary>Returns a command for the submission.</summary>
     public string Command(string verb, string what) =>
-        $"{ShellWord.Launcher} {verb} {what}{(Submission == "labs" ? "" : $" --submission {ShellWord.Quote(Submission)}")}"
+        $"{ShellWord.Launcher} {verb} {what}{(IsOwnWork ? "" : $" --submission {ShellWord.Quote(Submission)}")}"
         + string.Concat(ModelOptions.Select(lab => $" --with-model {ShellWord.Quote(lab)}"));
+
+    /// <summary>Returns the commands that test the same submission with <c>dotnet test</c>.</summary>
+    public TestCommandLine TestCommands(Lab lab, bool isMine)
+    {
+        // An instructor's repository tests the reference solutions by default.
+        bool isInstructors = Root is not null && File.Exists(Path.Combine(Root, "Instructor.props"));
+        bool isDefault = isInstructors ? IsReference && !Submission.Contains('/') : IsOwnWork;
+        return new TestCommandLine(lab, Models) { IsMine = isMine, Submission = isDefault ? null : Submission };
+    }
 
     /// <summary>Returns the command that grades a scenario on the models that this build doesn't use; null if there are none.</summary>
     public ModelAdvice? ModelAdvice(Lab lab, Scenario scenario) => lab.Models.Except(Models).ToList() is [_, ..] others
@@ -61,7 +79,7 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         : null;
 
     /// <summary>Tells a learner who works in an instructor's repository that their code isn't tested; null for other submissions.</summary>
-    public string? ReferenceNotice(string lab) => Submission.StartsWith("solutions-", StringComparison.Ordinal)
+    public string? ReferenceNotice(string lab) => IsReference
         ? $"This is the reference solution, not the code in labs/{lab}/src.\n"
             + $"To solve the labs yourself, make your own repository, and work there: {ShellWord.Launcher} handout ../my-labs"
         : null;

@@ -10,15 +10,44 @@ namespace Labs.Testing;
 /// <param name="TimeLimit">The wall-clock time after which a trial is abandoned.</param>
 internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimit)
 {
-    /// <exception cref="FormatException">A setting has an invalid value.</exception>
-    public static SuiteSettings FromEnvironment() => new(
-        Trials: (Variable("LABS_TRIALS") ?? TrialsParameter())?.AsCount(),
-        Seed: (Variable("LABS_SEED") ?? Parameter("Seed"))?.AsSeed(),
-        TimeLimit: Variable("LABS_TIME_LIMIT") is { } seconds ? TimeSpan.FromSeconds(seconds.AsCount()) : TimeLimits.TrialInTests);
+    /// <summary>The letter of the only part to run; null for all parts.</summary>
+    public string? Part { get; private init; }
 
-    /// <summary>Returns the letter of the only part to run; null for all parts.</summary>
-    /// <exception cref="FormatException">The setting has an invalid value.</exception>
-    public static string? ChosenPart() => Parameter("Part")?.AsPart();
+    /// <summary>The name of the setting that has chosen the trials; null if none has.</summary>
+    public string? TrialsName { get; private init; }
+
+    /// <summary>A sentence for each setting that makes the run differ from a grade.</summary>
+    public IReadOnlyList<string> Given { get; private init; } = [];
+
+    /// <exception cref="FormatException">A setting has an invalid value.</exception>
+    public static SuiteSettings FromEnvironment()
+    {
+        var part = Parameter("Part");
+        var trials = Variable("LABS_TRIALS") ?? TrialsParameter();
+        var seed = Variable("LABS_SEED") ?? Parameter("Seed");
+        var seconds = Variable("LABS_TIME_LIMIT");
+        var timeLimit = seconds is null ? TimeLimits.TrialInTests : TimeSpan.FromSeconds(seconds.AsCount());
+        return new SuiteSettings(trials?.AsCount(), seed?.AsSeed(), timeLimit)
+        {
+            Part = part?.AsPart(),
+            TrialsName = trials?.Name,
+            Given = [.. new[] { part, trials, seed, seconds }.OfType<Setting>().Select(setting => $"{setting.Name} is {setting.Text}")],
+        };
+    }
+
+    /// <summary>Checks that a lab has the chosen part. One file serves all labs, so it may still name a part of the last one.</summary>
+    /// <exception cref="FormatException">The lab lacks that part.</exception>
+    public void CheckPart(Suite suite)
+    {
+        string[] parts = [.. suite.Lab.Parts.Select(part => part.Name).Union(suite.Scenarios.Select(scenario => scenario.Part))];
+        if (Part is null || parts.Contains(Part))
+            return;
+        throw new FormatException(
+            $"Part in .runsettings is '{Part}', but {suite.Lab.Name} has no such part; write {string.Join(", ", parts)}, or nothing.");
+    }
+
+    /// <summary>Whether a scenario is not in the chosen part. A student's own plans always run.</summary>
+    public bool Skips(Scenario scenario) => Part is not null && scenario.Part != Part && scenario is not { IsMine: true, Plan: not null };
 
     // A script may pass 0 for the number in lab.json.
     private static Setting? TrialsParameter() => Parameter("Trials") is { Text: not "0" } trials ? trials : null;

@@ -18,8 +18,10 @@ internal static class TestHeap
     static TestHeap() => AppDomain.CurrentDomain.FirstChanceException += NoteOverflow;
 
     /// <summary>Whether the objects that are still in use take half of the heap.</summary>
-    public static bool IsHalfFull() =>
-        GC.GetTotalMemory(forceFullCollection: false) > Limit / 2 && GC.GetTotalMemory(forceFullCollection: true) > Limit / 2;
+    public static bool IsHalfFull() => Holds(Limit / 2);
+
+    /// <summary>Whether earlier trials have left so much behind that the next one may lack memory. Ask only between trials.</summary>
+    public static bool HasLeftovers() => Holds(ReserveBytes + (Limit / 16));
 
     /// <summary>Runs a trial. It fails if the heap overflows meanwhile, even if the submission catches the exception.</summary>
     public static TrialResult Guard(ulong seed, Func<TrialResult> run)
@@ -30,13 +32,18 @@ internal static class TestHeap
             _reserve ??= GC.AllocateUninitializedArray<byte>(ReserveBytes);
             var result = run();
             bool hasOverflowed = Volatile.Read(ref _overflows) != overflowsBefore;
-            return hasOverflowed ? Overflowed(seed, result.Run.Failure?.Details ?? "") : result;
+            // A loop that has used up its steps is endless, whichever trial has filled the heap.
+            bool isLoop = result.Run.Failure?.Kind == FailureKind.BusyLoop;
+            return hasOverflowed && !isLoop ? Overflowed(seed, result.Run.Failure?.Details ?? "") : result;
         }
         catch (OutOfMemoryException)
         {
             return Overflowed(seed, details: "");
         }
     }
+
+    private static bool Holds(long bytes) =>
+        GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
     private static TrialResult Overflowed(ulong seed, string details)
     {

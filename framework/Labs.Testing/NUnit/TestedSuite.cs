@@ -42,6 +42,10 @@ internal sealed class TestedSuite
         var suite = Suite.Load(_lab);
         if (!IsMine)
             return suite;
-        return weave ? new MyTests(SuitePlace.Read(_tested.Location), ReadPlans()).Load(suite) : MyTests.Load(suite, _tested, ReadPlans());
+        if (!weave)
+            return MyTests.Load(suite, _tested, ReadPlans());
+        bool usesSubmission = _tested.GetReferencedAssemblies().Any(name => name.Name == suite.Lab.Assembly);
+        var submission = usesSubmission ? SuitePlace.Read(Place.Subject) : null;
+        return new MyTests(SuitePlace.Read(_tested.Location), ReadPlans()) { Submission = submission }.Load(suite);
     }
 }

@@ -14,7 +14,7 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     /// <remarks>A staged scenario's name and comment say what it does, whereas a search's trial must be shrunk first. So if a staged
     /// scenario of a later part breaks the same rule in most trials, it replaces a search. A trial that the grader had to end, such as a
     /// hang, has neither a hint nor a picture, so any failure with those comes before it.</remarks>
-    public FailureReport First { get; } = Clearest(
+    public FailureReport First { get; internal init; } = Clearest(
     [
         .. failures.OrderBy(failure => failure.Part, StringComparer.Ordinal).ThenBy(failure => (failure.IsUnwritten, failure.IsSearch)),
     ]);
@@ -47,14 +47,6 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
         var (first, others) = ((report ?? First).Lines(), Others());
         string[] after = others.Count == 0 ? [] : ["", "Then:", .. others];
         return [$"Start here: {first[0]}", .. first.Skip(1), .. after];
-    }
-
-    /// <summary>Returns the same in the order for the end of a long output, where the last lines are seen first.</summary>
-    internal IEnumerable<string> ClosingLines()
-    {
-        var (first, others) = (First.Lines(), Others());
-        string[] before = others.Count == 0 ? [] : ["For later:", .. others, ""];
-        return [.. before, $"Start here: {first[0]}", .. first.Skip(1)];
     }
 
     /// <summary>Whether two failures count as the same bug.</summary>

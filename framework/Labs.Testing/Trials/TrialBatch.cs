@@ -3,7 +3,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs trials on several threads, in order, until too many have failed.</summary>
+/// <summary>Runs trials on several threads, in order, until too many have failed, or one never ends.</summary>
 /// <remarks>The result doesn't depend on the number of threads. Trials start in order, so all trials before the last one that counts have
 /// run, and later ones are ignored.</remarks>
 /// <param name="seeds">The seeds of the trials.</param>
@@ -22,42 +22,57 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<Worker> _workers = [];
     private Exception? _error;
     private int _next;
+    private int _end;
     private int _threads;
+    private bool _hasEndlessTrial;
     private bool _isCrowded;
     private TrialTally _tally = TrialTally.Empty;
+
+    /// <summary>Whether a trial was ended for lack of memory, or a large one for lack of memory or time.</summary>
+    public static bool HasMetHostLimit(TrialResult result) =>
+        result.Run is { Failure.Kind: FailureKind.Memory } or { Search.EarlyEnd: EarlyEnd.HostLimit };
 
     /// <summary>Runs the trials.</summary>
     /// <returns>The results in order, up to the last trial that was needed.</returns>
     public List<TrialResult> Run()
     {
-        RunOn(Math.Min(Environment.ProcessorCount, seeds.Count));
-        // The threads share one heap, so a trial may have lacked the memory that another one took.
-        if (_isCrowded)
-            RunOn(threads: 1);
+        // Most endless loops are in every trial, and would fill the heap on all threads at once.
+        RunOn(threads: 1, end: 1);
+        RunOn(Math.Min(Environment.ProcessorCount, seeds.Count - 1), seeds.Count);
+        // The threads share one heap, so a trial may have lacked the memory that another one took. An endless one may still hold it.
+        if (_isCrowded && !_hasEndlessTrial)
+            RunOn(threads: 1, seeds.Count);
 
         if (_error is not null)
             ExceptionDispatchInfo.Throw(_error);
-        var results = new List<TrialResult>();
-        _tally = TrialTally.Empty;
-        for (int i = 0; i < seeds.Count && !HasEnough(); i++)
-        {
-            results.Add(_results[i]!);
-            Count(_results[i]);
-        }
-
-        return results;
+        return Recount(_results);
     }
 
-    private void RunOn(int threads)
+    // Counts results from the beginning, and returns those that were needed.
+    private List<TrialResult> Recount(IEnumerable<TrialResult?> results)
+    {
+        List<TrialResult> needed = [];
+        _tally = TrialTally.Empty;
+        _hasEndlessTrial = false;
+        foreach (var result in results.OfType<TrialResult>())
+        {
+            if (HasEnough())
+                break;
+            needed.Add(result);
+            Count(result);
+        }
+
+        return needed;
+    }
+
+    private void RunOn(int threads, int end)
     {
         lock (_gate)
         {
             _threads = threads;
+            _end = end;
             _isCrowded = false;
-            // After a crowded run, this goes on from its first trial without a result.
-            var finished = _results.TakeWhile(result => result is not null).ToList();
-            _next = finished.Count;
-            _tally = TrialTally.Of(finished!);
+            _next = Recount(_results.TakeWhile(result => result is not null)).Count;
             for (int i = 0; i < threads; i++)
                 StartWorker();
             while (_workers.Count > 0)
@@ -72,13 +87,18 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
     }
 
-    private bool HasEnough() =>
-        _tally.Failed + _tally.NotChecked >= BadMax && rule.Judge(_tally, seeds.Count - _tally.Count) != Verdict.Passed;
+    private bool HasEnough()
+    {
+        bool hasSeenEnough = _hasEndlessTrial || _tally.Failed + _tally.NotChecked >= BadMax;
+        return hasSeenEnough && rule.Judge(_tally, seeds.Count - _tally.Count) != Verdict.Passed;
+    }
 
     private void Count(TrialResult? result)
     {
-        if (result is not null)
-            _tally = _tally.Add(result);
+        if (result is null)
+            return;
+        _tally = _tally.Add(result);
+        _hasEndlessTrial |= result.Run.Failure?.Kind is FailureKind.BusyLoop or FailureKind.Hang or FailureKind.Memory;
     }
 
     private void StartWorker()
@@ -109,7 +129,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_workers.Contains(worker))
                 return false;
-            if (_error is null && !_isCrowded && !HasEnough() && _next < seeds.Count)
+            if (_error is null && !_isCrowded && !HasEnough() && _next < _end)
             {
                 worker.Begin(_next++);
                 return true;
@@ -127,8 +147,7 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_workers.Contains(worker))
                 return;
-            bool hasMetLimit = error is OutOfMemoryException
-                || result?.Run is { Failure.Kind: FailureKind.Memory } or { Search.EarlyEnd: EarlyEnd.HostLimit };
+            bool hasMetLimit = error is OutOfMemoryException || (result is not null && HasMetHostLimit(result));
             if (hasMetLimit && _threads > 1)
             {
                 _isCrowded = true;

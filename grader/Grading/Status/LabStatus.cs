@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A student's progress in one lab, according to the last grades and to what <c>watch</c> has found since.</summary>
+/// <summary>A student's progress in one lab, according to the last grades and to what other runs have found since.</summary>
 internal sealed class LabStatus
 {
     private readonly Lab _lab;
@@ -12,6 +12,7 @@ internal sealed class LabStatus
     private readonly WatchFindings _findings;
     private readonly LabCatalog _catalog;
     private readonly Dictionary<string, string> _hashes = [];
+    private readonly Dictionary<string, TestedPart> _tested = [];
 
     /// <summary>Reads the last grades.</summary>
     public LabStatus(LabCatalog catalog, Lab lab)
@@ -20,14 +21,19 @@ internal sealed class LabStatus
         _findings = new WatchFindings(catalog, lab.Name);
         _parts = [.. lab.Parts.Select(part => Latest(part, new LastGrades(catalog).Find(lab.Name, part.Name), _findings.Find(part.Name)))];
         _catalog = catalog;
-        IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true
+        foreach (var (part, grade, watched) in _parts)
+        {
+            if (TestedPart.Find(catalog, lab, part.Name) is { } tested && IsNews(tested, grade, watched)) _tested[part.Name] = tested;
+        }
+
+        IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true || _tested.Count > 0
             || _parts.Any(part => part.Grade is not null || part.Watched is not null);
     }
 
     /// <summary>The lab's name.</summary>
     public string Name => _lab.Name;
 
-    /// <summary>Whether the student has changed a file, or has graded a part.</summary>
+    /// <summary>Whether the student has changed a file, or has run a part.</summary>
     public bool IsBegun { get; }
 
     private IEnumerable<LabResult> Grades => _parts.Select(part => part.Grade).OfType<LabResult>();
@@ -39,16 +45,18 @@ internal sealed class LabStatus
     /// <summary>Returns the points of the lab, a line for each part, and the next command.</summary>
     public IEnumerable<string> Lines()
     {
-        yield return $"{Name}: {Total()}{(Grades.Any(IsOld) ? ", graded before the last update" : "")}";
+        yield return $"{Name}: {Total()}{(Grades.Any(IsOld) ? ", graded before the last update" : "")}{PassedInTests()}";
         int width = _parts.Select(part => part.Part.Title.Length).DefaultIfEmpty().Max();
         foreach (var (part, grade, watched) in _parts)
         {
-            string models = Describe(ModelsOf(grade, watched));
+            var tested = _tested.GetValueOrDefault(part.Name);
+            string found = tested is null ? Describe(grade, watched) : PointsBefore(grade, watched) + tested.Describe();
+            string models = Describe(tested?.Models ?? ModelsOf(grade, watched));
             string hidden = part.HiddenPoints > 0 ? $" ({Terminal.Quantity.Count(part.HiddenPoints, "hidden point")})" : "";
-            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {Describe(grade, watched)}{models}{hidden}".TrimEnd();
+            yield return $"  {part.Name}  {part.Title.PadRight(width)}  {found}{models}{hidden}".TrimEnd();
         }
 
-        yield return $"  next: {Next()}";
+        yield return $"  next: {NextTest() ?? Next()}";
     }
 
     // A part that was not graded has not lost its points.
@@ -61,8 +69,32 @@ internal sealed class LabStatus
         if (points >= Points || Grades.Count() == _parts.Length)
             return LabResult.DescribePoints(Score, Points, _lab.Parts.Sum(part => part.HiddenPoints));
         if (graded.Count == 0) return "only optional parts are graded";
-        string names = $"{(graded.Count == 1 ? "part" : "parts")} {string.Join(", ", graded.Select(part => part.Name))}";
+        string names = Named([.. graded.Select(part => part.Name)]);
         return $"{Score} of {points} points in {names}; the other {Points - points} are not graded yet";
+    }
+
+    private string PassedInTests()
+    {
+        string[] passed = [.. _tested.Where(part => part.Value is { Outcome.HasPassed: true, Change: null }).Select(part => part.Key)];
+        return passed.Length == 0 ? "" : $"; {Named(passed)} passed in dotnet test";
+    }
+
+    private static string Named(string[] parts) => $"{(parts.Length == 1 ? "part" : "parts")} {string.Join(", ", parts)}";
+
+    // A stored run of dotnet test is later than the grade and the finding. But they may know more about today's sources.
+    private bool IsNews(TestedPart tested, LabResult? grade, WatchFinding? watched)
+    {
+        if (tested is { Outcome.HasFailed: true, Change: null }) return true;
+        if (watched is not null) return watched.Outcome == WatchOutcome.OneTrial || Doubt(watched) is not null;
+        if (grade is null || !HasSameSources(grade) || IsOld(grade)) return true;
+        bool hasPassedFewTrials = grade.Score == grade.MaxScore && Doubt(grade) is not null;
+        return hasPassedFewTrials && tested.Outcome is { HasPassed: true, HasFewTrials: false };
+    }
+
+    private static string PointsBefore(LabResult? grade, WatchFinding? watched)
+    {
+        if (watched is { Points: > 0 }) return $"{watched.Points} of {watched.Points} in watch; then ";
+        return grade is { MaxScore: > 0 } ? $"{grade.Score} of {grade.MaxScore} in the last grade; then " : "";
     }
 
     // A grade removes what watch has found, so a finding is the later one. Unless all trials have passed, it says less than a grade of the
@@ -86,8 +118,7 @@ internal sealed class LabStatus
             WatchOutcome.Unwritten => "not written yet in watch",
             _ => $"'{PlainText.Line(watched.Scenario.Replace('_', ' '))}' failed in watch",
         };
-        string last = grade is { MaxScore: > 0 } ? $"{grade.Score} of {grade.MaxScore} in the last grade; then " : "";
-        return $"{last}{found}{(Doubt(watched) is { } doubt ? $", {doubt}" : "")}";
+        return $"{PointsBefore(grade, watched: null)}{found}{(Doubt(watched) is { } doubt ? $", {doubt}" : "")}";
     }
 
     private string Describe(LabResult grade)
@@ -150,6 +181,26 @@ internal sealed class LabStatus
     {
         var commands = new ReplayLine(Name, null, []);
         return models is null || IsAsInCourse(models) ? commands : commands.On(_lab, models);
+    }
+
+    // A student who uses dotnet test stays with it for the part that is open. Returns null if another command has found that part.
+    private string? NextTest()
+    {
+        if (_tested.Count == 0) return null;
+        string[] models = _tested.Values.Last().Models;
+        foreach (var (part, grade, watched) in _parts)
+        {
+            if (_tested.TryGetValue(part.Name, out var tested))
+            {
+                if (tested.GivesPoints && !tested.Outcome.HasPassed) return new TestCommandLine(_lab, tested.Models).ForPart(part.Name);
+            }
+            else if (watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten || grade?.Score < grade?.MaxScore)
+            {
+                return null;
+            }
+        }
+
+        return CommandsOn(models).Grade();
     }
 
     private string Next()

@@ -21,6 +21,7 @@ internal sealed class LastGrades(LabCatalog catalog)
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
                 OutputFile.Write(path, stream => ResultFile.Write(stream, result with { Tests = [.. part], HiddenPoints = hidden }));
                 new WatchFindings(catalog, suite.Lab.Name).Forget(part.Key);
+                new LastTestRuns(catalog.Root, result.Lab).Forget(part.Key);
             }
             catch (InputException)
             {

@@ -23,6 +23,8 @@ internal sealed partial class WatchFindings(LabCatalog catalog, string lab)
     {
         if (outcome == WatchOutcome.OneTrial && Find(part) is { } known && (known.SourceHash, known.Release) == (sourceHash, Release))
             return;
+        if (outcome != WatchOutcome.OneTrial || TestedPart.Find(catalog, catalog.LabOf(lab), part) is { Change: not null })
+            new Testing.LastTestRuns(catalog.Root, lab).Forget(part);
         var finding = new WatchFinding(Schema, Release, sourceHash, outcome, scenario, points, Models);
         Try(() =>
         {

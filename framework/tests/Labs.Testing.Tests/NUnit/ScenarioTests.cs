@@ -93,7 +93,7 @@ public sealed class ScenarioTests
         _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=1");
 
         Assert.That(_run.Output.ToString(), Does.Contain("\nStart here: Servers greet each other (part A)\n  liveness: "));
-        Assert.That(_run.Output.ToString(), Does.Match("For later:\n  A  A server answers\n     exception at .*\n.*\n\nStart here"));
+        Assert.That(_run.Output.ToString(), Does.Match("For later:\n  A  A server answers\n     exception at (?s:.*)\n\nStart here"));
     }
 
     [Test]
@@ -107,7 +107,7 @@ public sealed class ScenarioTests
 
         Assert.That(results.Count(result => result.ResultState == ResultState.Failure), Is.EqualTo(1));
         Assert.That(results.Count(result => result.ResultState == ResultState.Ignored), Is.EqualTo(results.Count - 1).And.Positive);
-        Assert.That(results.Select(result => result.Message), Is.All.Contains("\n  Toy: part A is not written yet\n"));
+        Assert.That(results.Select(result => result.Message), Has.One.Contains("Toy: part A is not written yet"));
     }
 
     [Test]
@@ -126,7 +126,7 @@ public sealed class ScenarioTests
         Assert.That(missing["A_server_answers"].Message, Is.EqualTo("Part A is optional, and not written yet."));
         Assert.That(unsuitable["A_server_answers"].Message, Does.StartWith("Mine has no public constructor"));
         Assert.That(wrong["A_server_answers"].ResultState, Is.EqualTo(ResultState.Failure));
-        Assert.That(_run.Output.ToString().Split("Start here"), Has.Length.EqualTo(2), "only the faulty submission has an overview");
+        Assert.That(_run.Output.ToString().Split("Start here"), Has.Length.EqualTo(3), "only the two faulty submissions fail");
     }
 
     [Test]

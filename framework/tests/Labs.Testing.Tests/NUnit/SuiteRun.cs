@@ -43,6 +43,9 @@ internal sealed class SuiteRun : IDisposable
     /// <summary>The output of the runs.</summary>
     public StringBuilder Output { get; } = new();
 
+    /// <summary>The parameters of <c>.runsettings</c> for the next runs.</summary>
+    public Dictionary<string, string> Parameters { get; } = new() { ["Part"] = "", ["Trials"] = "" };
+
     /// <summary>Replaces the toy's scenarios with others.</summary>
     /// <param name="classes">The classes with the scenarios.</param>
     /// <param name="listed">The scenarios in lab.json, each as its part, name and points, such as <c>A Greets 2</c>.</param>
@@ -155,7 +158,13 @@ internal sealed class SuiteRun : IDisposable
     private ITestResult RunNUnit(Assembly suite)
     {
         var runner = new NUnitTestAssemblyRunner(new DefaultTestAssemblyBuilder());
-        runner.Load(suite, new Dictionary<string, object> { ["NumberOfTestWorkers"] = 0, ["SynchronousEvents"] = true });
+        // NUnit keeps parameters for the whole process, so each run sets all of them.
+        runner.Load(suite, new Dictionary<string, object>
+        {
+            ["NumberOfTestWorkers"] = 0,
+            ["SynchronousEvents"] = true,
+            ["TestParametersDictionary"] = Parameters,
+        });
         return runner.Run(new Listener(Output), TestFilter.Empty);
     }
 

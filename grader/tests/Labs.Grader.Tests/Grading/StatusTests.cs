@@ -5,6 +5,46 @@ namespace Labs.Grader.Tests;
 /// <summary>Tests the command that shows the last points.</summary>
 public sealed class StatusTests
 {
+    private const string TestRun = """
+        {"schema":"labs-test/1","sources":{"sourceHash":"","labHash":"","models":[]},"scenarios":2,
+         "outcomes":{"A_written_value_survives_a_crash":"Failed"}}
+        """;
+
+    [Test]
+    public void A_run_of_dotnet_test_is_shown_without_points()
+    {
+        using var course = new KeeperCourse();
+        course.Write(".labs/keeper/test-A.json", TestRun);
+
+        Assert.That(course.Run("status").Output, Does.StartWith("""
+            keeper: not graded yet
+              A  A value that survives  dotnet test: 1 failed, 1 not run, sources changed since
+              next: dotnet test labs/keeper/tests --filter TestCategory=A
+            """));
+    }
+
+    [Test]
+    public void A_grade_replaces_a_run_of_dotnet_test()
+    {
+        using var course = new KeeperCourse();
+        course.Write(".labs/keeper/test-A.json", TestRun);
+
+        course.Grade("--trials", "1");
+        course.Write("labs/keeper/src/New.cs", "");
+
+        Assert.That(course.Run("status").Output, Does.Contain("100 of 100").And.Not.Contain("dotnet test"));
+    }
+
+    [Test]
+    public void Labs_are_listed_in_the_order_of_the_course()
+    {
+        using var course = new KeeperCourse();
+        course.Write("labs/echo/lab.json", File.ReadAllText(Path.Combine(LabsProcess.Root, "labs/echo/lab.json")));
+        course.Write("labs/README.md", "1. [`keeper`](keeper/README.md)\n2. [`echo`](echo/README.md)\n");
+
+        Assert.That(course.Run("status").Output, Does.StartWith("Not begun: keeper, echo\n"));
+    }
+
     [Test]
     public void A_lab_is_begun_when_a_file_changes_in_more_than_its_line_ends()
     {

@@ -1,0 +1,27 @@
+namespace Labs.Testing;
+
+/// <summary>A scenario that has not passed under <c>dotnet test</c>.</summary>
+/// <param name="Scenario">The scenario.</param>
+/// <param name="Results">The trials that have run.</param>
+/// <param name="Planned">The number of trials that would have run without a failure.</param>
+internal sealed record FailedTest(Scenario Scenario, List<TrialResult> Results, int Planned)
+{
+    /// <summary>The trial to report. One that names a line of code is the easiest to fix.</summary>
+    public TrialResult Shown { get; } =
+        Results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(Scenario, result).HasLine)
+        ?? Results.Find(result => result.Verdict == Verdict.Failed)
+        ?? Results.Find(result => result is { Verdict: Verdict.Inconclusive, UncheckedCause: not UncheckedCause.Limit })
+        ?? Results.First(result => result.Verdict == Verdict.Inconclusive);
+
+    /// <summary>Creates the report of <see cref="Shown"/> or of its replay, with the counts of the trials.</summary>
+    public FailureReport ReportOn(TrialResult trial)
+    {
+        var tally = TrialTally.Of(Results);
+        string count = $"{tally.Failed} of {tally.Count} trials failed";
+        if (tally.NotChecked > 0)
+            count += $", {tally.NotChecked} not checked";
+        if (Planned > tally.Count)
+            count += $" (the other {Planned - tally.Count:N0} were not run)";
+        return FailureReport.Of(Scenario, trial) with { Count = count, Share = (double)tally.Failed / tally.Count };
+    }
+}

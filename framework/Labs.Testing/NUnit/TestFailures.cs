@@ -1,0 +1,122 @@
+using Labs.Simulation;
+using NUnit.Framework;
+using NUnit.Framework.Interfaces;
+using NUnit.Framework.Internal;
+
+namespace Labs.Testing;
+
+/// <summary>The failures of one <c>dotnet test</c>. Each bug gets one report, one replay and one picture.</summary>
+/// <param name="place">The folders of the submission and the repository.</param>
+/// <param name="lab">The lab.</param>
+/// <param name="replay">Repeats a trial with its events.</param>
+internal sealed class TestFailures(SuitePlace place, Lab lab, LimitedReplay replay)
+{
+    // One bug can break many rules, and each replay makes the student wait.
+    private const int ReportsMax = 4;
+
+    private readonly ShownTrials? _shown = place.Root is null ? null : new ShownTrials(place.Root);
+
+    // These reports are made without a replay, so that all of them can be compared.
+    private readonly List<FailureReport> _all = [];
+    private readonly List<FailureReport> _reported = [];
+
+    /// <summary>The whole report of the failure to fix first; null if no test has failed.</summary>
+    public FailureReport? First { get; private set; }
+
+    /// <summary>Fails a test with a whole report.</summary>
+    public static void Fail(TestResult test, FailureReport report) =>
+        test.SetResult(ResultState.Failure, report.ToString(), StackTraceOf(report));
+
+    /// <summary>Returns a few lines about the failures other than the first.</summary>
+    public IReadOnlyList<string> Others() =>
+        First is null ? [] : new FailureOverview(_all) { First = _all.First(brief => brief.Scenario == First.Scenario) }.Others();
+
+    /// <summary>Fails the test of a scenario that lacks a usable class of the submission.</summary>
+    public void Add(Scenario scenario, SubjectException error, TestResult test)
+    {
+        var violation = new Violation(error.Message);
+        if (error.IsUnwritten)
+            violation = violation with { Topic = ViolationTopic.MissingClass };
+        var report = FailureReport.Of(scenario, TrialResult.WithoutRun(0, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero)));
+        if (ComesFirst(report))
+            First = report;
+        _all.Add(report);
+        _reported.Add(report);
+        test.SetResult(ResultState.Failure, error.Message);
+    }
+
+    /// <summary>Gives a test its whole report, or a short message if an earlier report is enough.</summary>
+    public void Add(FailedTest failed, TestResult test)
+    {
+        var brief = failed.ReportOn(failed.Shown) with { PathFor = place.PathFor };
+        _all.Add(brief);
+        var alike = _reported.Find(earlier => HaveSameCause(earlier, brief));
+        bool hasRoom = brief.IsUnwritten || _reported.Count(earlier => !earlier.IsUnwritten) < ReportsMax;
+        if (alike is null && (hasRoom || ComesFirst(brief)))
+        {
+            Report(failed, brief, test);
+            return;
+        }
+
+        KeepForDebugger(failed.Scenario, failed.Shown, picture: null);
+        if (alike is null)
+            test.SetResult(ResultState.Failure, $"{brief.Kind}: {brief.ReasonText}\nRun this test alone for its whole report.");
+        else if (brief.IsUnwritten)
+            test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
+        else
+            test.SetResult(ResultState.Failure, $"Fails like {alike.Scenario}.");
+    }
+
+    private static bool HaveSameCause(FailureReport one, FailureReport other) =>
+        one.IsUnwritten ? one.Reason == other.Reason : FailureOverview.AreAlike(one, other);
+
+    // Editors jump to the frames of this text. Without an exception, they get the lines of a wrong answer or of a stall.
+    private static string? StackTraceOf(FailureReport report)
+    {
+        if (CodePlace.In(report.Details) is not null)
+            return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
+        string[] frames = [.. report.ClueLines.Select(seen => $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}")];
+        return frames.Length == 0 ? null : string.Join('\n', frames);
+    }
+
+    private bool ComesFirst(FailureReport brief) => new FailureOverview([.. _reported, brief]).First.Scenario == brief.Scenario;
+
+    private void Report(FailedTest failed, FailureReport brief, TestResult test)
+    {
+        var (traced, lacksFields) = replay.Run(failed.Scenario, failed.Shown);
+        var report = Complete(failed.ReportOn(traced) with { LacksFields = lacksFields }, failed.Scenario, traced);
+        var trial = KeepForDebugger(failed.Scenario, traced, report.Picture);
+        if (ComesFirst(brief))
+        {
+            First = report;
+            _shown?.StartWith(trial);
+        }
+
+        _reported.Add(brief);
+        if (report.Picture is { } picture)
+            TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");
+        Fail(test, report);
+    }
+
+    private FailureReport Complete(FailureReport report, Scenario scenario, TrialResult traced)
+    {
+        var commands = report.IsUnwritten
+            ? [place.Command("watch", lab.Name)]
+            : place.Commands(lab.Name, scenario, traced.Seed, report.CanShrink);
+        return report with
+        {
+            Handout = $"labs/{lab.Name}/README.md",
+            PathFor = place.PathFor,
+            TextOf = code => SourceExcerpts.LinesOf(code.File).ElementAtOrDefault(code.Line - 1),
+            Picture = report.IsUnwritten || place.Root is null ? null : PictureFile.Write(place.Root, lab.Name, scenario, traced, commands),
+            Commands = commands,
+            ModelAdvice = place.ModelAdvice(lab, scenario),
+        };
+    }
+
+    private ShownTrial KeepForDebugger(Scenario scenario, TrialResult result, string? picture)
+    {
+        var trial = ShownTrial.Of(lab.Name, scenario, result) with { Picture = picture, Models = place.Models };
+        return _shown?.Keep(trial) ?? trial;
+    }
+}

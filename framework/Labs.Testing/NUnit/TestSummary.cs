@@ -1,0 +1,77 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The end of a <c>dotnet test</c>: the result of each part, the settings, and what to do next.</summary>
+/// <param name="suite">The scenarios.</param>
+/// <param name="place">The folders of the submission and the repository.</param>
+/// <param name="settings">The run's settings.</param>
+/// <param name="isMine">Whether the scenarios are the student's own.</param>
+internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
+{
+    private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, isMine);
+
+    /// <summary>Returns the lines, with the most important ones last.</summary>
+    /// <param name="outcomes">The scenarios that NUnit was asked to run.</param>
+    /// <param name="failures">The run's failures.</param>
+    public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures)
+    {
+        List<string> lines = [];
+        if (failures.Others() is [_, ..] others)
+            lines.AddRange(["For later:", .. others, ""]);
+
+        var parts = outcomes.GroupBy(pair => pair.Key.Part, pair => pair.Value)
+            .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part]))
+            .OrderBy(part => part.Name, StringComparer.Ordinal)
+            .ToList();
+        lines.Add(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:");
+        lines.AddRange(parts.Select(part => $"  part {part.Name}: {part.Describe()}"));
+        lines.AddRange(settings.Given.Select(setting => $"  {setting}."));
+        if (parts.Exists(part => part.HasFewTrials))
+            lines.Add("  These are too few trials to find rare failures; a grade runs more.");
+
+        if (failures.First is { } first)
+            lines.AddRange(StartLines(first).Prepend(""));
+        else if (!isMine && !place.IsReference)
+            lines.AddRange(NextLines(parts.FindAll(part => part.HasRun)));
+        return lines;
+    }
+
+    private IEnumerable<string> StartLines(FailureReport first)
+    {
+        yield return $"Start here: {first.Title} (part {first.Part})";
+        yield return first.IsUnwritten ? $"  {first.ReasonText}" : $"  {first.Kind}: {first.ReasonText}";
+        if (CodePlace.In(first.Details) is { } code)
+            yield return $"  {place.PathFor(code.File)}:{code.Line}";
+        if (first.IsUnwritten)
+        {
+            yield return "Write this code, and then run:";
+            yield return $"  {_commands.ForPart(first.Part)}";
+            yield break;
+        }
+
+        string[] others = [.. suite.Scenarios.Select(scenario => scenario.Name).Where(name => name != first.Scenario)];
+        yield return "Its whole report is above. To run only this test:";
+        yield return $"  {_commands.ForScenario(first.Scenario, others)}";
+        if (first.Picture is not null)
+            yield return $"To list its events: {place.Command("replay", suite.Lab.Name)}";
+    }
+
+    private string[] NextLines(List<PartOutcome> run)
+    {
+        if (run.Count == 0)
+            return settings.Part is null ? [] : ["No scenario was run. Change Part in .runsettings, or clear it."];
+        if (run.Find(part => !part.HasPassed && !part.HasFailed) is { } begun)
+            return [$"Next, run all of part {begun.Name}:", $"  {_commands.ForPart(begun.Name)}"];
+        if (run.Exists(part => part.HasFewTrials))
+            return [$"Next, run the tests without {settings.TrialsName}."];
+
+        string last = run[^1].Name;
+        var later = suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, last) > 0);
+        if (later is null)
+            return [$"Next, get your points: {place.Command("grade", suite.Lab.Name)}"];
+        if (settings.Part is not null)
+            return [$"Next, go on with part {later.Part}: set Part to {later.Part} in .runsettings."];
+        return [$"Next, go on with part {later.Part}:", $"  {_commands.ForPart(later.Part)}"];
+    }
+}

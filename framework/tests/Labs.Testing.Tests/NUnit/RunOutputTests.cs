@@ -1,0 +1,140 @@
+using System.Text.RegularExpressions;
+using NUnit.Framework;
+using NUnit.Framework.Interfaces;
+
+namespace Labs.Testing.Tests.NUnit;
+
+/// <summary>Checks what a whole run of <c>dotnet test</c> reports, and how it ends.</summary>
+public sealed class RunOutputTests
+{
+    private SuiteRun _run = null!;
+
+    private string Output => _run.Output.ToString();
+
+    [SetUp]
+    public void MakeRepository() => _run = new SuiteRun("labs");
+
+    [TearDown]
+    public void RemoveRepository() => _run.Dispose();
+
+    [Test]
+    public void One_bug_gets_one_report_and_one_picture()
+    {
+        var results = _run.Run(Submissions.Toy("ThrowsInItsConstructor"), "LABS_TRIALS=1").Values;
+
+        Assert.That(results.Select(result => result.ResultState), Is.All.EqualTo(ResultState.Failure));
+        Assert.That(results.Skip(1).Select(result => result.Message), Is.All.EqualTo("Fails like Servers_greet_each_other."));
+        Assert.That(Directory.GetFiles(_run.Root, "*.html", SearchOption.AllDirectories), Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public void After_four_reports_a_different_failure_gets_only_its_reason()
+    {
+        UseFailing("Apple", "Pear", "Plum", "Fig", "Lime");
+
+        var results = _run.Run(Submissions.Toy());
+
+        Assert.That(results["Fig"].Message, Does.Contain("Fig.html"));
+        Assert.That(results["Lime"].Message, Is.EqualTo("safety: Lime is sour\nRun this test alone for its whole report."));
+    }
+
+    [Test]
+    public void The_last_command_fits_a_small_terminal_and_matches_one_scenario()
+    {
+        const string Shared = "A_server_that_was_cut_off_for_a_long_time_comes_back";
+        string[] names = [$"{Shared}_with_its_log", $"{Shared}_with_a_snapshot"];
+        UseFailing(names);
+
+        _run.Run(Submissions.Toy());
+
+        var command = Regex.Match(Output, @"dotnet test labs/toy/tests --filter (\w+)\n");
+        Assert.That(command.Length, Is.InRange(1, 73));
+        Assert.That(names[0], Does.Contain(command.Groups[1].Value));
+        Assert.That(names[1], Does.Not.Contain(command.Groups[1].Value));
+    }
+
+    [Test]
+    public void A_run_ends_with_each_part_and_the_next_step()
+    {
+        _run.Run(Submissions.Toy());
+
+        Assert.That(Output.TrimEnd(), Does.EndWith("  part A: 2 passed\n  part B: 1 passed\nNext, get your points: ./lab grade toy"));
+    }
+
+    [Test]
+    public void A_run_names_each_setting_that_narrows_it()
+    {
+        _run.Parameters["Part"] = "a";
+
+        _run.Run(Submissions.Toy(), "LABS_TRIALS=1");
+
+        Assert.That(Output, Does.Contain("  part B: not run\n  Part in .runsettings is a.\n  LABS_TRIALS is 1.\n  These are too few"));
+    }
+
+    [Test]
+    public void A_part_that_the_lab_lacks_fails_the_run()
+    {
+        _run.Parameters["Part"] = "D";
+
+        var first = _run.Run(Submissions.Toy()).Values.First();
+
+        Assert.That(first.ResultState, Is.EqualTo(ResultState.Failure));
+        Assert.That(first.Message, Is.EqualTo("Part in .runsettings is 'D', but toy has no such part; write A, B, or nothing."));
+    }
+
+    [Test]
+    public void A_scenario_ends_at_its_first_endless_loop()
+    {
+        var results = _run.Run(Submissions.Toy("LoopsForever"), "LABS_TRIALS=5").Values;
+
+        string message = results.First(result => result.ResultState == ResultState.Failure).Message;
+        Assert.That(message, Does.Contain("busy-loop").And.Contain("1 of 1 trials failed"));
+    }
+
+    [Test]
+    public void A_short_run_does_not_replace_the_stored_result_of_a_whole_one()
+    {
+        File.Copy(Path.Combine(_run.Root, "labs/toy/tests/bin/lab.json"), Path.Combine(_run.Root, "labs/toy/lab.json"));
+
+        _run.Run(Submissions.Toy());
+        _run.Run(Submissions.Toy(), "LABS_TRIALS=1");
+
+        Assert.That(File.ReadAllText(Path.Combine(_run.Root, ".labs/toy/test-A.json")), Does.Contain("\"A_server_answers\":\"Passed\""));
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void A_replay_that_takes_too_long_leaves_the_failure_as_it_was()
+    {
+        const string BlocksInItsLog = """
+            using Labs.Framework;
+
+            public sealed class Toy(INode node, Labs.Toy.IToyHost host) : Labs.Toy.ToyServer(node, host)
+            {
+                public override string Ask(string question)
+                {
+                    node.Log($"{Block()}");
+                    throw new System.FormatException("no answer");
+                }
+
+                private static int Block()
+                {
+                    System.Threading.Thread.Sleep(-1);
+                    return 0;
+                }
+            }
+            """;
+
+        var results = _run.Run(Submissions.Compile(BlocksInItsLog, Submissions.ToyServer), "LABS_TRIALS=1", "LABS_TIME_LIMIT=16");
+
+        Assert.That(results["A_server_answers"].Message, Does.Contain("no answer").And.Not.Contain(".html"));
+    }
+
+    private void UseFailing(params string[] names)
+    {
+        var methods = names.Select(name => $$"""
+            [Scenario(Part = "A")] public async Task {{name}}(ToyCluster c) => Expect.Safety(false, "{{name}} is sour");
+            """);
+        _run.Replace($"public class Fruit {{ {string.Join('\n', methods)} }}", [.. names.Select(name => $"A {name} 1")]);
+    }
+}
