@@ -70,7 +70,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         {
             Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name), .. DroppedParts.Gaps(Catalog, suite.Suite)],
         };
-        using var run = new GradingRun(request, progress.Finished, FirstFailureOf(request, detail, report));
+        using var run = new GradingRun(request, progress.Finished, FirstFailureOf(request, choice, detail, report));
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
@@ -94,10 +94,10 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private FirstFailure? FirstFailureOf(GradeRequest request, GradeDetail detail, GradeReport report)
+    private FirstFailure? FirstFailureOf(GradeRequest request, SubmissionChoice choice, GradeDetail detail, GradeReport report)
     {
         // A secret seed must not get into a picture or another file.
-        if (detail == GradeDetail.Quiet || request.Secret is not null || !FirstFailure.IsUsefulFor(request)) return null;
+        if (detail == GradeDetail.Quiet || request.Secret is not null || !FirstFailure.IsUsefulFor(request, choice.IsOwnWork)) return null;
         return new FirstFailure(request, new RememberedSeeds(Catalog.Root)) { Show = report.PrintEarly };
     }
 

@@ -4,15 +4,14 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Finds a failure to show long before a grade ends: the first one that is certain to cost points.</summary>
-/// <remarks>Which one that is depends on the order in which trials finish. The grade's result does not.</remarks>
+/// <remarks>Which one that is depends on the failures of earlier commands. The grade's result does not.</remarks>
 internal sealed class FirstFailure
 {
-    // The report of a short grade follows within moments, and would only repeat the failure.
     private const int TrialsOfShortGrade = 150;
 
     private readonly GradeRequest _request;
     private readonly Dictionary<string, TrialTally> _tallies = [];
-    private readonly HashSet<ulong> _failedLastTime = [];
+    private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
     private bool _isFound;
     private FailedTrial? _toShow;
 
@@ -28,21 +27,24 @@ internal sealed class FirstFailure
         {
             if (scenario.IsHidden || (givesPoints && scenario.Points == 0)) continue;
             _tallies[scenario.Name] = TrialTally.Empty;
-            _failedLastTime.UnionWith(remembered.Of(request.Suite.Suite.Lab.Name, scenario.SeedName));
+            // The first trials of all scenarios have the same seed.
+            foreach (ulong seed in remembered.Of(request.Suite.Suite.Lab.Name, scenario.SeedName))
+                _failedLastTime.Add((scenario.Name, seed));
         }
     }
 
     /// <summary>Prints the failure, while other trials go on.</summary>
     public required Action<FailedTrial> Show { get; init; }
 
-    /// <summary>Whether a grade is long enough to show a failure early.</summary>
-    public static bool IsUsefulFor(GradeRequest request) => request.Scenarios.Sum(request.TrialsOf) > TrialsOfShortGrade;
+    /// <summary>Whether a grade shows a failure early. A bug can make even a few trials slow, and a student waits for them.</summary>
+    public static bool IsUsefulFor(GradeRequest request, bool isOwnWork) =>
+        request.Scenarios.Sum(request.TrialsOf) > (isOwnWork ? 1 : TrialsOfShortGrade);
 
     /// <summary>Returns the round in which a trial should run. Each round has twice as many trials of every scenario.</summary>
     public int RoundOf(TrialOrder order)
     {
         if (!_tallies.ContainsKey(order.Scenario)) return int.MaxValue;
-        if (_failedLastTime.Contains(order.Seed)) return 0;
+        if (_failedLastTime.Contains((order.Scenario, order.Seed))) return 0;
         return 1 + BitOperations.Log2((uint)order.Trial + 1);
     }
 

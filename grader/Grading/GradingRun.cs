@@ -13,6 +13,7 @@ internal sealed class GradingRun : IDisposable
     private readonly Stopwatch _watch = new();
     private readonly WorkerPool _pool;
     private readonly FirstFailure? _first;
+    private readonly TrialSequence? _sequence;
     private readonly Dictionary<string, Scenario> _scenarios;
 
     /// <summary>Prepares the run, without starting it.</summary>
@@ -39,7 +40,14 @@ internal sealed class GradingRun : IDisposable
 
         // Under the user's own total limit, a single slow trial of a later scenario might leave no time for the earlier ones.
         bool hasDefaultBudget = request.Limits.TotalTime == TimeBudget.Unlimited;
-        if (first is not null && hasDefaultBudget) _queue.Reorder(first.RoundOf);
+        if (first is not null)
+        {
+            Func<TrialOrder, int> roundOf = hasDefaultBudget ? first.RoundOf : _ => 0;
+            _queue.Reorder(roundOf);
+            var order = Enumerable.Range(0, _queue.Orders.Count).OrderBy(index => roundOf(_queue.Orders[index]));
+            _sequence = new TrialSequence(order, (index, result) => first.Add(ScenarioOf(index), result));
+        }
+
         var limits = hasDefaultBudget
             ? request.Limits with { TotalTime = TimeBudget.For(request.Suite.Suite.Lab, Trials, request.Limits.Time) }
             : request.Limits;
@@ -102,12 +110,13 @@ internal sealed class GradingRun : IDisposable
 
     private void Count(int index, TrialResult result)
     {
-        _first?.Add(ScenarioOf(index), result);
+        _sequence?.Add(index, result);
         _finished(ScenarioOf(index), result);
     }
 
     private void Skip(int index)
     {
+        _sequence?.Add(index, result: null);
         _finished(ScenarioOf(index), null);
         if (RepeatCheck.IsDue(_queue.Orders[index])) _finished(ScenarioOf(index), null);
     }

@@ -23,24 +23,27 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly Dictionary<string, int> _planned =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
-    private bool _hasShownFailure;
+    // The failure that was shown while the grade went on. The grade ends with the same one.
+    private FailureReport? _early;
 
     /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
 
     private bool IsVerbose => detail == GradeDetail.Verbose;
 
-    /// <summary>Prints the whole report of a failure while the grade goes on.</summary>
+    // A whole report is printed once: at once for a person who waits, and at the end for a script or a log.
+    private bool IsTerminal => console.Profile.Out.IsTerminal;
+
+    /// <summary>Prints a failure while the grade goes on.</summary>
     public void PrintEarly(FailedTrial failed)
     {
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
         var report = Report(test) with { Count = "" };
-        // The grade may end with another trial of this scenario, whose picture must not replace the one that the student is reading.
-        string picture = $".labs/{request.Suite.Suite.Lab.Name}/first-failure.html";
-        var lines = report.Show(catalog, request.Submission, failed.Scenario, failed.Traced, picture).Lines();
-        string[] block = ["", $"First failure: {lines[0]}", .. lines.Skip(1), "", "The grade goes on. Press Ctrl-C to stop here."];
+        _early = report.Show(catalog, request.Submission, failed.Scenario, failed.Traced);
+        var lines = IsTerminal ? _early.Lines() : Reminder(_early);
+        string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
+        string[] block = ["", $"First failure: {lines[0]}", .. lines.Skip(1), "", goesOn];
         console.PrintAboveBar(block.Select(console.Fit));
-        _hasShownFailure = true;
     }
 
     /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
@@ -51,7 +54,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             Print("");
             PrintWarnings();
-            if (_hasShownFailure) Print("Start here: the first failure, above.");
+            if (_early is not null && IsTerminal) Print("Start here: the first failure, above.");
             else PrintFailures(result, traced: null);
         }
 
@@ -125,15 +128,30 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     }
 
     /// <summary>Selects the trial to draw, which is the most important failure; null if there is none.</summary>
-    public TrialOrder? TrialToShow(LabResult result) =>
+    public TrialOrder? TrialToShow(LabResult result)
+    {
         // A picture would reveal the faults of a scenario with a secret seed.
-        detail == GradeDetail.Quiet || request.Secret is not null ? null : Overview(Shown(result))?.First.OrderForPicture();
+        if (detail == GradeDetail.Quiet || request.Secret is not null || _early is not null) return null;
+        return Overview(Shown(result))?.First.OrderForPicture();
+    }
+
+    private static IReadOnlyList<string> Reminder(FailureReport report) =>
+        [$"{report.Title} (part {report.Part})", $"  {report.Kind}: {report.ReasonText}"];
 
     private FailureOverview? Overview(LabResult result)
     {
         FailureReport[] lost = [.. result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0).Select(Report)];
         if (lost.Length == 0) return null;
-        return IsVerbose ? new FailureOverview(lost) { OthersMax = lost.Length } : new FailureOverview(lost);
+        var simplest = new FailureOverview(lost);
+        var first = simplest.First;
+        int shown = Array.FindIndex(lost, report => report.Scenario == _early?.Scenario);
+        if (_early is not null && shown >= 0)
+        {
+            first = _early with { Count = lost[shown].Count };
+            lost[shown] = first;
+        }
+
+        return new FailureOverview(lost) { First = first, OthersMax = IsVerbose ? lost.Length : simplest.OthersMax };
     }
 
     private void PrintFailures(LabResult result, TrialResult? traced)
@@ -143,11 +161,20 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {test.Failures[0].Reason}");
         if (Overview(result) is not { } overview) return;
         var first = overview.First;
+        bool wasShown = first.Scenario == _early?.Scenario;
         // A secret seed must not get into a file.
-        if (request.Secret is null)
+        if (request.Secret is null && !wasShown)
             first = first.Show(catalog, request.Submission, request.Scenarios.First(one => one.Name == first.Scenario), traced);
-        foreach (string line in overview.Lines(first)) Print(console.Fit(line));
+        foreach (string line in wasShown && IsTerminal ? LinesAfterEarly(overview) : overview.Lines(first)) Print(console.Fit(line));
         Print("");
+    }
+
+    private static List<string> LinesAfterEarly(FailureOverview overview)
+    {
+        var reminder = Reminder(overview.First);
+        List<string> lines = [$"Start here: {reminder[0]}", reminder[1], $"  {overview.First.Count}. Its whole report is above."];
+        if (overview.Others() is [_, ..] others) lines.AddRange(["", "Then:", .. others]);
+        return lines;
     }
 
     // A failure that names a line of the student's code is the easiest to fix.

@@ -21,9 +21,10 @@ public sealed class DebugTests
         Assert.That(course.Run("debug").Output, Does.Contain("the shrunk run").And.Contain(".labs/keeper/Search_in_crashes.shrunk.html\n"));
 
         // The number is from the picture that the grade has just named.
+        int number = new ShownTrials(course.Root).Last()!.LastEvent;
         Assert.That(
-            course.Run("debug", "--event", "3").Output,
-            Does.Contain("the trial with seed").And.Contain("Search_in_crashes.html\n  stop     before event 3, "));
+            course.Run("debug", "--event", $"{number}").Output,
+            Does.Contain("the trial with seed").And.Contain($"Search_in_crashes.html\n  stop     before event {number}, "));
         Assert.That(course.Run("debug", "--event", "99999").Error, Does.Contain("last event of .labs/keeper/Search_in_crashes.html"));
         Assert.That(course.Run("debug", "--event", "0").Output, Does.Contain("the shrunk run").And.Not.Contain("stop"));
     }

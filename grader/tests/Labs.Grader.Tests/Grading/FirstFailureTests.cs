@@ -19,13 +19,14 @@ public sealed class FirstFailureTests
         var quiet = course.Grade("--trials", "80", "--quiet");
 
         Assert.That(outcome.Output.Split("\nFirst failure: "), Has.Length.EqualTo(2));
-        Assert.That(outcome.Output, Does.Match(@"(?s)First failure: .*lab replay .*Start here: .* of 160 trials failed\.\n$"));
+        Assert.That(outcome.Output, Does.Match(@"(?s)First failure: .*Start here: .*lab replay .* of 160 trials failed\.\n$"));
         Assert.That(quiet.Output.TrimEnd(), Does.StartWith("keeper, labs: 0 of 100 points").And.Not.Contain("\n"));
     }
 
     [Test]
     public void Ctrl_C_leaves_the_failure_with_its_picture_and_no_score()
     {
+        const string Picture = ".labs/keeper/A_written_value_survives_a_crash.html";
         using var course = DebugTests.Forgetful();
         using var cancel = new CancellationTokenSource();
         using var screen = new ImpatientReader(cancel);
@@ -39,8 +40,8 @@ public sealed class FirstFailureTests
         int status = CommandLine.Run(["grade", "keeper", "--trials", "1000", "--jobs", "1"], context);
 
         Assert.That(status, Is.EqualTo(ExitStatus.Interrupted));
-        Assert.That(screen.ToString(), Does.Contain("first-failure.html").And.Contain("this is not a grade").And.Not.Contain(" of 100"));
-        Assert.That(File.ReadAllText(course.PathOf(".labs/keeper/first-failure.html")), Does.Contain("A written value survives a crash"));
+        Assert.That(screen.ToString(), Does.Contain(Picture).And.Contain("this is not a grade").And.Not.Contain(" of 100"));
+        Assert.That(File.ReadAllText(course.PathOf(Picture)), Does.Contain("A written value survives a crash"));
         Assert.That(course.PathOf(".labs/keeper/part-A.json"), Does.Not.Exist);
     }
 
@@ -52,9 +53,58 @@ public sealed class FirstFailureTests
         ulong seed = Seeds.Derive(Seeds.OfLab("keeper"), Scenario, 70);
         new RememberedSeeds(course.Root).Update("keeper", Scenario, failed: [seed], passed: []);
 
-        string early = course.Grade("--trials", "80").Output.Split("The grade goes on")[0];
+        Assert.That(course.Grade("--trials", "80").Output, Does.Contain(Seeds.Format(seed)));
+    }
 
-        Assert.That(early, Does.Contain(Seeds.Format(seed)).And.Not.Contain("Start here"));
+    [Test]
+    public void The_first_trial_of_a_scenario_that_failed_last_time_runs_before_those_of_the_others()
+    {
+        using var folder = new ScratchFolder();
+        var request = Request("echo");
+        var remembered = new RememberedSeeds(folder.Path);
+        remembered.Update("echo", request.Scenarios[1].SeedName, failed: [request.BaseSeed], passed: []);
+        var first = new FirstFailure(request, remembered) { Show = _ => { } };
+
+        var earliest = request.Scenarios.MinBy(scenario => first.RoundOf(new TrialOrder(scenario.Name, 0, request.BaseSeed)));
+
+        Assert.That(earliest, Is.SameAs(request.Scenarios[1]));
+    }
+
+    [Test]
+    public void A_short_grade_shows_its_first_failure_and_ends_with_the_same_one()
+    {
+        using var course = DebugTests.Forgetful();
+        course.Grade("--scenario", "Search*", "--trials", "50");
+
+        string output = course.Grade("--trials", "50").Output;
+
+        Assert.That(output, Does.Contain("First failure: Search in crashes").And.Contain("Start here: Search in crashes"));
+        Assert.That(output.Split("lab replay keeper --scenario"), Has.Length.EqualTo(2));
+    }
+
+    [Test]
+    public void Results_count_in_the_order_in_which_their_trials_began()
+    {
+        List<int> passed = [];
+        var sequence = new TrialSequence([2, 0, 1], (index, _) => passed.Add(index));
+
+        sequence.Add(1, Result(FailureKind.Safety));
+        sequence.Add(0, result: null);
+        sequence.Add(2, Result(FailureKind.Safety));
+
+        Assert.That(passed, Is.EqualTo([2, 1]));
+    }
+
+    [Test]
+    public void A_trial_that_hangs_does_not_hold_up_all_others()
+    {
+        List<int> passed = [];
+        var sequence = new TrialSequence(Enumerable.Range(0, 300), (index, _) => passed.Add(index));
+        int[] ends = [.. Enumerable.Range(1, 299), 0];
+
+        foreach (int index in ends) sequence.Add(index, Result(kind: null));
+
+        Assert.That(passed, Is.EqualTo(ends));
     }
 
     [Test]
