@@ -28,7 +28,10 @@ public sealed class SuppressionAnalyzer : DiagnosticAnalyzer
 
     private static void CheckPragmas(SyntaxTreeAnalysisContext context)
     {
-        foreach (var trivia in context.Tree.GetRoot(context.CancellationToken).DescendantTrivia())
+        var root = context.Tree.GetRoot(context.CancellationToken);
+        if (OnlyAdmitsMyTests(root))
+            return;
+        foreach (var trivia in root.DescendantTrivia())
         {
             if (trivia.GetStructure() is not PragmaWarningDirectiveTriviaSyntax pragma
                 || !pragma.DisableOrRestoreKeyword.IsKind(SyntaxKind.DisableKeyword))
@@ -40,6 +43,11 @@ public sealed class SuppressionAnalyzer : DiagnosticAnalyzer
                 context.ReportDiagnostic(Diagnostic.Create(Rules.Suppression, pragma.GetLocation(), rule));
         }
     }
+
+    // A build writes this file, with one banned attribute. A student's copy of it gains nothing, because a grade ignores the pragma.
+    private static bool OnlyAdmitsMyTests(SyntaxNode root) =>
+        root.SyntaxTree.FilePath.EndsWith("MyTests.g.cs", StringComparison.Ordinal)
+        && root is CompilationUnitSyntax { Members.Count: 0, AttributeLists.Count: 1 };
 
     private static void CheckAttribute(SyntaxNodeAnalysisContext context)
     {

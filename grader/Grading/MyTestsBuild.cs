@@ -10,6 +10,11 @@ namespace Labs.Grader.Grading;
 /// <param name="Warnings">The compiler's warnings.</param>
 internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<SourceProblem> Warnings)
 {
+    /// <summary>Whether the folder also has unit tests, which were compiled with the student's classes.</summary>
+    public bool HasUnitTests => Content.Submission is not null;
+
+    private string UnitTestNote => $"a [Test] runs only under dotnet test labs/{Suite.Lab.Name}/{MyTests.Folder}";
+
     /// <summary>Returns the folder of a lab's tests.</summary>
     public static string FolderOf(LabCatalog catalog, string lab) => Path.Combine(catalog.DefaultSubmission, lab, MyTests.Folder);
 
@@ -24,9 +29,14 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
             var entries = MyTests.FilesIn(folder, ".cs")
                 .Select(file => SourceEntry.OnDisk(Path.Combine(folder, file)) with { Path = $"{lab}/{MyTests.Folder}/{file}" });
             var sources = new MyTestsSources(suite.Files, new SubmissionSources(MyTests.Folder, entries).Files);
+            if (sources.HasUnitTests)
+                sources = sources with { Submission = new LabSources(lab, suite.Suite.Lab.Assembly, choice.Read(suite.Suite.Lab).Files) };
             var compiled = sources.Files.Count == 0 ? null : compiler.Check(sources.ToJob(), cancel);
             if (compiled is { Violations.Count: > 0 }) throw BrokenRules.Refusal(compiled.Violations, MyTests.Folder);
-            var content = new MyTests(compiled?.Images[0], MyTests.ReadPlans(folder, lab));
+            var content = new MyTests(compiled?.Images[0], MyTests.ReadPlans(folder, lab))
+            {
+                Submission = compiled?.Images.ElementAtOrDefault(1),
+            };
             return new MyTestsBuild(content, content.Load(suite.Suite), compiled?.Warnings ?? []);
         }
         catch (Exception error)
@@ -38,8 +48,12 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
 
     /// <summary>Returns the tests.</summary>
     /// <exception cref="InputException">There are none.</exception>
-    public Suite Require() => Suite.Scenarios.Count > 0 ? Suite : throw new InputException(
-        $"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; labs/README.md#your-own-tests says how to write one");
+    public Suite Require()
+    {
+        if (Suite.Scenarios.Count > 0) return Suite;
+        string help = HasUnitTests ? UnitTestNote : "labs/README.md#your-own-tests says how to write one";
+        throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
+    }
 
     /// <summary>Lets a submission's trials run these tests, too.</summary>
     public LoadedSubmission AddTo(LoadedSubmission submission) => submission with
@@ -47,5 +61,6 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         Job = submission.Job with { MyTests = Content },
         Replay = submission.Replay with { Plans = [.. submission.Replay.Plans, .. Content.Plans] },
         Warnings = [.. submission.Warnings, .. Warnings],
+        Notes = HasUnitTests ? [.. submission.Notes, UnitTestNote] : submission.Notes,
     };
 }

@@ -40,4 +40,7 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
 
     /// <inheritdoc cref="SubmissionSources.Links"/>
     public IReadOnlyList<string> Links { get; init; } = [];
+
+    /// <summary>The error for a file that the project file takes from outside; null if there is none.</summary>
+    public SourceProblem? LinkedFile { get; init; }
 }

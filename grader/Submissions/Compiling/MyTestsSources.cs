@@ -19,31 +19,48 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
     private static readonly Type[] Libraries =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(ScenarioAttribute).BaseType!];
 
+    /// <summary>Whether a file mentions NUnit. Only then do the tests see the student's classes, as in <c>Suites.targets</c>.</summary>
+    public bool HasUnitTests => Files.Any(file => SubmissionCompiler.TextOf(file).ToString().Contains("NUnit.", StringComparison.Ordinal));
+
+    /// <summary>The student's classes, for unit tests; null if the tests don't see them.</summary>
+    public LabSources? Submission { get; init; }
+
     /// <summary>Reads the suite, and returns the compiler's job.</summary>
-    public CompileJob ToJob() => new(
-        CompileKind.MyTests,
-        [new LabSources(MyTests.Folder, MyTests.NameBeside(Path.GetFileNameWithoutExtension(Suite.Assembly)), Files)],
-        [.. Suite.Contracts.Prepend(Suite.Assembly).Select(File.ReadAllBytes)]);
+    public CompileJob ToJob()
+    {
+        var tests = new LabSources(MyTests.Folder, MyTests.NameBeside(Path.GetFileNameWithoutExtension(Suite.Assembly)), Files);
+        byte[][] libraries = [.. Suite.Contracts.Prepend(Suite.Assembly).Select(File.ReadAllBytes)];
+        return new CompileJob(CompileKind.MyTests, Submission is null ? [tests] : [tests, Submission], libraries);
+    }
 
     /// <summary>Compiles the files of such a job, and looks for code that would leave the simulation.</summary>
     /// <exception cref="InputException">They don't compile.</exception>
     public static CheckedSubmission Check(CompileJob job)
     {
-        var sources = job.Labs.Single();
+        var sources = job.Labs[0];
+        SubmissionAssembly[] submission = [.. job.Labs.Skip(1).Select(lab => CompileFor(sources.Assembly, lab, job))];
         string[] framework = [.. Libraries.Select(type => type.Assembly.Location)];
         var compiled = SubmissionCompiler.Compile(
             sources.Assembly,
             [new SourceFile("implicit usings of tests", Encoding.UTF8.GetBytes(Usings)), .. sources.Files],
             framework,
-            job.Libraries,
+            [.. job.Libraries, .. submission.Select(image => image.Assembly)],
             MyTests.Folder);
         // As in a suite, only the banned APIs count. The other rules keep servers from sharing state.
         var found = SourceRules.Check(compiled.Compilation, BanList.Read(isForScenarios: true), CancellationToken.None);
         var banned = Causes.Of([.. found.Where(one => one.Rule == BanList.Rule).OrderBy(one => one.Location)]);
-        var woven = Subject.Weave([compiled.Image], framework, job.Libraries);
+        var woven = Subject.Weave([compiled.Image, .. submission], framework, job.Libraries);
         return new CheckedSubmission(sources.Files.Count, "", Subject.AddUnoptimized(woven, framework, job.Libraries), banned)
         {
             Warnings = compiled.Warnings,
         };
+    }
+
+    // This copy of the student's classes shows its internal members to the tests. No trial's server is made from it.
+    private static SubmissionAssembly CompileFor(string tests, LabSources lab, CompileJob job)
+    {
+        var friend = SourceFile.OfText("access of tests", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{tests}\")]");
+        var contracts = job.Libraries.Skip(1);
+        return SubmissionCompiler.Compile(lab.Assembly, [friend, .. lab.Files], [typeof(INode).Assembly.Location], contracts).Image;
     }
 }

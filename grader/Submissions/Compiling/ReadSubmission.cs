@@ -33,6 +33,7 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
             Spares = [.. SkeletonOf(catalog, lab).Where(file => !present.Contains(file.Path))],
             Note = sources.Note,
             Links = sources.Links,
+            LinkedFile = sources.Root is null ? null : LinkedFiles.FirstIn(sources.Root, $"{lab.Name}/src/{lab.Assembly}.csproj"),
         };
     }
 

@@ -108,7 +108,7 @@ internal static class SubmissionCheck
 
             first ??= errors;
             var needed = lab.Spares.Except(files).Where(file => errors!.Mention(Path.GetFileNameWithoutExtension(file.Path))).ToList();
-            if (needed.Count == 0) throw new InputException(first!.Describe("the submission") + LinksOf(lab));
+            if (needed.Count == 0) throw new InputException(first!.Describe("the submission", linkedFile: lab.LinkedFile) + LinksOf(lab));
             files.AddRange(needed);
         }
     }

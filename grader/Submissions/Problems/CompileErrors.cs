@@ -1,3 +1,4 @@
+using Labs.Analyzers;
 using Labs.Testing;
 using Microsoft.CodeAnalysis;
 using static Labs.Grader.Terminal.Quantity;
@@ -35,20 +36,32 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     /// <summary>Returns the message for the user.</summary>
     /// <param name="what">What the sources are.</param>
     /// <param name="showsCode">Whether the reader may see the sources.</param>
-    public string Describe(string what, bool showsCode = true)
+    /// <param name="linkedFile">The error for a file that was not compiled, which replaces those about unknown names.</param>
+    public string Describe(string what, bool showsCode = true, SourceProblem? linkedFile = null)
     {
+        string heading = $"{what} does not compile:";
+        if (showsCode && MissingCode(linkedFile) is [_, ..] missing)
+            return string.Join('\n', ProblemText.Lines(missing, ProblemText.Error).Prepend(heading));
+
         var hints = new CompileHints(compilation, isScenario: what == MyTests.Folder);
         var mistakes = Mistakes();
         var shown = mistakes.Take(ShownMax).ToList();
         var problems = shown.Select(same => Causes.Merge([hints.Explain(same[0]), .. same.Skip(1).Select(PlaceOf)]))
             .Select(problem => showsCode ? problem : problem with { Excerpt = null, Help = "" });
-        List<string> lines = [$"{what} does not compile:", .. ProblemText.Lines(problems, ProblemText.Error)];
+        List<string> lines = [heading, .. ProblemText.Lines(problems, ProblemText.Error)];
         int more = _all.Length - shown.Sum(same => same.Length);
         if (more > 0) lines.Add($"\n... and {Count(more, "more error")}{(mistakes.Count > ShownMax ? "" : ", which may have the same cause")}");
         if (Explanation is not null) lines.Add(Explanation);
         return string.Join('\n', lines);
 
         static SourceProblem PlaceOf(Diagnostic error) => new(SourceLocation.Of(error), error.Id, "");
+    }
+
+    // An editor has code that a grade lacks: generated code and linked files. The compiler's own errors don't lead there.
+    private IReadOnlyList<SourceProblem> MissingCode(SourceProblem? linkedFile)
+    {
+        if (linkedFile is not null && Array.Exists(_all, UnknownName.Is)) return [linkedFile];
+        return Causes.Of(GeneratorUses.In(compilation).Select(SourceRules.ProblemOf));
     }
 
     // Each element has the errors of one mistake. A kind of mistake that confuses the compiler hides all later kinds.

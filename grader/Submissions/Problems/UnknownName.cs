@@ -19,7 +19,7 @@ internal static class UnknownName
         (["Nito", "AsyncEx"], "use AsyncLock of Labs.Framework, or a TaskCompletionSource"),
         (["Grpc"], "use node.Handle and peer.CallAsync"),
         (["Polly"], "retry in a loop, with await node.Delay(time)"),
-        (["Xunit", "NUnit", "TestTools", "Moq", "FluentAssertions"], "write your tests as scenarios in the lab's folder my-tests"),
+        (["Xunit", "NUnit", "TestTools", "Moq", "FluentAssertions"], "write your tests in the lab's folder my-tests, with NUnit"),
     ];
 
     /// <summary>Whether an error says that a name is unknown.</summary>

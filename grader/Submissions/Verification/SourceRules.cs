@@ -43,12 +43,13 @@ internal static class SourceRules
         return compilation.WithAnalyzers(Analyzers, options).GetAnalyzerDiagnosticsAsync(cancel).GetAwaiter().GetResult()
             .Where(found => found.Id == BanList.Rule || found.Id.StartsWith("LABS", StringComparison.Ordinal))
             .Where(found => !(found.IsSuppressed && Rules.IsWarning(found.Id)))
-            .Select(found => SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with
-            {
-                Excerpt = SourceExcerpt.Of(found.Location),
-            })
+            .Select(ProblemOf)
             .Concat(faults.Take(1));
     }
+
+    /// <summary>Converts the report of a broken rule.</summary>
+    public static SourceProblem ProblemOf(Diagnostic found) =>
+        SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with { Excerpt = SourceExcerpt.Of(found.Location) };
 
     // A check that only warns must not stop a grade, even if it has a bug.
     private static SourceProblem WarningOf(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>

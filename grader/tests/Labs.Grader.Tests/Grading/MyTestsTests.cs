@@ -123,6 +123,32 @@ public sealed class MyTestsTests
     }
 
     [Test]
+    public void Scenarios_run_beside_a_unit_test_of_an_internal_class()
+    {
+        _course.Write("labs/keeper/src/Log.cs", "internal class Log { internal int Last => 1; }");
+        _course.WriteMine(Passing);
+        _course.Write("labs/keeper/my-tests/LogTests.cs", """
+            using NUnit.Framework;
+            internal class LongLog : Log;
+            public class LogTests { [Test] public void It_counts() => Assert.That(new LongLog().Last, Is.EqualTo(1)); }
+            """);
+
+        var outcome = _course.Grade("--mine");
+
+        Assert.That(outcome.Error, Is.Empty);
+        Assert.That(outcome.Output, Does.Contain("1 of your 1 test passed").And.Contain("a [Test] runs only under dotnet test"));
+    }
+
+    [Test]
+    public void Without_unit_tests_no_class_of_the_student_hides_one_of_the_suite()
+    {
+        _course.Write("labs/keeper/src/Same.cs", "public class KeeperCluster;");
+        _course.WriteMine(Passing);
+
+        Assert.That(_course.Grade("--mine").Output, Does.Contain("1 of your 1 test passed"));
+    }
+
+    [Test]
     public void Own_tests_are_no_submission_and_have_no_result()
     {
         _course.Write("theirs/my-tests/Mine.cs", "class Mine;");

@@ -33,6 +33,17 @@ public sealed class CompileErrorTests
             ("Z.cs", "global using Microsoft.Extensions.Logging;")]),
         ("another package", [("A.cs", "using MoreLinq;\n\nclass A { object M(int[] all) => all.Batch(2); }")]),
         ("a package without a using", [("A.cs", "class A { string M() => Newtonsoft.Json.JsonConvert.SerializeObject(1); }")]),
+        ("a generator of JSON", [("A.cs", """
+            using System.Text.Json.Serialization;
+
+            [JsonSerializable(typeof(int)), JsonSerializable(typeof(long))]
+            partial class Wire : JsonSerializerContext { object M() => Wire.Default; }
+            """)]),
+        ("a generator of regular expressions", [("A.cs", """
+            using System.Text.RegularExpressions;
+
+            partial class A { [GeneratedRegex("a+")] private static partial Regex Word(); }
+            """)]),
         ("a main program", [("A.cs", "class A { int N = \"one\"; }"), ("Program.cs", "Console.WriteLine(new A());")]),
         ("a brace that is missing", [("A.cs", "class A\n{\n    void M()\n    {\n        N();\n\n    public void N() { }\n}")]),
         ("a semicolon that is missing", [("A.cs", "class A\n{\n\tint M()\n\t{\n\t\treturn Other\n\t}\n}")]),
@@ -70,6 +81,17 @@ public sealed class CompileErrorTests
         }
 
         Approved.Check(text.ToString(), "Submissions/CompileErrors");
+    }
+
+    [TestCase("<Project>\n<Compile Include='../../Shared.cs' /></Project>", "csproj:2:10: error LABS005: the linked file ../../Shared.cs")]
+    [TestCase("<Project>", "the name 'Shared' is unknown")]
+    public void A_linked_file_explains_unknown_names_if_the_project_file_can_be_read(string project, string error)
+    {
+        using var course = new KeeperCourse();
+        course.Write("labs/keeper/src/Labs.Keeper.csproj", project);
+        course.Write("labs/keeper/src/User.cs", "class User : Shared;");
+
+        Assert.That(course.Grade().Error, Does.Contain(error));
     }
 
     [Test]
