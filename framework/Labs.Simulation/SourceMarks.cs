@@ -3,7 +3,7 @@ using Labs.Framework;
 namespace Labs.Simulation;
 
 /// <summary>Receives the lines at which a submission sends, saves, replies, returns and waits.</summary>
-/// <remarks>The weaver adds calls to this class. They do nothing unless the run keeps its events. A stack trace wouldn't do: it lacks
+/// <remarks>The weaver adds calls to this class. They record nothing unless the run keeps its events. A stack trace wouldn't do: it lacks
 /// inlined methods, and a handler has already returned when its reply is sent.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SourceMarks
@@ -105,6 +105,7 @@ public static class SourceMarks
     /// <summary>Marks a line that continues after an await.</summary>
     public static void Resumes(string file, int line)
     {
+        StepBudget.CountAwait();
         if (Kernel is not { } kernel)
             return;
         kernel.Trail!.Exits.Resume(kernel);

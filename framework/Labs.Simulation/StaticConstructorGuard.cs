@@ -8,6 +8,9 @@ public static class StaticConstructorGuard
     [ThreadStatic]
     private static Stack<Type>? _running;
 
+    /// <summary>Whether the calling thread is in a static constructor of a submission.</summary>
+    internal static bool IsRunning => _running is { Count: > 0 };
+
     /// <summary>Records that the static constructor of a type begins.</summary>
     public static void Begin<T>()
         where T : allows ref struct => (_running ??= new Stack<Type>()).Push(typeof(T));

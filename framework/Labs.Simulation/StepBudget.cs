@@ -3,8 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Labs.Simulation;
 
 /// <summary>Counts the steps of a submission, to detect endless loops in the same way on every machine.</summary>
-/// <remarks>The weaver adds calls to this class when it loads a submission. When the budget is used up, the thread is parked forever. An
-/// exception would run the student's <c>catch</c> and <c>finally</c> blocks.</remarks>
+/// <remarks>The weaver adds calls to this class when it loads a submission. When the budget is used up, the thread is parked.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StepBudget
 {
@@ -17,24 +16,32 @@ public static class StepBudget
     [ThreadStatic]
     private static nuint _stackEnd;
 
-    /// <summary>The number of parked threads in this process.</summary>
-    /// <remarks>Each keeps its stack and its run until the process ends.</remarks>
-    public static int ParkedThreads => Volatile.Read(ref _parkedThreads);
+    [ThreadStatic]
+    private static long _watchedBelow;
 
-    private static int _parkedThreads;
+    /// <summary>The number of parked threads in this process that have not ended.</summary>
+    /// <remarks>Each keeps its stack and its run.</remarks>
+    public static int ParkedThreads => ParkedThread.Count;
 
-    /// <summary>Counts a backward branch.</summary>
+    /// <summary>Counts a backward branch whose line is unknown.</summary>
     public static void Tick()
     {
         if (--_left < 0)
-            UsedUp();
+            UsedUp(isInLoop: true);
+    }
+
+    /// <summary>Counts a backward branch of the loop that begins at a line.</summary>
+    public static void TickAt(string file, int line)
+    {
+        if (--_left < _watchedBelow)
+            TickNearLimit(file, line);
     }
 
     /// <summary>Counts a method call, and checks the stack's size.</summary>
     public static unsafe void Enter()
     {
         if (--_left < 0)
-            UsedUp();
+            UsedUp(isInLoop: false);
         // RuntimeHelpers.TryEnsureSufficientExecutionStack takes ten times as long.
         byte here;
         if ((nuint)(&here) < _stackEnd)
@@ -55,39 +62,49 @@ public static class StepBudget
     {
         _kernel = kernel;
         _left = steps;
+        _watchedBelow = steps / LoopLimits.WatchedFraction;
     }
+
+    /// <summary>Passes each round of a loop to the <see cref="LoopFinder"/>, until new steps are granted.</summary>
+    internal static void WatchLoops() => _watchedBelow = long.MaxValue;
+
+    /// <summary>Counts the end of an await. A task that is already completed doesn't end the turn.</summary>
+    internal static void CountAwait() => _kernel?.Loops.CountRead();
 
     /// <summary>Reduces the number of remaining steps.</summary>
     /// <remarks>The next step parks the thread if none are left.</remarks>
     internal static void Charge(long steps) => _left -= steps;
 
-    /// <summary>Limits the remaining steps after the run is over.</summary>
-    internal static void Limit(long steps) => _left = Math.Min(_left, steps);
+    /// <summary>Limits the remaining steps, and stops watching loops.</summary>
+    internal static void Limit(long steps)
+    {
+        _left = Math.Min(_left, steps);
+        _watchedBelow = 0;
+    }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void UsedUp()
+    private static void TickNearLimit(string file, int line)
     {
-        if (_kernel is { } kernel)
-            Park(
-                kernel,
-                "is stuck in a loop that never ends, so virtual time doesn't advance; fix its condition, or await node.Delay in it if it should continue",
-                isStackFull: false);
+        _kernel?.Loops.Finder.AddRound(file, line);
+        if (_left < 0)
+            UsedUp(isInLoop: true);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void UsedUp(bool isInLoop)
+    {
+        const string What = "is stuck in a loop that never ends, so virtual time doesn't advance; "
+            + "fix its condition, or await node.Delay in it if it should continue";
+        if (ParkedThread.Unwinding is { } thread)
+            thread.Step(canThrow: isInLoop);
+        else if (_kernel is { } kernel)
+            kernel.Park(What, isStackFull: false);
         // A thread without a kernel has left the simulation, which is reported separately.
-        _left = long.MaxValue;
+        else
+            _left = long.MaxValue;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void StackUsedUp()
-    {
-        if (_kernel is { } kernel)
-            Park(kernel, "filled its stack: a method calls itself without end; end the recursion", isStackFull: true);
-    }
-
-    private static void Park(Kernel kernel, string what, bool isStackFull)
-    {
-        _kernel = null;
-        Interlocked.Increment(ref _parkedThreads);
-        kernel.ThreadParked(what, isStackFull);
-        Thread.Sleep(Timeout.Infinite);
-    }
+    private static void StackUsedUp() =>
+        _kernel?.Park("filled its stack: a method calls itself without end; end the recursion", isStackFull: true);
 }

@@ -39,17 +39,20 @@ public static class StudentFrames
 
     /// <summary>Whether a stack frame belongs to the submission.</summary>
     internal static bool Has(StackFrame frame) =>
-        frame.GetMethod()?.Module.Assembly.GetName().Name is { } assembly
+        frame.GetMethod()?.Module.Assembly.FullName?.Split(',', 2)[0] is { } assembly
         && !assembly.StartsWith("System.", StringComparison.Ordinal)
         && !Framework.Contains(assembly);
 
     /// <summary>Returns the submission's frames of the current stack, innermost first; empty if there are none.</summary>
-    /// <param name="isStackFull">Whether the stack may have a hundred thousand frames, for which finding all line numbers would take
-    /// seconds.</param>
-    internal static string Now(bool isStackFull = false) => string.Join('\n', new StackTrace(!isStackFull).GetFrames()
-        .Where(Has)
-        .Take(ShownMax)
-        .Select(frame => $"   at {Describe(frame)}"));
+    internal static string Now() => Describe(OnStack(needsLines: true));
+
+    /// <inheritdoc cref="Now"/>
+    /// <param name="needsLines">Whether to find the line numbers, which takes seconds if the stack is full.</param>
+    internal static StackFrame[] OnStack(bool needsLines) => Array.FindAll(new StackTrace(needsLines).GetFrames(), Has);
+
+    /// <summary>Writes the first frames as a stack trace.</summary>
+    internal static string Describe(IEnumerable<StackFrame> frames) =>
+        string.Join('\n', frames.Take(ShownMax).Select(frame => $"   at {Describe(frame)}"));
 
     /// <summary>Describes a frame by its method, with the file and line if known.</summary>
     internal static string Describe(StackFrame frame)

@@ -330,7 +330,7 @@ public sealed partial class World
             Kernel.Events,
             Network.Calls,
             Network.Bytes,
-            _margins,
+            [.. _margins],
             events)
         {
             Fields = Kernel.Fields?.ToLog(events),

@@ -20,6 +20,7 @@ internal sealed partial class Kernel
     private readonly WorldOptions _options;
     private readonly EventQueue _queue = new();
     private readonly ManualResetEventSlim _ended = new();
+    private readonly List<ParkedThread> _parked = [];
     private StopPoint? _stop;
     private long _logLines;
     private SimulatedNode? _activeNode;
@@ -37,6 +38,7 @@ internal sealed partial class Kernel
         Checks = new Checks(this, options.Explains);
         Exploration = new Exploration(options);
         Trace = new Trace(options.KeepTrace, options.TraceLimit);
+        Loops = new LoopLimits(this, options);
         States = new StateWatch(Trace);
         Fields = options is { KeepTrace: true, FieldsOf: [_, ..] } ? new FieldRecorder(this, options.FieldsOf) : null;
         Trail = options.KeepTrace ? new SourceTrail() : null;
@@ -60,6 +62,11 @@ internal sealed partial class Kernel
     public Checks Checks { get; }
 
     public WorkLimits Limits { get; }
+
+    public LoopLimits Loops { get; }
+
+    /// <summary>Whether code has been stopped as an endless loop, even if that hasn't failed the run.</summary>
+    public bool HasMetLoop => _parked.Count > 0 || Judge.End is RunEnd.Looped;
 
     /// <summary>Records the nodes' states for the trace.</summary>
     public StateWatch States { get; }
@@ -196,18 +203,38 @@ internal sealed partial class Kernel
         SynchronizationContext.SetSynchronizationContext(outer.Context);
     }
 
-    /// <summary>Ends the run, or continues it on another thread, because the current thread will be parked forever.</summary>
-    public void ThreadParked(string what, bool isStackFull)
+    /// <summary>Parks the current thread, and ends the run or continues it on another thread.</summary>
+    public void Park(string what, bool isStackFull)
     {
+        DetachThread(steps: 0);
+        var frames = StudentFrames.OnStack(needsLines: !isStackFull);
+        var thread = new ParkedThread(frames);
+        _parked.Add(thread);
         if (Current is { IsAlive: false } && _depth == 0)
         {
             // The code of a crashed incarnation can't fail the run, so another thread continues. Only a search can't: it is on this stack.
+            Loops.Finder.Clear();
             StartThread();
-            return;
+        }
+        else
+        {
+            string details = isStackFull ? StudentFrames.Describe(frames) : Loops.Finder.DescribeOn(frames);
+            Judge.FailInEndlessLoop($"{Current?.Node.Address ?? "the submission"} {what}", details);
+            _ended.Set();
         }
 
-        Judge.FailInEndlessLoop($"{Current?.Node.Address ?? "the submission"} {what}", StudentFrames.Now(isStackFull));
-        _ended.Set();
+        thread.Wait();
+    }
+
+    /// <summary>Ends the threads that the run has parked. They may still change the world, so its result must have been read.</summary>
+    public void EndParkedThreads() => _parked.ForEach(thread => thread.End());
+
+    private static void DetachThread(long steps)
+    {
+        UncontrolledWork.Watch(null);
+        FirstChanceExceptions.Watch(null);
+        SourceMarks.Kernel = null;
+        StepBudget.Grant(null, steps);
     }
 
     private void BeforeCode(Incarnation owner)
@@ -237,8 +264,23 @@ internal sealed partial class Kernel
         Current = null;
         UncontrolledWork.Watch(this);
         FirstChanceExceptions.Watch(this);
-        StepBudget.Grant(this, _options.StepLimitPerInstant);
+        StepBudget.Grant(this, _options.StepLimitPerInstant / _options.LoopLimitDivisor);
         StepBudget.GrantStack(StackBytesForSubject);
+        try
+        {
+            RunEventsAndChecks();
+        }
+        catch (Exception) when (ParkedThread.Unwinding is not null)
+        {
+            return;
+        }
+
+        DetachThread(steps: long.MaxValue);
+        _ended.Set();
+    }
+
+    private void RunEventsAndChecks()
+    {
         try
         {
             Loop();
@@ -249,11 +291,8 @@ internal sealed partial class Kernel
             Judge.Stop(new RunEnd.Aborted(error));
         }
 
-        Judge.RunFinalChecks();
-        UncontrolledWork.Watch(null);
-        FirstChanceExceptions.Watch(null);
-        StepBudget.Grant(null, long.MaxValue);
-        _ended.Set();
+        if (ParkedThread.Unwinding is null)
+            Judge.RunFinalChecks();
     }
 
     private void Loop()
@@ -291,7 +330,10 @@ internal sealed partial class Kernel
             Trace.BeginTurn(work.Turn);
         Trail?.BeginTurn();
         Fields?.BeginTurn();
+        Loops.BeginTurn();
         Execute(work.Owner, work.Run, work.State, work.IsCode);
+        if (IsOver && ParkedThread.Unwinding is not null)
+            return;
         Printed?.EndLine();
         if (Trace.IsKept && _activeNode is not null)
             Checks.RecordState(_activeNode);
@@ -309,6 +351,7 @@ internal sealed partial class Kernel
             return;
         }
 
+        Loops.BeginInstant(time - Now);
         Now = time;
         Limits.BeginInstant(this);
     }
@@ -322,8 +365,8 @@ internal sealed partial class Kernel
             Judge.Fail(FailureKind.LeftSimulation, reason);
         else if (_caught is { } caught)
             Judge.Fail(FailureKind.Exception, caught);
-        else if (Limits.CountEvent(work.Owner) is { } loop)
-            Judge.Fail(FailureKind.BusyLoop, loop);
+        else if (Loops.CountEvent(work.Owner) is { } loop)
+            Judge.FailInLoopOfEvents(loop);
         else if (!IsOver && Limits.ExceededTotal(Events) is { } total)
             Judge.FailAtTotal(total);
         else if (_options.Cancel.IsCancellationRequested)

@@ -6,6 +6,7 @@ namespace Labs.Simulation;
 internal sealed class Trace(bool isKept, int limit)
 {
     private const int TextLimit = 2000;
+    private const int EventsOfLoopMax = 50;
 
     // The base library carries it across each await, and the kernel clears it before each event.
     private static readonly AsyncLocal<int> Running = new();
@@ -173,6 +174,19 @@ internal sealed class Trace(bool isKept, int limit)
             Incarnation = incarnation,
             State = state,
         });
+    }
+
+    /// <summary>Keeps only the first events of an endless loop, and takes all of them out of the hash.</summary>
+    /// <remarks>The round in which a loop is stopped depends on the log lines and the limits of the run, but the hash must not.</remarks>
+    public void CutLoop(int firstEvent, ulong hashBefore)
+    {
+        Hash = hashBefore;
+        int kept = _events.FindLastIndex(happened => happened.Id < firstEvent) + 1 + EventsOfLoopMax;
+        if (kept >= _events.Count)
+            return;
+        _events.RemoveRange(kept, _events.Count - kept);
+        _events.Add(Gap(_events[^1].At, ++_noted, "the later rounds of the loop are not shown"));
+        _turnStart = Math.Min(_turnStart, kept);
     }
 
     /// <summary>Returns the number that <see cref="ToList"/> gives to each event, by the number that it had during the run.</summary>

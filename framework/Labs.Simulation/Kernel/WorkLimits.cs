@@ -6,7 +6,7 @@ internal sealed class WorkLimits(WorldOptions options)
     // The steps are sampled whenever the number of events has grown by this fraction.
     private const int SampleFraction = 8;
 
-    private long _stepsPerInstant = options.StepLimitPerInstant;
+    private long _stepsPerInstant = options.StepLimitPerInstant / options.LoopLimitDivisor;
     private long _steps;
     private long _nextSample;
 
@@ -24,13 +24,9 @@ internal sealed class WorkLimits(WorldOptions options)
     /// <summary>The number of events after which the submission counted as slow; null if it doesn't.</summary>
     public long? SlowSince { get; private set; }
 
-    /// <summary>The number of events since virtual time has last moved.</summary>
-    public int EventsThisInstant { get; private set; }
-
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
     public void BeginInstant(Kernel kernel)
     {
-        EventsThisInstant = 0;
         _steps += _stepsPerInstant - StepBudget.Left;
         StepBudget.Grant(kernel, _stepsPerInstant);
         if (kernel.Events < _nextSample)
@@ -48,12 +44,6 @@ internal sealed class WorkLimits(WorldOptions options)
         StepBudget.Charge(_stepsPerInstant - (factor * _stepsPerInstant));
         _stepsPerInstant *= factor;
     }
-
-    /// <summary>Counts an event, and describes the loop that keeps virtual time from passing; null if there is none.</summary>
-    /// <param name="owner">The incarnation whose event it was; null for the world.</param>
-    public string? CountEvent(Incarnation? owner) => ++EventsThisInstant > options.EventLimitPerInstant
-        ? $"{owner?.Node.Address ?? "the world"} ran {EventsThisInstant:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield"
-        : null;
 
     /// <summary>Describes the limit of the whole run that is exceeded; null if there is none.</summary>
     /// <param name="events">The number of all events so far.</param>

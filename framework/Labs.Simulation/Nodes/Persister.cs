@@ -16,7 +16,11 @@ internal sealed class Persister(Incarnation owner) : IPersister
     public long Size => _disk.State?.Size ?? 0;
 
     public T? Load<T>()
-        where T : class => SavedState.Load<T>(_disk.State);
+        where T : class
+    {
+        owner.Kernel.Loops.CountRead();
+        return SavedState.Load<T>(_disk.State);
+    }
 
     public void Save<T>(T state)
         where T : class => Save(state, null);

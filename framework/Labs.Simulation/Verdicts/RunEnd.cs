@@ -9,6 +9,9 @@ internal abstract record RunEnd
     /// <summary>A check has failed, or the submission's code has thrown, looped or left the simulation.</summary>
     public record Failed(Failure Failure) : RunEnd;
 
+    /// <summary>The submission's code has kept virtual time from passing.</summary>
+    public sealed record Looped(Failure Failure) : Failed(Failure);
+
     /// <summary>The run has reached its total of events or steps. A right solution can do so in a large trial.</summary>
     public sealed record OutOfWork(Failure Failure) : Failed(Failure);
 

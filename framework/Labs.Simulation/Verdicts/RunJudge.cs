@@ -81,8 +81,10 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             return;
         _end = end;
         // The failed code may be in an endless loop. If that can't change the verdict, it need not use up its whole budget.
-        if (Rules.ProvesBug(end))
-            StepBudget.Limit(StepsAfterFailure);
+        if (!Rules.ProvesBug(end))
+            return;
+        StepBudget.Limit(StepsAfterFailure);
+        kernel.Loops.LimitAfterFailure();
     }
 
     /// <summary>Ends the run with a failure, and adds it to the trace.</summary>
@@ -124,7 +126,14 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (_end is RunEnd.Aborted || Rules.ProvesBug(_end))
             return;
         _end = null;
-        Fail(FailureKind.BusyLoop, text, frames);
+        StopAtLoop(text, frames, kernel.Loops.FirstEventOfTurn);
+    }
+
+    /// <summary>Ends a run whose events keep virtual time from passing.</summary>
+    public void FailInLoopOfEvents(string text)
+    {
+        if (_end is null)
+            StopAtLoop(text, kernel.Loops.Finder.DescribeAcrossEvents(), kernel.Loops.FirstEventOfStandstill);
     }
 
     /// <summary>Checks the histories of a run that has ended, so that no stop can hide a wrong answer.</summary>
@@ -146,8 +155,16 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     {
         _end = null;
         StepBudget.Grant(kernel, options.StepLimitPerInstant);
+        kernel.Loops.BeginTurn();
         check();
         return _end ?? new RunEnd.Completed();
+    }
+
+    private void StopAtLoop(string text, string frames, int firstEvent)
+    {
+        kernel.Trace.CutLoop(firstEvent, kernel.Loops.HashBeforeStandstill);
+        var failure = NoteFailure(FailureKind.BusyLoop, new Violation(text), frames);
+        Stop(new RunEnd.Looped(failure));
     }
 
     private Failure NoteFailure(FailureKind kind, Violation violation, string details)

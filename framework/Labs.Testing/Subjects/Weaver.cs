@@ -11,12 +11,12 @@ namespace Labs.Testing;
 internal sealed class Weaver(ModuleDefinition target)
 {
     private readonly MethodReference _enter = target.ImportMethod(typeof(StepBudget), nameof(StepBudget.Enter));
-    private readonly MethodReference _tick = target.ImportMethod(typeof(StepBudget), nameof(StepBudget.Tick));
     private readonly TypeReference _console = target.ImportReference(typeof(StudentConsole));
     private readonly MethodReference _checkJson = target.ImportMethod(typeof(JsonContent), nameof(JsonContent.Check));
     private readonly MethodReference _refuseJson = target.ImportMethod(typeof(JsonContent), nameof(JsonContent.Refuse));
     private readonly MethodReference _checkCreated = target.ImportMethod(typeof(RandomGuard), nameof(RandomGuard.Check));
     private readonly StaticConstructorWeaver _statics = new(target);
+    private readonly LoopWeaver _loops = new(target);
 
     /// <summary>Rewrites an assembly, and its symbols if there are any.</summary>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
@@ -115,7 +115,7 @@ internal sealed class Weaver(ModuleDefinition target)
         // A suite calls these methods. Their frames must show in stack traces, which decide whose exception it is.
         method.NoInlining |= method.IsVirtual;
         body.SimplifyMacros();
-        TickBeforeBackwardBranches(body);
+        _loops.Weave(body);
         CheckBeforeJson(body);
         CheckBeforeCreating(body);
         // The call of Enter comes before any protected block that starts here, and outside any loop that returns here. Static constructors
@@ -141,43 +141,6 @@ internal sealed class Weaver(ModuleDefinition target)
             EndLine = first.EndLine,
             EndColumn = first.EndColumn,
         });
-    }
-
-    // Only a branch that is taken counts. A loop has one of these in each iteration, however the compiler has arranged its condition. So
-    // optimized code takes as many steps as a debug build.
-    private void TickBeforeBackwardBranches(MethodBody body)
-    {
-        var original = body.Instructions.ToArray();
-        var position = original.Index().ToDictionary(one => one.Item, one => one.Index);
-
-        for (int i = 0; i < original.Length; i++)
-        {
-            var branch = original[i];
-            if (branch.Operand is Instruction target && position[target] <= i)
-            {
-                if (branch.OpCode.FlowControl == FlowControl.Cond_Branch)
-                    branch.Operand = AddDetour(body, branch, target);
-                else
-                    body.CallBefore(branch, _tick);
-            }
-            else if (branch.Operand is Instruction[] cases)
-            {
-                for (int j = 0; j < cases.Length; j++)
-                {
-                    if (position[cases[j]] <= i)
-                        cases[j] = AddDetour(body, branch, cases[j]);
-                }
-            }
-        }
-    }
-
-    /// <summary>Adds code after a conditional branch that counts a step and jumps to a target, and returns its first instruction.</summary>
-    private Instruction AddDetour(MethodBody body, Instruction branch, Instruction target)
-    {
-        var skip = Instruction.Create(OpCodes.Br, branch.Next);
-        var tick = Instruction.Create(OpCodes.Call, _tick);
-        body.InsertAfter(branch, [skip, tick, Instruction.Create(OpCodes.Br, target)]);
-        return tick;
     }
 
     private void CheckBeforeJson(MethodBody body)

@@ -43,6 +43,9 @@ public sealed record TrialOptions
     /// <inheritdoc cref="WorldOptions.IsFullSize"/>
     internal bool IsFullSize { get; init; }
 
+    /// <inheritdoc cref="WorldOptions.LoopLimitDivisor"/>
+    internal int LoopLimitDivisor { get; init; } = 1;
+
     /// <inheritdoc cref="WorldOptions.Cancel"/>
     internal CancellationToken Cancel { get; init; }
 }

@@ -6,6 +6,8 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrialRunner
 {
+    private const int TracedLoopDivisor = 20;
+
     /// <summary>Runs a trial. The result depends only on suite, scenario, submission and seed, unless the host stops it with
     /// <see cref="TrialOptions.IsNearHostLimit"/>. A trial that is stopped never passes.</summary>
     /// <remarks>It returns when the trial has ended. The step budget doesn't detect an endless call in the base library, so the host needs
@@ -75,20 +77,45 @@ public static class TrialRunner
     private static TrialOptions WithSizeOf(TrialResult result, TrialOptions options) =>
         options with { SlowSince = result.Run.Search?.SlowSince ?? long.MaxValue };
 
+    // Recording an endless loop takes many times as long as running it. So a run with events stops at a fraction of the limits, and a run
+    // without events then decides whether the loop is endless.
     private static TrialResult Run(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
     {
-        var trial = Prepare(scenario, subject, seed, options, isProbed);
-        var result = RunOnce(scenario, trial);
+        if (!options.KeepTrace || options.Stop is not null || subject.StandIns is not null)
+            return RunSpied(scenario, subject, seed, options, isProbed).Result;
+        var brief = RunSpied(scenario, subject, seed, options with { LoopLimitDivisor = TracedLoopDivisor }, isProbed);
+        if (!brief.HasMetLoop)
+            return brief.Result;
+
+        var plain = RunSpied(scenario, subject, seed, options with { KeepTrace = false }, isProbed).Result.Run;
+        var traced = brief.Result.Run;
+        if (plain.TraceHash != traced.TraceHash || plain.Failure?.Kind != traced.Failure?.Kind)
+            return RunSpied(scenario, subject, seed, options, isProbed).Result;
+        return brief.Result with { Run = plain with { Trace = traced.Trace, Fields = traced.Fields, Traffic = traced.Traffic } };
+    }
+
+    private static EndedRun RunSpied(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
+    {
+        var first = RunAndEndThreads(scenario, Prepare(scenario, subject, seed, options, isProbed));
         // Real processes can't repeat a run.
-        if (trial.World.Kernel.Judge.End is not RunEnd.Aborted(var error) || subject.StandIns is not null)
-            return result;
+        if (first.End is not RunEnd.Aborted(var error) || subject.StandIns is not null)
+            return first;
 
         // The suite has thrown. A second run shows what the submission had returned to it.
         var again = Prepare(scenario, subject, seed, options with { Stop = null }, isProbed);
         var spy = new AnswerSpy(again.World);
-        var spied = RunOnce(scenario, again with { Spy = spy });
-        bool isSameError = again.World.Kernel.Judge.End is RunEnd.Aborted(var second) && second.Message == error.Message;
-        return spy.HasFoundNull || isSameError ? spied : result;
+        var spied = RunAndEndThreads(scenario, again with { Spy = spy });
+        bool isSameError = spied.End is RunEnd.Aborted(var second) && second.Message == error.Message;
+        return spy.HasFoundNull || isSameError ? spied : first;
+    }
+
+    private static EndedRun RunAndEndThreads(Scenario scenario, Trial trial)
+    {
+        var kernel = trial.World.Kernel;
+        var result = RunOnce(scenario, trial);
+        var ended = new EndedRun(result, kernel.Judge.End, kernel.HasMetLoop);
+        kernel.EndParkedThreads();
+        return ended;
     }
 
     private static Trial Prepare(Scenario scenario, Subject subject, ulong seed, TrialOptions options, bool isProbed)
@@ -106,6 +133,7 @@ public static class TrialRunner
             IsNearHostLimit = options.IsNearHostLimit,
             SlowSince = options.SlowSince,
             IsFullSize = options.IsFullSize,
+            LoopLimitDivisor = options.LoopLimitDivisor,
             Cancel = options.Cancel,
         };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
@@ -177,4 +205,6 @@ public static class TrialRunner
             $"{logged}Without the log it {unlogged}");
         return traced with { Verdict = Verdict.Failed, Run = traced.Run with { Failure = failure, Inconclusive = null } };
     }
+
+    private sealed record EndedRun(TrialResult Result, RunEnd? End, bool HasMetLoop);
 }

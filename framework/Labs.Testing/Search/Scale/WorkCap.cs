@@ -55,6 +55,7 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         foreach (var node in world.Nodes)
             _saves[node] = node.Saves;
         world.Kernel.Limits.MultiplySteps(StepsFactor);
+        world.Kernel.Loops.Multiply(StepsFactor);
         world.AddInvariant(Check);
     }
 

@@ -1,0 +1,121 @@
+namespace Labs.Simulation;
+
+/// <summary>Finds endless loops with costly rounds, long before they have used up their steps.</summary>
+/// <remarks>A <i>standstill</i> is a part of a run in which virtual time moves by no more than the shortest delay at once, and nothing
+/// is answered. Nearly every standstill is a single instant.</remarks>
+internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
+{
+    /// <summary>Loops are watched when only this fraction of a limit is left.</summary>
+    public const int WatchedFraction = 16;
+
+    private const int EffectsPerTurn = 100_000;
+    private const int ReadsPerTurn = 2_000_000;
+    private const int EventsPerStandstill = 500_000;
+    private const int EffectsAfterFailure = 5000;
+
+    // The shortest delay is one tick, which a slow clock rounds up.
+    private const int ShortestDelayTicks = 2;
+
+    private readonly int _instantEventsMax = options.EventLimitPerInstant / options.LoopLimitDivisor;
+    private int _standstillEventsMax = EventsPerStandstill / options.LoopLimitDivisor;
+    private int _effectsMax = EffectsPerTurn / options.LoopLimitDivisor;
+    private int _readsMax = ReadsPerTurn / options.LoopLimitDivisor;
+    private int _standstillEvents;
+    private int _effects;
+    private int _reads;
+    private long _answers;
+
+    public LoopFinder Finder { get; } = new();
+
+    /// <summary>The number of events since virtual time has last moved.</summary>
+    public int EventsThisInstant { get; private set; }
+
+    /// <summary>The trace's hash at the start of the current standstill.</summary>
+    public ulong HashBeforeStandstill { get; private set; } = kernel.Trace.Hash;
+
+    /// <summary>The number that the trace gives to the first event of the current standstill.</summary>
+    public int FirstEventOfStandstill { get; private set; }
+
+    /// <summary>The number that the trace gives to the first event of the current turn.</summary>
+    public int FirstEventOfTurn { get; private set; }
+
+    private bool IsNodeRunning => kernel.Current is { IsTester: false };
+
+    /// <summary>Begins an instant, a number of ticks after the previous one.</summary>
+    public void BeginInstant(long ticks)
+    {
+        EventsThisInstant = 0;
+        if (ticks <= ShortestDelayTicks && kernel.Answers == _answers)
+            return;
+        _answers = kernel.Answers;
+        _standstillEvents = 0;
+        HashBeforeStandstill = kernel.Trace.Hash;
+        FirstEventOfStandstill = kernel.Trace.Next;
+        Finder.Clear();
+    }
+
+    public void BeginTurn()
+    {
+        _effects = 0;
+        _reads = 0;
+        FirstEventOfTurn = kernel.Trace.Next;
+        if (IsNear(EventsThisInstant, _instantEventsMax) || IsNear(_standstillEvents, _standstillEventsMax))
+            StepBudget.WatchLoops();
+    }
+
+    /// <summary>Raises the limits for a large trial.</summary>
+    public void Multiply(int factor)
+    {
+        _effectsMax *= factor;
+        _readsMax *= factor;
+        _standstillEventsMax *= factor;
+    }
+
+    /// <summary>Lowers the limit of effects, because the run has failed for good.</summary>
+    public void LimitAfterFailure() => _effectsMax = _effects + EffectsAfterFailure;
+
+    /// <summary>Counts an effect, a delay or the setting of a timer.</summary>
+    public void CountEffect()
+    {
+        if (!IsNodeRunning)
+            return;
+        _effects++;
+        Check(_effects, _effectsMax);
+    }
+
+    /// <summary>Counts a read of the clock, of the disk, or of the result of an await.</summary>
+    public void CountRead()
+    {
+        if (!IsNodeRunning)
+            return;
+        _reads++;
+        Check(_reads, _readsMax);
+    }
+
+    /// <summary>Counts an event, and describes the loop that keeps virtual time from passing; null if there is none.</summary>
+    /// <param name="owner">The incarnation whose event it was; null for the world.</param>
+    public string? CountEvent(Incarnation? owner)
+    {
+        EventsThisInstant++;
+        _standstillEvents++;
+        if (EventsThisInstant > _instantEventsMax)
+            return $"{NameOf(owner)} ran {options.EventLimitPerInstant + 1:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield";
+        // Within one instant, only the limit of the options applies.
+        if (_standstillEvents - EventsThisInstant > _standstillEventsMax)
+            return $"{NameOf(owner)} keeps waiting for a time of zero or less, so virtual time hardly advances; check the time of its delay or timer";
+        return null;
+    }
+
+    private static string NameOf(Incarnation? owner) => owner?.Node.Address ?? "the world";
+
+    private static bool IsNear(int count, int max) => count > max - (max / WatchedFraction);
+
+    // The thread stops at its next step, in the submission's own code.
+    private static void Check(int count, int max)
+    {
+        if (count > max)
+            StepBudget.Limit(0);
+        else if (IsNear(count, max))
+            StepBudget.WatchLoops();
+    }
+}
