@@ -8,7 +8,7 @@ namespace Labs.Grader.Commands;
 internal sealed partial class BatchCommand
 {
     private readonly Option<bool> _regrade = Inputs.Flag(
-        "--regrade", "Like --resume, but also grade the submissions again whose results are from another release or an earlier suite");
+        "--regrade", "Like --resume, but also regrade the submissions whose results are from another release or an earlier suite");
 
     private readonly Option<string?> _deadline = Inputs.Value(
         "--deadline",
@@ -26,7 +26,7 @@ internal sealed partial class BatchCommand
     private readonly Option<string?> _gradeFile = Inputs.Value(
         "--grade-file",
         "FILE",
-        "A grade file from Canvas, Moodle, Blackboard or Brightspace; the results get a file with the lab's points, to import there",
+        "A grade file from Canvas, Moodle, Blackboard or Brightspace; a copy with the lab's points is written to the results folder, ready to import",
         "--canvas");
 
     private readonly Option<string?> _gradeColumn = Inputs.Value(

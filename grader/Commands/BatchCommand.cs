@@ -105,10 +105,10 @@ internal sealed partial class BatchCommand(CommandContext context)
             Action<IReadOnlyList<GradedSubmission>> ask)
     {
         if (OperatingSystem.IsLinux() && !ProcessSandbox.Probe().HasFlag(SandboxFeatures.Reads))
-            report.Print("This system lacks the part 'reads' of the sandbox, so only the rules for code keep submissions from reading your files.");
+            report.Print("This system lacks the part 'reads' of the sandbox, so only the compile-time checks keep submissions from reading your files.");
         foreach (string line in files.Incomplete([])) report.Write(line);
         if (File.Exists(results.Folder.Combine(ResultsLayout.GradebookName)))
-            report.Print("The gradebook, the pages and the reports are those of the last run until the whole batch has finished.");
+            report.Print("The gradebook, the pages and the reports will show the previous run until the whole batch has finished.");
         report.Begin();
         var run = new BatchRun(request, results);
         if (PreviewTrials(parsed, request, results) is { } trials)

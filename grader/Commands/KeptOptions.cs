@@ -67,7 +67,7 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
             .Parse([parsed.CommandResult.Command.Name, .. arguments, .. options], parsed.Configuration);
         if (completed.Errors is [var error, ..]) throw new InputException($"{folder.Combine(ResultsLayout.Options)}: {error.Message}");
         Tell(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
-        Tell(Without(given).Except(kept), shown => $"Changed or switched off since the last run, which had: {shown}.");
+        Tell(Without(given).Except(kept), shown => $"These options of the last run were changed or switched off: {shown}.");
         return completed;
 
         bool IsForgotten(string name) => forgotten.Contains(name) || forgotten.Contains(MainOf(name));

@@ -25,7 +25,7 @@ public abstract class DebugEntryAttribute : Attribute
             var (loaded, place) = (tested.Load(weave: false), tested.Place);
             var last = place.Root is null ? null : new ShownTrials(place.Root).Last();
             if (last?.Lab != loaded.Lab.Name || loaded.Find(last.Scenario) is not { } scenario)
-                throw new LabException($"No trial of these tests was shown last; run {place.Command("watch", loaded.Lab.Name)} first.");
+                throw new LabException($"The last trial shown doesn't belong to these tests; run {place.Command("watch", loaded.Lab.Name)} first.");
             var report = new DebugSession(place, loaded.Lab.Name, Of(suite), output).Run(scenario, place.Load(weave: false), seed: null);
             output.WriteLine(report?.ToString() ?? "The trial passes.");
             return report is null ? 0 : 1;

@@ -101,13 +101,13 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         if (request.HasOpenSeeds)
         {
             Print(
-                $"The seeds are those of the lab ({Seeds.Format(request.BaseSeed)}), which students can run at home; "
-                + "--seed-secret FILE uses others, which they can't know.");
+                $"The seeds are the lab's default ones ({Seeds.Format(request.BaseSeed)}), which students can run at "
+                + "home; to use secret seeds, add --seed-secret FILE.");
         }
 
         Print(request.Shard is null
             ? $"{Path.Combine(folder, "index.html")} shows the class, {Path.Combine(folder, "gradebook.csv")} has the points."
-            : $"This is share {request.Shard}: once all have ended, the same command with --resume and without --shard writes the overview.");
+            : $"This is share {request.Shard}: when all shares have finished, repeat the command with --resume and without --shard to write the overview.");
     }
 
     /// <summary>Prints a line, unless only the summary is wanted.</summary>

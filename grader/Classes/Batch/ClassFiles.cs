@@ -27,7 +27,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>Says which grades are incomplete, or will be, in one message; there is none if all are complete.</summary>
     public IEnumerable<string> Incomplete(IReadOnlyList<GradedSubmission> rows)
     {
-        string effect = $"Neither a platform's grade file nor a course's total gets these scores. {IncompleteGrade.Fix}";
+        string effect = $"These scores are left out of grade files and course totals. {IncompleteGrade.Fix}";
         if (request.MissingPoints > 0) return [$"These grades are {IncompleteGrade.Describe(request.MissingPoints)}. {effect}"];
         var names = rows.Where(row => row.IsIncomplete).Select(row => row.Submission.Name);
         return NameList.Note("These grades are incomplete, because they lack the hidden scenarios", names)
@@ -84,14 +84,14 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             .. results.OutdatedGradeFiles(filled),
             .. new BatchOutputs(results).Outdated(gradebook, Feedback),
             .. NameList.Note($"These folders in {results.Folder} have old results, which no longer count", oldResults),
-            .. NameList.Note($"These folders in {Feedback} have old reports, so delete them before you hand back", oldReports),
+            .. NameList.Note($"These folders in {Feedback} have old reports, so delete them before you return the feedback", oldReports),
         ];
     }
 
     private string[] Checks(FilledGradeFile? filled) =>
     [
         .. request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials)
-            ? (string[])[$"--trials {trials} is fewer than a grade has, so rare bugs cost no points. For the final scores, grade into a new folder without it."]
+            ? (string[])[$"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it."]
             : [],
         .. Disclosures(),
         .. filled?.Notes ?? [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."],

@@ -45,7 +45,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
             .. Questions.Skip(CasesMax).Take(1).Select(_ => $"  And {Questions.Count - CasesMax:N0} more."),
             folder is null
                 ? $"With --out DIR, that folder gets the files {Decisions.FileName} and {ResultsLayout.Adjustments}, for your answers."
-                : $"{Decisions.FileName} and {ResultsLayout.Adjustments} are in {folder}. After you have answered, repeat the command, with --resume if it has graded.",
+                : $"{Decisions.FileName} and {ResultsLayout.Adjustments} are in {folder}. After you have answered, repeat the command, and add --resume unless this was a dry run.",
         ];
     }
 

@@ -79,11 +79,11 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
         var graders = graded.GroupBy(row => GraderOf(row.Result!)).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
         string mixture = graders is [var only]
             ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
-            : "These results are mixed, so the students were not all graded alike: "
+            : "These results are mixed, so the students were not all graded in the same way: "
                 + string.Join(", and ", graders.Select(same => $"{same.Key} graded {NameList.Of(same.Select(row => row.Submission.Name))}"))
                 + $". --regrade grades all of them with release {Release.Current}.";
         return NameList.Note(
-            "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have handed in again, add --only NAME",
+            "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have resubmitted, add --only NAME",
             graded.Where(row => HasUnknownSources(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
     }
 

@@ -74,7 +74,7 @@ internal sealed partial class Lateness(
                 : new("the time is unknown, so it counts as on time", Reasons.NoTime);
         }
 
-        string text = $"{(Days == 0 ? "on time" : $"{Count(Days, "day")} late")}: the sources are of {Write(at)} ({Times[0].Source}); due {Write(ofClass.End)}"
+        string text = $"{(Days == 0 ? "on time" : $"{Count(Days, "day")} late")}: submitted {Write(at)} ({Times[0].Source}); due {Write(ofClass.End)}"
             + (ofClass.GraceMinutes > 0 ? $", with {Count(ofClass.GraceMinutes, "minute")} of grace" : "")
             + (ofClass.FreeDays > 0 ? $", with {Count(ofClass.FreeDays, "free day")}" : "");
         var (extension, place) = Extensions().LastOrDefault(one => ofClass.With([one.Extension]).End == _deadline!.End);

@@ -142,7 +142,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
                 throw new GraderException($"dotnet can't build the suite of {lab} on this machine; check the installation of the .NET SDK:\n{output}");
             bool isAuthor = Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab));
             string correction = isAuthor ? "correct these errors" : "correct or undo the changes outside src";
-            string fix = withHidden ? correction : $"move what other files use out of {Lab.HiddenFolder}";
+            string fix = withHidden ? correction : $"move the code that other files use out of {Lab.HiddenFolder}";
             // This is NuGet's code for a feed that can't be reached.
             throw output.Contains("error NU1301", StringComparison.Ordinal)
                 ? new GraderException($"the packages for the suite of {lab} can't be fetched; check the network, and try again:\n{Errors(output)}")

@@ -155,7 +155,7 @@ public sealed partial class BatchTests
         var third = _class.Grade("class/results", "--only", "Alice", "--quiet");
 
         Assert.That(first.Output, Does.Contain("Grading 3 submissions").And.Not.Contains("resubmitted"));
-        Assert.That(first.Output, Does.Contain("The seeds are those of the lab (0x"));
+        Assert.That(first.Output, Does.Contain("The seeds are the lab's default ones (0x"));
         Assert.That(second.Output, Does.Contain("Grading 3 submissions"), "the results folder does not count as a submission");
         Assert.That(second.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
         Assert.That(second.Output, Does.Contain("\nbob resubmitted, and previously had 5 points. Now: 0 (doesn't compile, or breaks a rule).\n"));
@@ -207,7 +207,7 @@ public sealed partial class BatchTests
 
         var outcome = _class.Grade("out", "--roster", "roster.csv", "--deadline", "2026-10-15 23:59 Z, 20% a day");
 
-        const string Line = @"3 = 5 - 2 \(2 days late: the sources are of 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
+        const string Line = @"3 = 5 - 2 \(2 days late: submitted 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension; ";
         Assert.That(outcome.Output, Does.Match($"\n    Cleo: no submission\n.*\n    Ana; Bo: {Line}the points of team-7"), outcome.Error);
         Assert.That(_class.Read("out/team-7/report.txt"), Does.Match($"^echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nAna; Bo: {Line}"));
         string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");

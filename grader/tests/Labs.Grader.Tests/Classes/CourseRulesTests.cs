@@ -10,8 +10,8 @@ namespace Labs.Grader.Tests;
 public sealed class CourseRulesTests
 {
     private const string Due = "2026-10-15 23:59 +08:00, 10% a day, 3 days";
-    private const string OnTime = "on time: the sources are of 15 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
-    private const string Late = "2 days late: the sources are of 17 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
+    private const string OnTime = "on time: submitted 15 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
+    private const string Late = "2 days late: submitted 17 Oct 10:00 (roster.csv); due 15 Oct 23:59; no extension";
 
     private static readonly ClassSubmission Ana = Work("ana");
     private static readonly Lab AnyLab = new("any", "Any", "", [], [], [new LabPart("A", "All")], []);
@@ -149,7 +149,7 @@ public sealed class CourseRulesTests
               Late, with a penalty (1):
                 ANA: 24 = 30 - 6 ({Late})
               After the deadline, without a penalty (1):
-                FLO: 30 (on time: the sources are of 16 Oct 10:00 (roster.csv); due 15 Oct 23:59; an extension of 1 day (roster.csv))
+                FLO: 30 (on time: submitted 16 Oct 10:00 (roster.csv); due 15 Oct 23:59; an extension of 1 day (roster.csv))
               One of several versions, or a draft (1):
                 HAL: 30 (it is only a draft in Moodle (roster.csv); {OnTime})
               A team's points (1):

@@ -53,7 +53,7 @@ public sealed class KeptResultsTests
         string[] mixed = Column("killed", "framework");
         var again = _class.Grade("killed", "--regrade");
 
-        string notice = $"so the students were not all graded alike: release {release} graded alice, and release {Release.Current} graded bob; carol.";
+        string notice = $"so the students were not all graded in the same way: release {release} graded alice, and release {Release.Current} graded bob; carol.";
         Assert.That(resumed.Output, Does.Contain(notice), resumed.Error);
         Assert.That(page, Does.Contain(notice));
         Assert.That(mixed, Is.EqualTo(new[] { release, Release.Current, Release.Current }));

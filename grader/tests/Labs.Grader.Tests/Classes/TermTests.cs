@@ -238,7 +238,7 @@ public sealed class TermTests
             Does.Contain("ada had 80 points. Now: 68 ").And.Contain("canvas.csv is from an earlier run").And.Not.Contain("has changed"));
 
         Directory.Delete(_course.PathOf("class/bob"), recursive: true);
-        Assert.That(Run("batch", "out"), Does.Contain("no longer count: bob.").And.Contain("before you hand back: bob."));
+        Assert.That(Run("batch", "out"), Does.Contain("no longer count: bob.").And.Contain("before you return the feedback: bob."));
         Assert.That(Run("batch", "out", "--feedback", "other"), Does.Contain("back has old reports"));
     }
 

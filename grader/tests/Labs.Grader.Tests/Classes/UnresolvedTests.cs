@@ -186,7 +186,7 @@ public sealed class UnresolvedTests
     {
         using var echo = ClassOf(Roster, "ana.zip");
 
-        Assert.That(DryRun("--trials", "1"), Does.Contain("\n  --trials 1 is fewer than a grade has, so rare bugs cost no points."));
+        Assert.That(DryRun("--trials", "1"), Does.Contain("\n  --trials 1 runs fewer trials than a full grade, so rare bugs may go unnoticed."));
         Assert.That(DryRun(), Does.Contain("Check before you upload").And.Not.Contain("--trials"));
         Assert.That(DryRun("--trials", "1000"), Does.Contain("Check before you upload").And.Not.Contain("--trials"));
 
