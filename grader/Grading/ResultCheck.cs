@@ -131,10 +131,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
 
     // Up to release 1.2.0, a failure had its reason only as a sentence. Only 1.4.0 counted early ends among the passes.
-    private static TestResult WithMembersOf(TestResult stored, TestResult now) => now with
+    internal static TestResult WithMembersOf(TestResult stored, TestResult now) => now with
     {
         Failures = stored.Failures is [{ Text: null }, ..] ? [.. WordedAs(stored, now).Select(AsSentence)] : [.. WordedAs(stored, now)],
         EndedEarly = stored.EndedEarly,
+        // The framework words some advice, so its text can change although the suite has not.
+        Advice = stored.Advice is not null && now.Advice is not null ? stored.Advice : now.Advice,
+        AdvisedRule = now.AdvisedRule is { } found ? found with { Text = stored.AdvisedRule?.Text ?? found.Text } : null,
     };
 
     // A later release may describe the same run in other words, and with a more exact line.

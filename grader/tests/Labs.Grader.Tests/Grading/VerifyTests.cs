@@ -186,6 +186,16 @@ public sealed class VerifyTests
         Assert.That(SavedResult.Read(path).Trials(scenarios), Is.Null);
     }
 
+    [TestCase("bad-links", ExpectedResult = true)]
+    [TestCase("catch-up", ExpectedResult = false)]
+    public bool Advice_of_an_earlier_release_may_differ_only_in_its_wording(string rule)
+    {
+        var stored = Trials("any", passed: 1) with { AdvisedRule = new CheckFinding { Rule = "bad-links", Text = "old words" } };
+        var now = stored with { AdvisedRule = new CheckFinding { Rule = rule, Text = "new words" } };
+
+        return ResultCheck.WithMembersOf(stored, now).AdvisedRule == stored.AdvisedRule;
+    }
+
     private static TestResult Trials(string scenario, int passed = 0, int failed = 0) => new()
     {
         Name = scenario,
