@@ -46,7 +46,7 @@ public static class TrialRunner
         var run = full.Run with { Search = notes with { SlowSince = limited.Run.Search.SlowSince } };
         if (full.Verdict != Verdict.Passed || !notes.IsCutShort)
             return full with { Run = run };
-        const string Reason = "the plan could not run as it is written, because the nodes did as much work as a trial may; "
+        const string Reason = "the plan could not run as it is written, because it reached the work limit of a trial; "
             + "look for timers or messages that repeat too often, or make the plan shorter";
         return Outcome.NotChecked(seed, run, Reason, EarlyEnd.Cap, UncheckedCause.Limit) with { Console = full.Console };
     }
