@@ -9,6 +9,8 @@ import argparse
 import contextlib
 import ctypes
 import hashlib
+import itertools
+import json
 import os
 import re
 import resource
@@ -20,7 +22,7 @@ import sys
 import tempfile
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -32,6 +34,7 @@ SCENARIO = "A_put_needs_the_right_version"
 GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
 EDITS = 5
 MUTANT_LABS = ("kv-server", "paxos", "raft")
+GENERATED_LABS = ("raft", "kv-raft")
 PLAIN_FILES = {
     "Plain.slnx": '<Solution><Project Path="src/Code.csproj" /><Project Path="tests/Tests.csproj" /></Solution>',
     "Directory.Build.props": """<Project><PropertyGroup>
@@ -235,9 +238,16 @@ def plant(side: Side, handout: Path, lab: str, name: str) -> None:
     written = side.folder / "mutant"
     shutil.rmtree(written, ignore_errors=True)
     side.run(side.folder / "clone", ["./lab", "mutants", lab, "--mutant", name, "--write", str(written)])
+    adopt(handout, lab, next(written.rglob(f"{lab}/src")))
+
+
+def adopt(handout: Path, lab: str, solution: Path) -> None:
+    """Replaces the student's sources of a lab."""
     sources = handout / "labs" / lab / "src"
-    shutil.rmtree(sources)
-    shutil.copytree(next(written.rglob(f"{lab}/src")), sources)
+    for source in sources.glob("*.cs"):
+        source.unlink()
+    for source in solution.glob("*.cs"):
+        shutil.copy(source, sources)
     # The failures of other mutants would run first.
     (handout / ".labs" / "failures").unlink(missing_ok=True)
 
@@ -304,6 +314,74 @@ def first_command(side: Side) -> Cost:
     return side.run(side.fresh_clone(), command)
 
 
+class WrongCode:
+    """Compares the processor time of generated mutants with that of the reference, in a handout."""
+
+    def __init__(self, side: Side) -> None:
+        self.side = side
+        self.clone = side.fresh_clone()
+        self.handout = side.folder / "wrong-code"
+        shutil.rmtree(self.handout, ignore_errors=True)
+        side.run(self.clone, ["./lab", "handout", str(self.handout), "--labs", ",".join(GENERATED_LABS)])
+
+    def measure(self, row: str, count: int) -> None:
+        """Prints the median and the worst ratio of whole runs, and of first reports if the first scenario fails."""
+        whole, first = [], []
+        for number, lab in enumerate(GENERATED_LABS):
+            for solved in GENERATED_LABS:
+                adopt(self.handout, solved, self.clone / "solutions-private" / solved / "src")
+            scenario = json.loads((self.clone / "labs" / lab / "lab.json").read_text())["scenarios"][0]["name"]
+            command = WRONG_CODE_ROWS[row].format(lab=lab).split()
+            single = [*command, "--scenario" if command[0] == "./lab" else "--filter", scenario]
+            self.side.run(self.handout, single)
+            right_first, _ = self.run(lab, single, scenario)
+            right_whole, _ = self.run(lab, command, scenario)
+            print(f"  {lab}: {right_whole:.1f} s, and {right_first:.1f} s for one scenario", file=sys.stderr)
+            share = len(range(number, count, len(GENERATED_LABS)))
+            for name in itertools.islice(self.plant_each(lab), share):
+                seconds, report = self.run(lab, command, scenario)
+                whole.append(seconds / right_whole)
+                if report is not None:
+                    first.append(report / right_first)
+                print(f"  {whole[-1]:.2f} times: {name}", file=sys.stderr)
+        for title, ratios in (("whole run", whole), ("first report", first)):
+            figures = f"median {statistics.median(ratios):.2f}, worst {max(ratios):.2f}" if ratios else "no figure"
+            print(f"{row:<14}{title} of {len(ratios)} mutants, divided by the reference's: {figures}", flush=True)
+
+    def plant_each(self, lab: str) -> Iterator[str]:
+        """Makes one generated mutant after the other the student's work, and skips those that don't compile."""
+        written = Path(tempfile.mkdtemp(dir=self.side.folder))
+        self.side.run(self.clone, ["./lab", "mutants", lab, "--generated", "--write", str(written)])
+        mutants = re.findall(r"^\S*/(\d+): (.*)", (self.side.folder / "output.txt").read_text(), re.MULTILINE)
+        mutants.sort(key=lambda mutant: hashlib.sha256(f"{self.side.sample.seed} {mutant[1]}".encode()).digest())
+        for folder, name in mutants:
+            adopt(self.handout, lab, written / folder / lab / "src")
+            check = ["./lab", "check", lab]
+            ended = subprocess.run(check, cwd=self.handout, env=self.side.environment, capture_output=True, check=False)
+            if ended.returncode == 0:
+                yield name
+
+    def run(self, lab: str, command: list[str], scenario: str) -> tuple[float, float | None]:
+        """Returns the time of a command after an edit, and the time until it reported the scenario, if it did."""
+        edit(self.handout, f"labs/{lab}/src")
+        before, report = processor_time(), None
+        with subprocess.Popen(
+            command, cwd=self.handout, env=self.side.environment, stdout=subprocess.PIPE, text=True
+        ) as process:
+            for line in process.stdout or []:
+                is_report = line.lstrip().startswith(("First failure", "Start here", "Failed "))
+                if report is None and is_report and scenario in line.replace(" ", "_"):
+                    report = processor_time() - before
+        if process.returncode not in (0, 1):
+            sys.exit(f"{' '.join(command)} ended with {process.returncode} at {self.side.commit}.")
+        return processor_time() - before, report
+
+
+# These rows run only at the new commit, and only once.
+WRONG_CODE_ROWS = {
+    "wrong-grade": "./lab grade {lab} --trials 2",
+    "wrong-test": "dotnet test labs/{lab}/tests -e LABS_TRIALS=2",
+}
 ROWS: dict[str, Callable[[Side], Cost]] = {
     "grade": lambda side: side.run(side.edited_handout(), GRADE),
     "failing-grade": failing_grade,
@@ -347,19 +425,21 @@ def commit_of(name: str) -> str:
 
 def main() -> None:
     """Runs the rows that the command line names."""
+    rows = [*ROWS, *WRONG_CODE_ROWS]
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"{', '.join(ROWS)} (default: all)")
+    parser.add_argument("rows", nargs="*", metavar="ROW", help=f"{', '.join(rows)} (default: all)")
     parser.add_argument("--old", default=RELEASE, help="the commit to compare with (default: release 1.5.0)")
     parser.add_argument("--new", default="HEAD", help="the commit to measure (default: HEAD)")
     parser.add_argument("--rounds", type=int, default=1, help="the runs of each row at each commit (default: 1)")
     parser.add_argument("--mutants", type=int, default=20, help="the mutants of first-failure (default: 20)")
+    parser.add_argument("--generated", type=int, default=30, help="those of wrong-grade and wrong-test (default: 30)")
     parser.add_argument("--seed", default="1", help="the seed that draws them (default: 1)")
     parser.add_argument("--stop", action="store_true", help="stop their grades at the first failure, without points")
     options = parser.parse_args()
-    if unknown := [row for row in options.rows if row not in ROWS]:
-        parser.error(f"there is no row '{unknown[0]}'; the rows are {', '.join(ROWS)}")
-    if options.rounds < 1 or options.mutants < 1:
-        parser.error("--rounds and --mutants must be at least 1")
+    if unknown := [row for row in options.rows if row not in rows]:
+        parser.error(f"there is no row '{unknown[0]}'; the rows are {', '.join(rows)}")
+    if min(options.rounds, options.mutants, options.generated) < 1:
+        parser.error("--rounds, --mutants and --generated must be at least 1")
     # A server whose parent has ended becomes a child of this process, so its time is still counted.
     ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory(prefix="labs-times-") as work:
@@ -370,8 +450,12 @@ def main() -> None:
         ]
         print(f"{'seconds':<12}{'processor: old':>14}{'new':>8}{'ratio':>7}{'clock: old':>12}{'new':>8}{'ratio':>7}")
         try:
-            for row in options.rows or ROWS:
-                measure(row, sides, options.rounds)
+            for row in options.rows or rows:
+                if row in WRONG_CODE_ROWS:
+                    WrongCode(sides[1]).measure(row, options.generated)
+                    end_servers()
+                else:
+                    measure(row, sides, options.rounds)
             compare_points(*sides)
         finally:
             end_servers()
