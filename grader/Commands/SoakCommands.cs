@@ -45,10 +45,7 @@ internal sealed class SoakCommands(CommandContext context)
                 .Where(scenario => count is null || count < scenario.Servers)
                 .ToList();
             if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");
-            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count)
-            {
-                SeedOfGrade = Seeds.OfLab(suite.Lab.Name),
-            };
+            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
             return Status(() =>
             {
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));

@@ -25,19 +25,13 @@ internal sealed class PairTable
         }
     }
 
-    /// <summary>Prints the pairs that have never met. It prints nothing for a suite without a declaration.</summary>
-    /// <param name="output">The writer.</param>
-    /// <param name="optionsOfGrade">The options with which a soak runs the trials of a default grade; null if this one has.</param>
-    public void Print(TextWriter output, string? optionsOfGrade)
+    /// <summary>Prints how many pairs have met. It prints nothing for a suite without a declaration.</summary>
+    public void Print(TextWriter output)
     {
         if (_trials == 0)
             return;
         int all = _followers.Count * _followers.Count;
         int reached = _followers.Values.Sum(seconds => seconds.Count);
         output.WriteLine($"Pairs of faults and sizes: {reached} of {all} met in {_trials:N0} drawn trials");
-        foreach (var (first, seconds) in _followers.Where(row => row.Value.Count < _followers.Count))
-            output.WriteLine($"  never during or just after '{first}': {string.Join(", ", _followers.Keys.Except(seconds))}");
-        if (optionsOfGrade is not null)
-            output.WriteLine($"  for the pairs of a default grade, soak all scenarios with {optionsOfGrade}");
     }
 }

@@ -17,9 +17,6 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
 
     private static readonly int[] Shares = [0, 10, 50, 90, 100];
 
-    /// <summary>The base seed of a default grade.</summary>
-    public ulong SeedOfGrade { get; init; }
-
     /// <summary>Runs the trials. If the work is canceled, it prints those that have ended.</summary>
     /// <returns>Whether all of them passed.</returns>
     public bool Run(IReadOnlyList<Scenario> scenarios, TrialThreads threads)
@@ -57,8 +54,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
             havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario));
         }
 
-        bool isGrade = Seed == SeedOfGrade && scenarios.All(scenario => TrialsOf(scenario) >= scenario.Trials);
-        pairs.Print(threads.Output, isGrade ? null : $"--grades 1 --seed {Seeds.Format(SeedOfGrade)}");
+        pairs.Print(threads.Output);
         return havePassed;
     }
 

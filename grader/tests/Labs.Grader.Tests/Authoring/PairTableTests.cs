@@ -8,7 +8,7 @@ namespace Labs.Grader.Tests;
 internal sealed class PairTableTests
 {
     [Test]
-    public void It_lists_the_pairs_that_no_trial_has_had()
+    public void It_counts_the_pairs_that_any_trial_has_had()
     {
         var table = new PairTable();
         table.Add(Notes(afterCut: ["stop"], afterStop: []));
@@ -16,11 +16,9 @@ internal sealed class PairTableTests
         table.Add(null);
         using var output = new StringWriter { NewLine = "\n" };
 
-        table.Print(output, optionsOfGrade: null);
+        table.Print(output);
 
-        Assert.That(
-            output.ToString(),
-            Is.EqualTo("Pairs of faults and sizes: 3 of 4 met in 2 drawn trials\n  never during or just after 'stop': stop\n"));
+        Assert.That(output.ToString(), Is.EqualTo("Pairs of faults and sizes: 3 of 4 met in 2 drawn trials\n"));
     }
 
     private static SearchNotes Notes(string[] afterCut, string[] afterStop) =>
