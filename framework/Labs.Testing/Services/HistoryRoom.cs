@@ -22,6 +22,7 @@ internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall>
     private const long LettersMax = 20_000_000;
 
     private long _ordersBound = 1;
+    private long _lettersBound;
     private long _overlaps = 1;
     private long _letters;
     private int _nextCount;
@@ -34,7 +35,9 @@ internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall>
     {
         // A new operation can come before or after each open one, and may have several outcomes.
         _ordersBound = Math.Min(_ordersBound * (1 + openChanges) * (role == OperationRole.Update ? 2 : 1), int.MaxValue);
-        _overlaps = Math.Min(_overlaps * (role == OperationRole.Read ? 1 : 1 + openChanges), int.MaxValue);
+        int places = role == OperationRole.Read ? 1 : 1 + openChanges;
+        _overlaps = Math.Min(_overlaps * places, int.MaxValue);
+        _lettersBound = Math.Min(_lettersBound * places, int.MaxValue);
     }
 
     /// <summary>Whether another operation may be drawn.</summary>
@@ -42,8 +45,8 @@ internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall>
     {
         if (calls.Count > LongHistory)
             return _letters * _overlaps <= LettersMax;
-        if (_ordersBound > OrdersMax && !_isFull)
-            (_isFull, _ordersBound) = Count(OrdersMax) is { } count ? (false, count.Configurations) : (true, 0);
+        if (!_isFull && (_ordersBound > OrdersMax || _lettersBound > LettersOfRepetitionsMax))
+            Recount();
         return !_isFull;
     }
 
@@ -59,7 +62,16 @@ internal sealed class HistoryRoom(ModelOrders orders, IReadOnlyList<ServiceCall>
 
         // The count includes the overlaps so far.
         _overlaps = 1;
+        _lettersBound = _letters;
         return _letters <= LettersOfRepetitionsMax;
+    }
+
+    // Even a short history can have so large a state that the check can afford only a few of its orders.
+    private void Recount()
+    {
+        var count = Count(OrdersMax);
+        _isFull = count is not { LettersAhead: <= LettersOfRepetitionsMax };
+        (_ordersBound, _lettersBound) = count.GetValueOrDefault();
     }
 
     private (long Configurations, long LettersAhead)? Count(long most) => orders.CountOrders([.. calls.Select(call => call.Entry)], most);
