@@ -50,7 +50,7 @@ public sealed class ControllerScenarios
     /// <remarks>6.5840: TestRecoverCtrler5B. Usual bugs: the store doesn't say which change the first controller was making; a frozen shard
     /// counts as empty, or is missing in the snapshot; the second controller makes another plan; a recovery needs a
     /// configuration.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.7.0")]
     public async Task Another_controller_completes_an_interrupted_change(ShardCluster cluster)
     {
         cluster.LogLimit = 2000;
@@ -96,6 +96,7 @@ public sealed class ControllerScenarios
             Task ChangeAsync() => before.Groups.Count == 2 ? first.LeaveAsync(group) : first.JoinAsync(group);
         }
 
+        await ControllerStops.CrashAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
@@ -217,7 +218,7 @@ public sealed class ControllerScenarios
     /// change and made new ones.</summary>
     /// <remarks>6.5840: TestPartitionControllerJoin5C, TestPartitionRecovery...5C (four tests). Usual bugs: the old controller overwrites
     /// newer configurations; a group follows its old orders.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.7.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
         await cluster.StartAsync(2, 3);
@@ -265,6 +266,7 @@ public sealed class ControllerScenarios
                 $"{old} says that {joining} has joined, but configuration {now.Number} doesn't have it");
         }
 
+        await ControllerStops.PauseAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
     }
 

@@ -52,8 +52,11 @@ public sealed class ShardCluster : Cluster
     // ---- Beginning -----------------------------------------------------------------------------------------------------------
 
     /// <summary>Starts a controller.</summary>
-    public Controller AddController() => new(World.AddClients($"controller-{++_controllers}", 1, (node, _) =>
-        Subject.Create<IShardController>(node, new StoreClerk(node, Store.Address, isReadOnly: false)))[0]);
+    public Controller AddController() => AddController(breakpoint: null);
+
+    /// <summary>Starts a controller that a scenario can stop at its calls to the store.</summary>
+    internal Controller AddController(StoreBreakpoint? breakpoint) => new(World.AddClients($"controller-{++_controllers}", 1, (node, _) =>
+        Subject.Create<IShardController>(node, new StoreClerk(node, Store.Address, isReadOnly: false, breakpoint)))[0]);
 
     /// <summary>Starts the servers of another group, which serves no shard yet.</summary>
     public Group AddGroup(int size = 3)

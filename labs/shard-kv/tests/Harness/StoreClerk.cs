@@ -7,7 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <param name="address">The store's address.</param>
 /// <param name="isReadOnly">Whether the clerk refuses puts. Otherwise, a student's clerk could keep all keys in the store, which never
 /// fails.</param>
-internal sealed class StoreClerk(INode node, string address, bool isReadOnly) : IClerk
+/// <param name="breakpoint">The place at which a scenario stops the caller; null if it never does.</param>
+internal sealed class StoreClerk(INode node, string address, bool isReadOnly, StoreBreakpoint? breakpoint = null) : IClerk
 {
     private static readonly TimeSpan Pause = 10.Milliseconds();
 
@@ -32,11 +33,18 @@ internal sealed class StoreClerk(INode node, string address, bool isReadOnly) : 
 
     private async Task<(StoreReply Reply, bool IsFirst)> AskAsync(string key, string? value, long version)
     {
+        await PassBreakpointAsync();
         for (var isFirst = true; ; isFirst = false)
         {
             if (await _store.CallAsync(new StoreRequest(key, value, version, node.Random.NextInt64())) is { } reply)
+            {
+                await PassBreakpointAsync();
                 return (reply, isFirst);
+            }
+
             await node.Delay(Pause);
         }
     }
+
+    private Task PassBreakpointAsync() => breakpoint?.PassAsync(node) ?? Task.CompletedTask;
 }

@@ -3,7 +3,9 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Makes the changes of a search as a careful operator would, and checks each configuration that a controller returns.</summary>
 /// <remarks>A configuration must follow from the last known one by changes that were under way since. A change may count more than once,
 /// because its controller repeats it if another one has undone it.</remarks>
-internal sealed class ChangeHistory(ShardCluster cluster)
+/// <param name="cluster">The service.</param>
+/// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
+internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)
 {
     // No run has this many changes between two queries.
     private const int ChangesMax = 1000;
@@ -13,7 +15,7 @@ internal sealed class ChangeHistory(ShardCluster cluster)
 
     // The changes whose controllers first complete the change of a crashed one.
     private readonly List<Change> _announced = [];
-    private (Configuration Configuration, int Asked) _known = (Configuration.Empty, 0);
+    private (Configuration Configuration, int Asked) _known = (start ?? Configuration.Empty, 0);
     private int _moment;
 
     /// <summary>The newest configuration that a controller has returned.</summary>
@@ -125,6 +127,13 @@ internal sealed class ChangeHistory(ShardCluster cluster)
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
             throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
+        if (found.Number < before.Configuration.Number)
+        {
+            throw Rules.RightConfiguration.Fail(
+                cluster.World,
+                $"the configuration has gone back: {controller} returns number {found.Number}, but number {before.Configuration.Number} was already complete");
+        }
+
         // The first attempt of a change explains whatever a later one does.
         var attempts = Since(before.Asked).DistinctBy(attempt => attempt.Change).ToList();
         if (!Leads(before.Configuration, found, attempts, made, (attempt, from, to) => DownGroup(attempt, from, to) is null))

@@ -1,0 +1,128 @@
+namespace Labs.ShardKvLab.Tests;
+
+/// <summary>Stops a change, and then a recovery, before and after each of its calls to the store. Another controller takes over each
+/// time.</summary>
+/// <remarks><see cref="ChangeHistory"/> checks each configuration.</remarks>
+internal sealed class ControllerStops
+{
+    // A controller that polls the store has no last call. A change of the reference has 10 places.
+    private const int PlacesMax = 30;
+
+    // In this time, a usual controller has stored its plan, and has frozen the shard.
+    private static readonly TimeSpan Beginning = 20.Milliseconds();
+
+    private readonly ShardCluster _cluster;
+    private readonly Controller _successor;
+    private readonly ChangeHistory _changes;
+    private readonly Controller _stopped;
+    private readonly Dice _dice;
+    private readonly StoreBreakpoint _breakpoint = new();
+
+    private ControllerStops(ShardCluster cluster, Controller successor, Configuration start)
+    {
+        _cluster = cluster;
+        _successor = successor;
+        _changes = new ChangeHistory(cluster, start);
+        _stopped = cluster.AddController(_breakpoint);
+        _dice = new Dice(cluster.World.RandomFor("stops"));
+    }
+
+    /// <summary>Crashes the controller at each place. The service needs two groups, and no change may be under way.</summary>
+    public static async Task CrashAtEachCallAsync(ShardCluster cluster)
+    {
+        var stops = await CreateAsync(cluster);
+        await stops.AtEachCallAsync(stops.CrashAsync);
+    }
+
+    /// <summary>Pauses the controller at each place. The service needs three groups, and no change may be under way.</summary>
+    public static async Task PauseAtEachCallAsync(ShardCluster cluster)
+    {
+        var stops = await CreateAsync(cluster);
+        await stops.AtEachCallAsync(stops.PauseAsync);
+    }
+
+    private static async Task<ControllerStops> CreateAsync(ShardCluster cluster)
+    {
+        var successor = cluster.AddController();
+        return new ControllerStops(cluster, successor, await successor.QueryAsync());
+    }
+
+    private async Task AtEachCallAsync(Func<Task, Task> stop)
+    {
+        await MakeAsync(new Change.Join(_cluster.Groups[1]));
+        await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_stopped), stop);
+        var nextChange = _dice.OneOf(() => MoveOf(shard: 0), () => MoveOf(shard: 0), JoinOrLeave);
+        await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_stopped, nextChange()), stop);
+    }
+
+    private async Task SweepAsync(Func<Task> prepare, Func<Task> begin, Func<Task, Task> stop)
+    {
+        for (int place = 1; place <= PlacesMax; place++)
+        {
+            await prepare();
+            _breakpoint.Set(place);
+            var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(begin()));
+            await _cluster.UntilAsync(
+                Rules.Change, "a change of the configuration", $"{_stopped}", () => _breakpoint.IsHit || work.IsCompleted);
+            if (!_breakpoint.IsHit)
+                break;
+            _cluster.World.Tell($"{_stopped} is stopped {(place % 2 == 1 ? "before" : "after")} its call {(place + 1) / 2} to the store");
+            await stop(work);
+            await RecoverAsync();
+
+            // The next move could hide that a shard has stayed frozen.
+            await _cluster.GetAllAsync(ShardCluster.Keys.DistinctBy(Shards.Of).Take(2));
+        }
+
+        _breakpoint.Clear();
+    }
+
+    private Task CrashAsync(Task work)
+    {
+        _stopped.Crash();
+        _breakpoint.Clear();
+        _stopped.Restart();
+        return work;
+    }
+
+    // The controller resumes when its change is complete, or after later ones, of which the last may still be under way.
+    private async Task PauseAsync(Task work)
+    {
+        _stopped.Node.Pause();
+        _breakpoint.Clear();
+        await RecoverAsync();
+        for (int left = _dice.OneOf(0, 1, 1, 2); left > 0; left--)
+            await MakeAsync(MoveOf(shard: 1));
+        if (_dice.Chance(30))
+            await AbandonMoveAsync(shard: 1);
+        _stopped.Node.Resume();
+        await _cluster.FinishAsync($"{_stopped}", work);
+    }
+
+    // A controller begins a move, can't reach the new owner, and crashes.
+    private async Task AbandonMoveAsync(int shard)
+    {
+        var move = MoveOf(shard);
+        foreach (var server in move.Group.Servers)
+            _cluster.Network.Cut(_successor.Node, server.Node);
+        var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(_changes.MakeAsync(_successor, move)));
+        await _cluster.PassAsync(Beginning);
+        _successor.Crash();
+        await work;
+        _cluster.Network.Heal();
+        _successor.Restart();
+    }
+
+    private Task MakeAsync(Change change) => _cluster.ChangedAsync($"{_successor}", _changes.MakeAsync(_successor, change));
+
+    private Task RecoverAsync() => _cluster.ChangedAsync($"{_successor}", _changes.RecoverAsync(_successor));
+
+    // The shard goes back and forth between the first two groups.
+    private Change.Move MoveOf(int shard) => new(shard, _cluster.Groups.First(group => group.Id != _changes.Known.Owners[shard]));
+
+    private Change JoinOrLeave()
+    {
+        var group = _cluster.Groups[^1];
+        return _changes.IsMember(group) ? new Change.Leave(group) : new Change.Join(group);
+    }
+}
