@@ -14,10 +14,13 @@ public static class Release
     public static string SameTrialsSince => "1.1.0";
 
     /// <summary>The oldest release in which each seed draws the same plan in a search whose lab is unchanged.</summary>
-    internal static string SamePlansSince => "1.5.0";
+    internal static string SamePlansSince => "1.7.0";
 
     /// <summary>The same for a declared service or protocol. It is never before <see cref="SamePlansSince"/>.</summary>
-    internal static string SameDeclaredPlansSince => "1.6.0";
+    internal static string SameDeclaredPlansSince => "1.7.0";
+
+    /// <summary>The oldest release in which the staged scenarios of a declaration end with the same final reads.</summary>
+    internal static string SameFinalReadsSince => "1.5.0";
 
     /// <summary>Whether a text is a version of three numbers, such as <c>1.2.0</c>.</summary>
     public static bool IsVersion(string text) => Parse(text) is not null;

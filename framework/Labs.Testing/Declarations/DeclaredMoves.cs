@@ -24,12 +24,15 @@ internal sealed class DeclaredMoves(MoveContext context) : Moves(context)
             Write(Declared.ProgressLimit);
 
         bool isLong = Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions;
-        bool hasBacklog = isLong || (Rung.IsSearch && Dice.Chance(DeclaredOdds.Crowd));
+        bool hasBacklog = isLong || (Rung.IsSearch && HasClients && Dice.Chance(DeclaredOdds.Crowd));
+        bool isFilled = !hasBacklog && Rung.IsSearch && Calls.HasCalls && Dice.Chance(DeclaredOdds.Filled);
         if (hasBacklog)
             DrawBacklog();
+        else if (isFilled)
+            new RoleMoves(Context).CatchUpOnMuch();
 
         // A large trial has no room for the hundreds of steps of a dense strategy.
-        bool isLarge = hasBacklog || Scale.Drawn != Dimensions.None;
+        bool isLarge = hasBacklog || isFilled || Scale.Drawn != Dimensions.None;
         var strategy = isLarge ? new Rounds(Context) : ChooseStrategy();
         strategy.Draw();
         Calm();

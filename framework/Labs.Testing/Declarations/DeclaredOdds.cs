@@ -27,6 +27,10 @@ internal static class DeclaredOdds
     public const int Crowd = 10;
     public const int CrowdMax = 500;
 
+    // Transfers in chunks or batches, of which one is lost, late or repeated.
+    public const int Filled = 3;
+    public const int FillMax = 150;
+
     // Faults during the start find few bugs, and delay everything else.
     public const int WaitForFirstAnswer = 90;
 

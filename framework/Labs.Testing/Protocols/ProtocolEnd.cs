@@ -22,6 +22,9 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
     private int _checkedEvents;
     private bool _isWatching;
 
+    /// <summary>Whether the limits count from requests that came late in the cut, and not from its beginning.</summary>
+    public bool FollowsLateRequests { get; init; }
+
     /// <summary>Waits until all goals have held for a while.</summary>
     public Task SettleAsync() => SettleAsync(_start);
 
@@ -130,8 +133,10 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
             var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
+            cut?.WasSinceRead = false;
             var breach = _properties.Run(goal.Rule, lastChange, () => goal.Check(server.Id));
-            if (breach is null)
+            // A check that sorts work into before and during the cut can't judge work that the cut has interrupted.
+            if (breach is null || cut is { InterruptsWork: true, WasSinceRead: true })
                 continue;
             if (_world.Now - _start >= goal.Rule.Limit + protocol.Cluster.Grace)
                 throw Failure(goal, server, breach);
@@ -154,9 +159,10 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         _world.Kernel.Trace.BeginPart(cause?.Traced ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds((_world.Now - _start).Ticks / TimeSpan.TicksPerMillisecond));
         string wrong = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
+        string lasted = FollowsLateRequests ? $"{time} since the last request" : time;
         string situation = cut is null
             ? $"server {server.Id} has had {time} without new faults or requests"
-            : $"the cut has lasted for {time}, and server {server.Id} reaches {cut.Describe(server.Id)}";
+            : $"the cut has lasted for {lasted}, and server {server.Id} reaches {cut.Describe(server.Id)}";
         return goal.Rule.Broken($"{situation}, but {wrong}{ProtocolProperties.Cite(cause)}");
     }
 }

@@ -37,7 +37,7 @@ public abstract partial class Protocol<TServer>
         _declared.Properties.AddSafety(id, sentence, events, check, despite: null);
 
     /// <summary>Declares what must hold at each event of a log while nothing is wrong: until the first fault, and again when there has been
-    /// none for the longest limit of <see cref="Eventually"/>. Staged scenarios don't check it.</summary>
+    /// none for the longest limit of <see cref="Eventually"/> and <see cref="WhileCut"/>. Staged scenarios don't check it.</summary>
     /// <param name="id">The name of the rule.</param>
     /// <param name="sentence">The demand, for the handout.</param>
     /// <param name="events">The log.</param>
@@ -57,7 +57,7 @@ public abstract partial class Protocol<TServer>
 
     /// <summary>Declares what must hold at each correct server some time after a cut has begun, and for as long as the cut lasts.</summary>
     /// <remarks>Some trials with <see cref="Harm.Cut"/> then end with a cut of any links, after the servers have recovered from all other
-    /// faults.</remarks>
+    /// faults. Requests come just before the cut, at its beginning, and later. After later ones, the limit begins again.</remarks>
     /// <param name="id">The name of the rule.</param>
     /// <param name="sentence">The demand, with <c>{}</c> for the limit.</param>
     /// <param name="limit">The virtual time until which the property may still be false, or become false again.</param>

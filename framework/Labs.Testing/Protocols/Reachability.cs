@@ -10,10 +10,11 @@ public sealed class Reachability
 
     private readonly IReadOnlyList<int>[] _neighbors;
     private readonly IReadOnlyList<int>[] _groups;
+    private readonly TimeSpan _since;
 
     internal Reachability(World world, IReadOnlyList<SimulatedNode> servers)
     {
-        Since = world.Now;
+        _since = world.Now;
         _neighbors = [.. servers.Select(NeighborsOf)];
         _groups = [.. servers.Select(server => FindGroup(server.Id))];
 
@@ -27,7 +28,22 @@ public sealed class Reachability
     }
 
     /// <summary>The virtual time at which the cut began. Compare it with the <see cref="ProtocolEvent.Time"/> of an event.</summary>
-    public TimeSpan Since { get; }
+    /// <remarks>A check that reads it may assume that all earlier work had ended by then. So it demands nothing in a trial whose cut
+    /// interrupts a request.</remarks>
+    public TimeSpan Since
+    {
+        get
+        {
+            WasSinceRead = true;
+            return _since;
+        }
+    }
+
+    /// <summary>Whether a request came so shortly before the cut that its work may still have been under way.</summary>
+    internal bool InterruptsWork { get; init; }
+
+    /// <summary>Whether the current check has read <see cref="Since"/>.</summary>
+    internal bool WasSinceRead { get; set; }
 
     /// <summary>Whether the link between two servers works in both directions.</summary>
     public bool AreLinked(int server, int other) => _neighbors[server].Contains(other);

@@ -19,7 +19,7 @@ internal sealed class ClientMoves<TClient>(
     private readonly SearchFaults _faults = search.Faults;
     private readonly SearchMessages _messages = search.Messages;
     private readonly RandomFaults _random = search.RandomFaults;
-    private (int Race, int LostAnswer, int EarlierRequest) _percent;
+    private (int Race, int LostAnswer, int EarlierRequest, int ReplyToCopy) _percent;
     private (SimulatedNode? From, SimulatedNode? To, TimeSpan Most, int Left) _slow;
     private int _racesLeft;
 
@@ -36,7 +36,7 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Draws how often the other moves happen at points.</summary>
     public void DrawPointStyle()
     {
-        _percent = (dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest));
+        _percent = (dice.Pick(KvOdds.Race), dice.Pick(KvOdds.LostAnswer), dice.Pick(KvOdds.EarlierRequest), dice.Pick(KvOdds.ReplyToCopy));
         (_racesLeft, _slow) = (KvOdds.RacesMax, default);
         _repeatedTypes.Clear();
     }
@@ -73,6 +73,10 @@ internal sealed class ClientMoves<TClient>(
         {
             // An earlier request of the same type arrives first.
             _messages.Deliver(earlier);
+        }
+        else if (dice.Chance(_percent.ReplyToCopy))
+        {
+            _random.ReplyToCopy(message);
         }
     }
 

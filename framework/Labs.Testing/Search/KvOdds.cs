@@ -56,6 +56,9 @@ internal static class KvOdds
     public static readonly int[] OldMessageCounts = [1, 2, 3];
     public static readonly int[] OldMessageAges = [30, 150, 600];
 
+    // Handlers that answer a repeated request differently, and callers that misread that answer.
+    public static readonly int[] ReplyToCopy = [0, 0, 0, 25];
+
     // Replies that arrive after their caller has given up, or has gone on.
     public static readonly int[] SlowLinkMilliseconds = [8, 40, 150, 450, 1500];
     public static readonly int[] SlowLinkMessages = [2, 5, 12];

@@ -112,6 +112,27 @@ public sealed class RandomFaults
     /// <remarks>So the receiver learns something in the middle of its work on that request.</remarks>
     public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushLeft) = ((from, to), FaultOdds.AmbushedMax);
 
+    /// <summary>Holds the reply at the current point, and delivers its request again. So the caller gets the reply to the copy.</summary>
+    /// <param name="reply">The message of the point.</param>
+    /// <returns>Whether it has done so. It does nothing at a request, or if the fault model forbids one of the two steps.</returns>
+    public bool ReplyToCopy(SearchMessage reply)
+    {
+        ArgumentNullException.ThrowIfNull(reply);
+        if (reply is not { IsReply: true, IsTaken: false } || !_faults.Allows(Harm.Duplicate, reply.Caller))
+            return false;
+
+        // If the call has had an earlier reply, this one already belongs to a copy.
+        var earlier = _messages.Before(reply);
+        if (earlier is not { IsReply: false } request || !_messages.CanBeLate(request) || !_messages.CanBeLate(reply))
+            return false;
+        var delay = _dice.Between(Timeout / 8, Timeout / 2);
+        if (!_faults.Allows(Harm.Hold, reply.Caller, delay))
+            return false;
+        _messages.Hold(delay);
+        _messages.Deliver(request);
+        return true;
+    }
+
     /// <summary>Draws the duration of a fault, which may be <see cref="SearchFaults.Forever"/>.</summary>
     public TimeSpan Duration() => TimeOf(_dice.Pick(_lengths));
 
@@ -175,11 +196,12 @@ public sealed class RandomFaults
             return HarmNode(harm, node, point.Message);
         }
 
-        if (point.Message is not { IsTaken: false } message || (harm == Harm.Duplicate && message.IsReply)
-            || DrawDuration(harm, message.Caller) is not var (length, duration))
-        {
+        if (point.Message is not { IsTaken: false } message)
             return false;
-        }
+        if (harm == Harm.Duplicate && message.IsReply)
+            return ReplyToCopy(message);
+        if (DrawDuration(harm, message.Caller) is not var (length, duration))
+            return false;
 
         if (harm == Harm.Lose)
             _messages.Lose();

@@ -143,6 +143,10 @@ public sealed class SearchMessages
         _together = null;
     }
 
+    /// <summary>Returns the previous message of the same call; null if the search has seen none.</summary>
+    internal SearchMessage? Before(SearchMessage latest) =>
+        _all.FindLast(message => message != latest && message.Transit.Request == latest.Transit.Request);
+
     internal void Repair()
     {
         foreach (var message in _held.FindAll(message => !_releases.ContainsKey(message)))

@@ -65,12 +65,13 @@ public sealed partial record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             DroppedBasics = [.. dropped.Values.Where(one => one.Attribute.Needs is null).Select(one => one.Attribute.Part)],
         };
         string[] advice = suite.AdviceRules(path);
+        string searchesSince = declared.Scenarios.Count > 0 ? Release.SameDeclaredPlansSince : Release.SamePlansSince;
         foreach (var scenario in suite.Scenarios)
         {
             scenario.AdviceRules = advice;
             // The staged scenarios of a declaration end with final reads, which Labs chooses as it chooses plans.
             bool isDrawn = scenario.IsSearch || declared.Scenarios.Count > 0;
-            string plansSince = scenario.IsSearch && declared.Scenarios.Count > 0 ? Release.SameDeclaredPlansSince : Release.SamePlansSince;
+            string plansSince = scenario.IsSearch ? searchesSince : Release.SameFinalReadsSince;
             string? drawnSince = Release.IsBefore(plansSince, lab.SearchesSince) ? lab.SearchesSince : plansSince;
             if (isDrawn && !Release.IsBefore(drawnSince!, scenario.DrawnSince))
                 scenario.DrawnSince = drawnSince;

@@ -108,6 +108,43 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
+    /// <summary>The busiest server goes away in the middle of a change, and all others try to take over at the same instant.</summary>
+    public void Contest()
+    {
+        var server = Busiest();
+        var rivals = Servers.Where(other => other != server).ToList();
+
+        // The rivals differ in what they know of the last change.
+        if (Hits(50, Harm.Cut, server))
+            Faults.Separate([server], [Dice.Pick(rivals)], Forever);
+        Write(TimeSpan.Zero);
+        SendAway(server, Forever);
+
+        // All their timers expire during the pause.
+        rivals.ForEach(rival => Faults.Pause(rival, Reaction));
+        Time.Wait(Reaction);
+        Times(Dice.Between(1, 3), Work);
+        Observe(Reaction);
+        Faults.Recover(server);
+    }
+
+    /// <summary>A server misses many changes, and faults hit it while it catches up.</summary>
+    public void CatchUpOnMuch()
+    {
+        var server = Dice.Pick(Servers);
+        if (!HasClients || Declared.MayBeAway(Declared.Size) > 0)
+            SendAway(server, Forever);
+        Write(Reaction);
+        int before = Calls.Drawn;
+        Write(TimeSpan.Zero);
+        if (Calls.Drawn > before)
+            Scale.DrawFill(DeclaredOdds.FillMax);
+        RandomFaults.DrawStyle();
+        RandomFaults.Pivot = server;
+        Faults.Recover(server);
+        Time.Wait(Reaction);
+    }
+
     /// <summary>A server crashes in the middle of an operation.</summary>
     public void CrashDuringWork()
     {

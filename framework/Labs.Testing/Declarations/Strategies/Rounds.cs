@@ -74,6 +74,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         [
             (Can(Absences), [_roles.Depose, _roles.Depose, _roles.DeposeDuringWork, _roles.DeposeDuringWork]),
             (Can(Absences), [_roles.Shift, _roles.Shift, _roles.FailOver, HarmAny, RecoverAll]),
+            (Can(Harm.Pause) && Servers.Count > 2, [_roles.Contest]),
             (Can(Harm.Cut), [_roles.Hinder, _roles.Hinder, _roles.WriteToSome]),
             (Can(Harm.Crash), [_roles.CrashDuringWork, _roles.CrashDuringWork]),
             (CanRestartAll, [RestartAll]),

@@ -68,6 +68,8 @@ internal sealed class Storm : Moves, IStrategy
             Messages.Lose();
         else if (!message.IsReply && Hits(_copyPercent, Harm.Duplicate, message.Caller))
             Messages.Duplicate(AnyTime(_delayMin, 4 * _delayMax));
+        else if (message.IsReply && Hits(_copyPercent, Harm.Duplicate, message.Caller))
+            RandomFaults.ReplyToCopy(message);
         else if (Hits(_latePercent, Harm.Hold, message.Caller))
             Messages.Hold(AnyTime(_delayMin, _delayMax));
     }

@@ -13,6 +13,9 @@ public sealed class SearchEndings
     // The other bad links are lossy.
     private const int SlowLinkPercent = 60;
 
+    private const int ClocksGoBackPercent = 15;
+    private const int SecondsBack = 3600;
+
     private static readonly (string Text, Harm Harm)[] Absences = [("cut off", Harm.Cut), ("down", Harm.Crash), ("paused", Harm.Pause)];
 
     private readonly SearchParts _search;
@@ -101,6 +104,8 @@ public sealed class SearchEndings
 
     internal void Draw()
     {
+        if (_dice.Chance(ClocksGoBackPercent))
+            SetClocksBack();
         int drawn = _dice.Between(1, 100);
         _choices.Find(choice => (drawn -= choice.Percent) <= 0).Draw?.Invoke();
         if (_dice.Chance(_healthy.Percent))
@@ -114,6 +119,13 @@ public sealed class SearchEndings
     {
         // Another await would add an event, and so change the runs of plans that have no such ending.
         return _first is null && _last is null ? finish() : AllAsync(repair, finish);
+    }
+
+    // A node that waits by the time of day then misses its retry. The search can't see which node waits, so it hits them all.
+    private void SetClocksBack()
+    {
+        foreach (var node in _search.World.Nodes.Where(node => !node.HasStopped && _search.Faults.Allows(Harm.Jump, node)))
+            _search.Faults.Jump(node, -SecondsBack);
     }
 
     // After a rule of advice, the trial goes on to its usual end, which has the final reads.

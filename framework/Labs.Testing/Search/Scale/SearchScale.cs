@@ -48,7 +48,7 @@ public sealed class SearchScale
         "a search that draws a size or a time must call Scale.Allow in its constructor; with 0 percent, no other trial becomes large");
 
     /// <summary>Lets some trials be large. Call it once, at the end of the constructor.</summary>
-    /// <remarks>It defines the steps that <see cref="DrawRepetitions"/>, <see cref="DrawSleep"/> and <see cref="DrawRun"/> need.</remarks>
+    /// <remarks>It defines the steps that the methods which draw a size or a time need.</remarks>
     /// <param name="dimensions">The dimensions in which the lab's steps can be large.</param>
     /// <param name="percent">The share of the trials that are large.</param>
     public void Allow(Dimensions dimensions, int percent)
@@ -79,6 +79,11 @@ public sealed class SearchScale
     /// it.</summary>
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
     public void DrawRepetitions(int most) => DrawCrowd(most, steps: 1);
+
+    /// <summary>Repeats the last step with new keys and values, so that the faults that follow meet more data than fits into a usual
+    /// chunk or batch. Any trial may have it, and becomes large by it.</summary>
+    /// <param name="most">The largest number of repetitions, from 2 to 3,000. The smallest is half of it.</param>
+    public void DrawFill(int most) => Steps.Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>

@@ -11,6 +11,8 @@ public sealed class MembershipTests
     private const string Staged = "An_isolated_server";
     private const string OneLink = "at the end, a lasting cut separates server/0 from server/1";
     private const string Isolation = "at the end, a lasting cut separates server/0 from server/1, server/2";
+    private const string EarlyPoke = "just before the lasting cut, ask server/1 to poke()";
+    private const string HeadStart = "the request before the lasting cut has a head start of 0.5 ms";
 
     private static readonly string[] Ladder =
     [
@@ -39,6 +41,19 @@ public sealed class MembershipTests
         Assert.That(Follow("poked", OneLink, "ask server/1 to poke()").Verdict, Is.EqualTo(Verdict.Passed));
         Assert.That(Follow("poked", OneLink, "during the lasting cut, ask server/1 to poke()").Run.Failure?.Rule, Is.EqualTo("calm"));
     }
+
+    [Test]
+    public void A_late_request_gets_the_whole_limit() => Assert.That(
+        Follow("poked", OneLink, "late in the lasting cut, ask server/1 to poke()").Run.Failure?.Violation.Text,
+        Does.StartWith("the cut has lasted for 1 s since the last request"));
+
+    [Test]
+    public void A_request_can_come_just_before_the_lasting_cut() =>
+        Assert.That(Follow("never poked", OneLink, EarlyPoke, HeadStart).Run.Failure?.Rule, Is.EqualTo("calm"));
+
+    [Test]
+    public void A_check_that_reads_the_time_of_the_cut_may_assume_that_earlier_work_has_ended() =>
+        Assert.That(Follow("settled", OneLink, EarlyPoke, HeadStart).Verdict, Is.EqualTo(Verdict.Passed));
 
     [TestCase("", null)]
     [TestCase("never alone", "reachable")]

@@ -90,7 +90,7 @@ public sealed class TieTests
     }
 
     [Test]
-    public void A_lab_need_not_say_that_a_release_has_changed_all_searches() => Assert.That(Search.DrawnSince, Is.EqualTo("1.5.0"));
+    public void A_lab_need_not_say_that_a_release_has_changed_all_searches() => Assert.That(Search.DrawnSince, Is.EqualTo("1.7.0"));
 
     private static TrialResult Run(Schedule schedule, ulong seed) =>
         TrialRunner.Run(Search, Toy, seed, new TrialOptions { Schedule = schedule, KeepTrace = true });

@@ -104,9 +104,16 @@ internal abstract class ReplicaSearch : PlanSearch
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
         DrawGrowth(Dice.Pick(_servers));
         if (Dice.Chance(CrowdPercent))
-            Scale.DrawRepetitions(ReplicaOdds.CrowdMax);
+        {
+            Scale.DrawFill(ReplicaOdds.CrowdMax);
+            // The earlier faults may be used up, but the exchange of all these changes should meet some.
+            RandomFaults.DrawStyle();
+        }
         else
+        {
             Scale.DrawNow();
+        }
+
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         Faults.Recover(apart);
     }

@@ -66,6 +66,8 @@ internal abstract class GroupSearch : PlanSearch
     protected sealed override void Draw()
     {
         DrawOpening();
+        if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Filled))
+            Fill();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
@@ -153,6 +155,9 @@ internal abstract class GroupSearch : PlanSearch
     {
     }
 
+    /// <summary>Draws a step that makes the state grow each time that it is repeated with new texts.</summary>
+    protected abstract void DrawGrowth(Server leader);
+
     /// <summary>Demands an answer from a majority, while the other servers stay away.</summary>
     protected abstract Task WorksWithAsync(IReadOnlyList<Server> majority);
 
@@ -187,6 +192,17 @@ internal abstract class GroupSearch : PlanSearch
             foreach (var server in Servers.Where(server => server.Node != receiver))
                 _cluster.Network.SetLatency(server.Node, receiver, TimeSpan.Zero, 1.Milliseconds());
         }
+    }
+
+    // A minority misses many commands, and must catch up during the faults of the first round.
+    private void Fill()
+    {
+        if (Leaders is not [var leader])
+            return;
+        Connect([leader, .. Dice.Shuffled(_cluster.Except(leader)).Take(_cluster.Majority - 1)]);
+        DrawGrowth(leader);
+        Scale.DrawFill(Odds.FillMax);
+        Connect(Servers);
     }
 
     // No server runs for long between two restarts, so a counter that begins at each start stays small.

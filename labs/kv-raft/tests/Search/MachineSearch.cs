@@ -69,6 +69,8 @@ internal sealed class MachineSearch : GroupSearch
             _submitNew(server, Dice.Between(1, _burst));
     }
 
+    protected override void DrawGrowth(Server leader) => _submit("many", leader);
+
     protected override async Task FinishAsync()
     {
         EndFaults();

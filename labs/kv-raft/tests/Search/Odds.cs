@@ -52,6 +52,10 @@ internal static class Odds
     // Large trials find tables that are full, texts that are cut off, entries that expire, and loops that give up.
     public const int LargeTrial = 6;
 
+    // Long logs and large snapshots find batches and queues with a limit.
+    public const int Filled = 2;
+    public const int FillMax = 160;
+
     // ---- The state machine ---------------------------------------------------------------------------------------------------
 
     public const int ToLeader = 90;
@@ -70,6 +74,9 @@ internal static class Odds
     public const int LoseRequest = 20;
     public const int HoldMillisecondsMax = 1500;
     public const int DeliverLateMessage = 50;
+
+    // The reply to a copy finds a server that answers a repeated request wrongly.
+    public const int ReplyToCopy = 40;
 
     // Many clients or a long time between a put and its resend find a table that forgets clerks.
     public const int LateResend = 3;

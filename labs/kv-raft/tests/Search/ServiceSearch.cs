@@ -53,6 +53,8 @@ internal sealed class ServiceSearch : GroupSearch
         var late = Messages.Held.Where(held => held.Caller == message.Caller).ToList();
         if (Dice.Chance(message.IsReply ? Odds.LoseReply : Odds.LoseRequest))
             Messages.Lose();
+        else if (message.IsReply && Dice.Chance(Odds.ReplyToCopy))
+            RandomFaults.ReplyToCopy(message);
         else
             Messages.Hold(Dice.OneOf(SearchFaults.Forever, Dice.Between(1, Odds.HoldMillisecondsMax).Milliseconds()));
         if (late.Count > 0 && Dice.Chance(Odds.DeliverLateMessage))
@@ -64,6 +66,8 @@ internal sealed class ServiceSearch : GroupSearch
         if (ReadyClient(_active) is { } client)
             _clerks.Draw(client);
     }
+
+    protected override void DrawGrowth(Server leader) => _clerks.Put(_cluster.Clients[^1], "many", "x");
 
     protected override void DrawChange()
     {

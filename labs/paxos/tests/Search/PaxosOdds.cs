@@ -80,6 +80,7 @@ internal sealed class PaxosOdds
         FaultAtPoint = dice.OneOf(0, 0, 0, 5);
         Values = dice.OneOf<IReadOnlyList<string>>([], [], [], [], [], [], [], [], ["x", ""], ["x", ""], dice.Pick(UnusualTexts.Groups));
         LateReplies = dice.OneOf(0, 0, 0, 70);
+        ReplyToCopy = dice.OneOf(0, 0, 0, 30);
     }
 
     /// <summary>The chance of one of the framework's faults at a point, in thousandths.</summary>
@@ -114,4 +115,7 @@ internal sealed class PaxosOdds
 
     /// <summary>The chance that replies outlive their ballot, which finds proposers that count them for the next one.</summary>
     public int LateReplies { get; }
+
+    /// <summary>The chance that a proposer gets the reply to a copy of its request, which an acceptor may have refused.</summary>
+    public int ReplyToCopy { get; set; }
 }

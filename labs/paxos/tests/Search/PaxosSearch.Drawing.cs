@@ -56,6 +56,8 @@ internal sealed partial class PaxosSearch
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
+        if (point.Message is { } message && Dice.Chance(_odds.ReplyToCopy))
+            RandomFaults.ReplyToCopy(message);
         if (!Dice.Chance(_odds.FaultAtPoint))
             return;
         if (point.Message is null)
@@ -139,6 +141,7 @@ internal sealed partial class PaxosSearch
     {
         var (order, count) = (Dice.Shuffled(_all), Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
+        _odds.ReplyToCopy = 0;
         _proposeMany(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
     }

@@ -51,6 +51,8 @@ internal sealed class ServiceSearch : KvSearch
     {
         DrawInput();
         DrawLargeRound();
+        if (Scale.Drawn == Dimensions.None && Servers.Count >= 3 && Dice.Chance(ServiceOdds.ManyKeys))
+            DrawManyKeys();
         for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
         {
             DrawStyle();
@@ -132,6 +134,17 @@ internal sealed class ServiceSearch : KvSearch
         }
 
         DrawRecovery(100);
+    }
+
+    // A server misses many writes, and must catch up during the faults of the first round.
+    private void DrawManyKeys()
+    {
+        var absent = Dice.Pick(Servers);
+        Faults.CutOff(absent, SearchFaults.Forever);
+        DrawOperation(Clients[0], isWrite: true, Rules.Operation.Limit);
+        DrawOperation(Clients[0], isWrite: true);
+        Scale.DrawFill(ServiceOdds.ManyKeysMax);
+        Faults.Recover(absent);
     }
 
     // A server that has never restarted misses one operation, and hears of the next one.
@@ -239,6 +252,10 @@ internal static class ServiceOdds
     // Filters for duplicates that expire or overflow, and servers that catch up on only some of many operations.
     public const int Large = 12;
     public const int SplitInLargeRound = 40;
+
+    // Servers that catch up in batches, of which one is lost, late or repeated.
+    public const int ManyKeys = 1;
+    public const int ManyKeysMax = 150;
 
     // Snapshots that lack something. A wait lets the servers take one first.
     public const int RestartAfterRound = 30;

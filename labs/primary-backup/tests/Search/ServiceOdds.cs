@@ -22,6 +22,14 @@ internal static class ServiceOdds
     // Filters for duplicates that expire or overflow, and transfers or queues that hold only some entries.
     public const int Large = 12;
 
+    // Transfers in chunks, of which one is lost, late or repeated.
+    public const int ManyKeys = 3;
+    public const int ManyKeysMax = 300;
+    public const int TransfersOfManyKeys = 2;
+    public const int HarmedPartsMax = 12;
+    public const int PartIsHarmed = 40;
+    public const int WriteAtHarmedPart = 30;
+
     // In the other cases, clients ask before there is a view.
     public const int WaitAtStart = 93;
 

@@ -73,6 +73,30 @@ internal sealed partial class ServiceSearch
             FailOver();
     }
 
+    // The data may need several messages. Some of them meet a fault, and then their receiver takes over.
+    private void TransferManyKeys()
+    {
+        AwaitSuccessor();
+        DrawOperation(AnyReady(), isWrite: true);
+        Scale.DrawFill(ServiceOdds.ManyKeysMax);
+        for (var left = ServiceOdds.TransfersOfManyKeys; left > 0 && (Primary, Backup) is ({ } primary, { } backup); left--)
+        {
+            AtCopies(primary, (_, number) => HarmPart(number), () => ReplaceBackup(backup));
+            FailOver();
+            AwaitSuccessor();
+        }
+    }
+
+    private void HarmPart(int number)
+    {
+        if (number > ServiceOdds.HarmedPartsMax || !Dice.Chance(ServiceOdds.PartIsHarmed))
+            return;
+        var delay = Dice.Pick(ServiceOdds.SlowPartMilliseconds).Milliseconds();
+        Dice.OneOf(Messages.Lose, () => Messages.Hold(delay), () => Messages.Duplicate(delay))();
+        if (Dice.Chance(ServiceOdds.WriteAtHarmedPart))
+            DrawOperation(AnyReady(), isWrite: true);
+    }
+
     private void ReplaceBackup(SimulatedNode backup)
     {
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);

@@ -18,6 +18,8 @@ internal sealed partial class ServiceSearch
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
         if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
             DrawLargeRound();
+        else if (Dice.Chance(ServiceOdds.ManyKeys))
+            TransferManyKeys();
         for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
             DrawRound(isLast: rounds == 1);
 

@@ -161,7 +161,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
         IReadOnlyList<RaftServer> avoided = Dice.Chance(HandoverOdds.WithoutOldLeaders) ? _cluster.Leaders : [];
         foreach (var candidate in Dice.Shuffled(_all).Where(server => server != last && server.Voters(_all).Contains(server)).Take(4))
         {
-            if (Win(candidate, Quorum(candidate, avoided)))
+            var voters = new Contests(_steps, Dice).MaybeContest(candidate, Quorum(candidate, avoided), candidate.Voters(_all));
+            if (Win(candidate, voters))
                 return candidate;
         }
 

@@ -16,6 +16,9 @@ internal static class Odds
         // Commands that a solution may split, trim or decode wrongly when it saves them.
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
+        // Entries that fill several batches, and are then sent, replaced or committed under the usual faults.
+        public const int WithLongLog = 3, LongLogNow = 50, LongLogMax = 200;
+
         public static readonly int[] Rounds = [1, 3, 4, 5];
 
         // A large trial costs as much as twenty others. Part A has little that can grow, and part D has many trials.
@@ -71,6 +74,9 @@ internal static class Odds
         public const int OtherSideRunsToo = 30, OtherSideReachesNobody = 50, HeartbeatBeforeTheVote = 50;
         public const int OldLeaderLearnsTheTerm = 85, OldRepliesFirst = 20, OldRepliesFirstInPartA = 50, OneVoterAnswersOften = 15;
         public const int WitnessMayCrash = 85;
+
+        // Only among five or more servers can the loser get a vote besides its own.
+        public const int Contested = 10, ContestedInALargeGroup = 50;
     }
 
     /// <summary>Finds copies that are counted twice, too early, or in the wrong term.</summary>
@@ -127,6 +133,9 @@ internal static class Odds
         public const int Backlog = 8, BacklogMin = 12, BacklogMax = 200, WitnessMissesCommand = 85;
         public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
+
+        // A leader that counts its lost calls. The parts with crashes have staged scenarios in which a server is down for long.
+        public const int LongSilence = 15, SilenceSecondsMax = 60;
 
         public static readonly int[] Moves = [0, 1, 1, 2];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];

@@ -5,6 +5,7 @@ namespace Labs.RaftLab.Tests;
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
     private readonly Turns _turns = new(drawing, disturbances);
+    private bool _wantsLongLog;
 
     public void Draw()
     {
@@ -12,6 +13,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Dice.Chance(Odds.Trial.WithLongTimes) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
+        _wantsLongLog = Drawing.Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Trial.WithLongLog);
         for (int left = Dice.Pick(Odds.Trial.Rounds); left > 0; left--)
         {
             Sides.Assign(Dice.Shuffled(All));
@@ -130,6 +132,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Drawing.Scale.DrawNow();
         }
 
+        MaybeLengthenLog(leader, others);
         for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
         {
             _turns.ProposeSome(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.Quorum(leader));
@@ -137,6 +140,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
                 Steps.TimeOut(leader, []);
         }
 
+        if (isLast && !Steps.HasCrashes && Dice.Chance(Odds.Lagging.LongSilence))
+            Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, others), Odds.Lagging.SilenceSecondsMax.Seconds());
         for (int left = Steps.HasSnapshots ? Dice.Pick(Odds.Lagging.MissedSnapshots) : 0; left > 0; left--)
         {
             if (Dice.Chance(Odds.Lagging.CommandBeforeSnapshot))
@@ -245,8 +250,18 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return leader;
     }
 
+    private void MaybeLengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
+    {
+        if (!_wantsLongLog || !Dice.Chance(Odds.Trial.LongLogNow))
+            return;
+        _wantsLongLog = false;
+        Propose(leader, reached);
+        Drawing.Scale.DrawFill(Odds.Trial.LongLogMax);
+    }
+
     private void ProposeToNobody(RaftServer leader, int commands)
     {
+        MaybeLengthenLog(leader, []);
         if (Drawing.AllowsBulk)
             Drawing.ProposeMany(commands, leader);
         for (int left = Drawing.AllowsBulk ? 0 : commands; left > 0; left--)

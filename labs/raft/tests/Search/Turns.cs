@@ -3,7 +3,7 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Draws the turn of one side: it elects a leader and commits, both with the witness.</summary>
 internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
-    private const int CatchUpElectionsMax = 4;
+    private readonly Contests _contests = new(drawing.Steps, drawing.Dice);
 
     /// <summary>Draws a whole turn, and returns whether the side has elected a leader.</summary>
     public bool Turn()
@@ -29,8 +29,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         int term = Cluster.LastLedTerm;
         if (candidate.Leads && candidate.Term < term && Steps.HasCrashes)
             Restart(candidate);
-        for (int round = 0; round < CatchUpElectionsMax && !candidate.Leads && candidate.Term < term - 1; round++)
-            Steps.TimeOut(candidate, []);
+        _contests.CatchUp(candidate, term - 1);
         if (!candidate.Leads && candidate.Term == term && term > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.Quorum(candidate)));
         // The other side may have begun to ask already, or the witness may know the next term before it votes in it.
@@ -70,6 +69,8 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             RetryWithMinority(candidate, [Dice.Pick(voters)]);
         if (candidate.Leads)
             return true;
+        if (Style != RoundStyle.Calm)
+            voters = _contests.MaybeContest(candidate, voters, [.. Sides.Waiting.Union(All)]);
         var victim = Dice.Chance(Odds.Election.WitnessMayCrash) ? Witness : candidate;
         disturbances.MaybeCrashDuring(victim, () => Steps.Elect(candidate, voters));
         return candidate.Leads;

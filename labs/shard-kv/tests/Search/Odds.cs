@@ -21,12 +21,11 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Only a group of three can lose its leader in this ending, and few trials have such groups.
     public const int HealthyAgainInLargeGroups = 20;
 
-    // Large trials find limits on the size of a shard, and decisions that are forgotten. The check of their order limits their length.
+    // Large trials find configurations and decisions that are forgotten. The check of their order limits their length.
     public const int LargeTrial = 5;
     public const int RepetitionsMax = 200;
 
-    // Repetitions fill one shard at the start. In the other cases, they happen during an interruption, and are transactions or moves.
-    public const int FullShard = 40;
+    // Repetitions happen during an interruption, and are transactions or moves.
     public const int RepeatedTransaction = 75;
 
     public const int Rounds = 2;
@@ -143,6 +142,9 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // Operations meet only if there are few keys.
     public int[] Keys => hasTransactions ? [1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4] : [1, 1, 2, 2, 3];
+
+    // A shard that moves in chunks, of which one is lost, late or repeated. Part D has many trials.
+    public int FullShard => hasTransactions ? 1 : 5;
 
     public int Interleaving => hasRivals ? 50 : 15;
 

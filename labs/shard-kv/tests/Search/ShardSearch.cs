@@ -37,8 +37,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
                 AwaitStep(Odds.LongWait, Controllers[0]);
         }
 
-        if (Scale.Drawn == Dimensions.Repetitions && Dice.Chance(Odds.FullShard))
-            Enlarge(Begin(Clients, 0, client => FillStep(client, Shards.Of(_keys[0]))));
+        if (Changes.Known.Groups.Count > 1 && Dice.Chance(_odds.FullShard))
+            FillShard();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
@@ -90,6 +90,14 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         string[] more = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, _odds.Keys.Max()).Select(_ => Dice.Pick(all))];
         int count = Dice.Pick(_odds.Keys);
         _keys = [.. Dice.Shuffled(more).Prepend(all[first]).Distinct().Take(count)];
+    }
+
+    // The usual moves then carry this shard around.
+    private void FillShard()
+    {
+        _keys = [.. _keys.Take(Has.Transactions ? 2 : 1)];
+        Begin(Clients, 0, client => FillStep(client, Shards.Of(_keys[0])));
+        Scale.DrawFill(Odds.RepetitionsMax);
     }
 
     private string UnusualText() => Dice.OneOf("", AllUnusual, Dice.Pick(UnusualTexts.All));
@@ -292,6 +300,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             hold + stop,
             lose + KeepAway,
             lose,
+            Duplicate,
             message => Messages.Hold(Dice.Pick(Odds.HoldTimes)),
             message => Faults.Crash(Callee(message), Dice.OneOf(TimeSpan.Zero, SearchFaults.Forever)),
         ];
@@ -306,6 +315,15 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Faults.Crash(message.Caller, TimeSpan.Zero);
         else
             Faults.Pause(message.Caller, SearchFaults.Forever);
+    }
+
+    // The caller may get the reply to the copy.
+    private void Duplicate(SearchMessage message)
+    {
+        if (message.IsReply)
+            RandomFaults.ReplyToCopy(message);
+        else
+            Messages.Duplicate(TimeSpan.Zero);
     }
 
     // The caller still reaches all other groups.
