@@ -90,7 +90,7 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
             $"Timeout is {TraceText.Seconds(Timeout)}, and ProgressLimit is {TraceText.Seconds(ProgressLimit)}; Timeout must be at least 10 ms, and ProgressLimit from four timeouts to 1,000 s");
         Demand(
             Parts is ([>= 'A' and <= 'Z'], [>= 'A' and <= 'Z'], [>= 'A' and <= 'Z']),
-            $"Parts is {Parts}; write one capital letter for each of the three");
+            $"Parts is {Parts}; write one capital letter for each of the three parts");
     }
 
     /// <summary>Refuses the declaration unless a condition holds.</summary>

@@ -122,7 +122,7 @@ internal sealed class ProtocolSteps : ICallDraw
             return;
         var request = _dice.Pick(allowed);
         object?[] inputs = _words.Draw(request.Words)
-            ?? throw new DeclarationException($"an input of '{request.Name}' has no value to draw; give its word some Examples");
+            ?? throw new DeclarationException($"an input of '{request.Name}' has no values to choose from; give its StepWord some Examples");
         foreach (int place in PlacesOf(_protocol.OtherServer, request).Where(_ => Clients.Count > 1))
             inputs[place] = (server.Id + _dice.Between(1, Clients.Count - 1)) % Clients.Count;
         Drawn++;

@@ -15,7 +15,7 @@ public abstract partial class Protocol<TServer>
     /// <see cref="WhileCut"/>.</summary>
     protected IReadOnlyList<int> Correct => _declared.Properties.Current is TimeRule
         ? Up
-        : throw new InvalidOperationException("nobody knows yet which servers are correct; use Correct only in Eventually, and Up elsewhere");
+        : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");
 
     /// <summary>Keeps the links as a staged scenario has just cut them, and demands the properties of <see cref="WhileCut"/>.</summary>
     public Task KeepCutAsync() => new ProtocolEnd(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
@@ -24,7 +24,7 @@ public abstract partial class Protocol<TServer>
     /// handout lists them in the table with the part's name.</summary>
     protected void FromPart(string part)
     {
-        DeclaredSystem.Demand(part is [>= 'A' and <= 'Z'], $"FromPart has got \"{part}\"; write one capital letter");
+        DeclaredSystem.Demand(part is [>= 'A' and <= 'Z'], $"FromPart was given \"{part}\"; write one capital letter");
         _declared.Properties.FirstPart = part;
     }
 

@@ -58,7 +58,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     {
         ArgumentNullException.ThrowIfNull(server);
         var declared = _declared.Requests.Find(one => one.Log == request)
-            ?? throw new ArgumentException("This log is of an upcall or a view; pass the log of a request.", nameof(request));
+            ?? throw new ArgumentException("This log belongs to an upcall or a view; pass the log of a request.", nameof(request));
         return _declared.BeginAsync(server, declared, value);
     }
 

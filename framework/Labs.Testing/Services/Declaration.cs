@@ -55,7 +55,7 @@ internal sealed class Declaration(Cluster cluster, int size, ServiceModel model,
     {
         Demand(
             name is not (null or "" or "server" or "client" or "tester" or "world" or "all") && name.All(char.IsAsciiLetterLower),
-            $"a given node can't be named '{name}'; name it by its task in lower-case letters, such as master");
+            $"a given node can't be named '{name}'; name it after its role, in lower-case letters, such as master");
         return Add(name!, faults, start, () => Cluster.World.AddGroup(name!, 1, (node, _) => start(node))).Nodes[0].Address;
     }
 

@@ -26,7 +26,7 @@ internal sealed class InputDraw
     {
         _isWrite = !operation.IsObserver;
         object?[] values = _words.Draw(operation.PlanWords)
-            ?? throw new DeclarationException($"an input of '{operation.Name}' has no value to draw; give its word some Examples");
+            ?? throw new DeclarationException($"an input of '{operation.Name}' has no values to choose from; give its StepWord some Examples");
         int place = Array.FindIndex(operation.PlanWords, word => word.IsKey);
         if (place < 0 || like is not var (other, input))
             return values;

@@ -45,7 +45,7 @@ internal sealed class ServiceEnd(Declaration service, bool mayBlock, Func<NodeHa
             }
             catch (FailureException) when (_undecided == call)
             {
-                string reason = $"{call}, and gets no answer; the check whether the contract lets it wait is undecided";
+                string reason = $"{call}, and gets no answer; the checker could not decide whether the contract lets it wait";
                 throw new InconclusiveException(reason) { IsAtLimit = true };
             }
 

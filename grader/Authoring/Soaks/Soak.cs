@@ -65,7 +65,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         string? problem = check.Run([.. Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
         foreach (string step in check.Unchecked.Where(_ => problem is null))
-            output.WriteLine($"  this step was not checked, because no trial drew it and one of its words has no Examples: {step}");
+            output.WriteLine($"  this step was not checked, because no trial drew it and one of its arguments has no Examples: {step}");
         return problem is null;
     }
 

@@ -58,9 +58,9 @@ internal sealed class SoakTally
             output.WriteLine($"{scenario}: {_trials.Passed:N0} of {_trials.Count:N0} passed in {time.TotalSeconds:N1} s");
             foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
             if (_hasUncheckedHistory)
-                output.WriteLine("  WARNING: a trial that stops early hides its wrong answers, unless each is checked at once; give ClientHistory a model, or give World.AtAnyEnd the check of your own history");
+                output.WriteLine("  WARNING: a trial that stops early may hide wrong answers; give ClientHistory a model, or register your own history check with World.AtAnyEnd");
             foreach (var (rule, (trials, seed)) in _advice)
-                output.WriteLine($"  trials that broke the rule of advice {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
+                output.WriteLine($"  trials that broke the advisory rule {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
             // A soak has no time limit, but a grade reports a very slow trial as a hang.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
             if (_trials.Count > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
@@ -75,9 +75,9 @@ internal sealed class SoakTally
 
     private static string Describe(EarlyEnd end) => end switch
     {
-        EarlyEnd.Cap => "stopped unchecked at the cap on their work",
+        EarlyEnd.Cap => "stopped unchecked at the work limit",
         EarlyEnd.Budget => "stopped unchecked at a budget",
-        EarlyEnd.SimulationLimit => "stopped unchecked at a total of the simulation",
+        EarlyEnd.SimulationLimit => "stopped unchecked at the limit on events or steps",
         EarlyEnd.Undecided => "could not be decided",
         _ => "were checked to their end",
     };

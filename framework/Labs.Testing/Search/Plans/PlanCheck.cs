@@ -53,7 +53,7 @@ public sealed class PlanCheck(Scenario scenario, Subject subject)
                 return $"step {step} of {plan} can't be read: {second.Inconclusive}";
             return second.TraceHash == first.TraceHash
                 ? null
-                : $"{plan} gives another run after it was saved; only steps may change the world, and they must not use the dice";
+                : $"{plan} gives a different run after it was saved; only steps may change the world, and they must not use Dice";
         }
         catch (FormatException error)
         {

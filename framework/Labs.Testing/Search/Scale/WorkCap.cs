@@ -107,7 +107,7 @@ internal sealed class WorkCap(World world, SearchTime time, AnswerWatch answers)
         else if (answers.WorkBeforeWait > Cap)
         {
             world.Search = (world.Search ?? new()) with { EarlyEnd = EarlyEnd.Cap };
-            StopUnchecked("it has done as much work as a large trial may");
+            StopUnchecked("it has reached the work limit of a large trial");
         }
     }
 

@@ -39,7 +39,7 @@ public sealed class ServiceVerdictTests
         Assert.That(TrialRunner.Run(Table.Find(scenario)!, Forgetful, seed: 1).Run.Failure?.Reason, Does.Contain(reason));
 
     [TestCase("Lab_throws", "FormatException")]
-    [TestCase("Undecided_wait", "whether the contract lets it wait is undecided")]
+    [TestCase("Undecided_wait", "could not decide whether the contract lets it wait")]
     public void A_fault_of_the_lab_leaves_the_trial_unchecked(string scenario, string reason)
     {
         var run = TrialRunner.Run(Table.Find(scenario)!, Forgetful, seed: 1).Run;

@@ -45,7 +45,7 @@ public sealed class SoakTests
             "Search_it: 4 of 4 passed in 44.0 s",
             "  slowest trial: 0x0000000000000002 took 41.0 s; a grade allows 30 s of processor time",
             "  large trials that were checked to their end: 1",
-            "  large trials that stopped unchecked at the cap on their work: 2",
+            "  large trials that stopped unchecked at the work limit: 2",
             "  large trials that could not be decided: 1",
         ]));
     }
@@ -64,7 +64,7 @@ public sealed class SoakTests
         tally.Print(output, "Search_it", TimeSpan.Zero);
 
         Assert.That(tally.HavePassed, Is.True);
-        Assert.That(output.ToString(), Does.Contain("trials that broke the rule of advice soon: 2, such as 0x0000000000000004"));
+        Assert.That(output.ToString(), Does.Contain("trials that broke the advisory rule soon: 2, such as 0x0000000000000004"));
     }
 
     [Test]
