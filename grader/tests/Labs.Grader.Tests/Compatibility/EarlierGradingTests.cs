@@ -17,6 +17,8 @@ public sealed class EarlierGradingTests
     private const string Secret = "a secret of the class, with a mark";
     private const string Verified = "Verified: the second grading has the same result as the file.\n";
 
+    private static readonly TrialOrder UncheckedTrial = new("Search_in_gets_and_puts", 4, 16832705814372953588);
+
     [Test]
     public void A_result_of_a_release_with_the_same_trials_is_verified()
     {
@@ -172,6 +174,41 @@ public sealed class EarlierGradingTests
 
         Assert.That(journal.Notice, Does.StartWith("Release 1.4.0 began this journal. Its trials are the same"));
         Assert.That(kept, Is.Null);
+    }
+
+    [Test]
+    public void A_journal_keeps_the_pairs_of_faults_of_a_trial()
+    {
+        using var folder = new ScratchFolder();
+        var (path, identity) = CopyJournal("1.6.0", folder, "pairs-journal.txt");
+        using var journal = new TrialJournal(path, identity, resume: true);
+
+        var kept = journal.Find(new TrialOrder("The_protocol_works_with_partitions", 0, 10721162006571168776), isAgain: false);
+
+        Assert.That(kept?.Run.Search?.Pairs["short cut"], Is.EqualTo(["short cut"]));
+    }
+
+    [Test]
+    public void A_journal_has_the_cause_and_the_dimensions_of_an_unchecked_trial()
+    {
+        using var folder = new ScratchFolder();
+        var (path, _) = CopyJournal("1.6.0", folder, "unchecked-journal.txt");
+        using var journal = new TrialJournal(path, File.ReadLines(path).First(), resume: true);
+
+        var kept = journal.Find(UncheckedTrial, isAgain: false);
+
+        Assert.That(kept?.UncheckedCause, Is.EqualTo(UncheckedCause.Limit));
+        Assert.That(kept?.Run.Search?.Dimensions, Is.EqualTo(["Lengths"]));
+    }
+
+    [Test]
+    public void A_trial_that_was_unchecked_because_of_an_earlier_loop_runs_again()
+    {
+        using var folder = new ScratchFolder();
+        var (path, identity) = CopyJournal("1.6.0", folder, "unchecked-journal.txt");
+        using var journal = new TrialJournal(path, identity, resume: true);
+
+        Assert.That(journal.Find(UncheckedTrial, isAgain: false), Is.Null);
     }
 
     [TestCase("1.0.0", "suite ")]

@@ -199,6 +199,14 @@ public sealed class StoredFileTests
     }
 
     [Test]
+    public void A_history_that_names_its_format_is_checked()
+    {
+        var outcome = Releases.Run("history", "1.6.0/history.jsonl");
+
+        Assert.That(outcome.Output, Does.StartWith("OK: 276 operations on 2 keys, linearizable as versioned-kv"), outcome.Error);
+    }
+
+    [Test]
     public void A_mutant_file_is_applied([ValueSource(nameof(All))] string release)
     {
         using var folder = new ScratchFolder();

@@ -30,6 +30,14 @@ public sealed class StoredFolderTests
     }
 
     [Test]
+    public void A_manifest_gives_the_settings_to_the_student([Values(".runsettings", ".vscode/settings.json")] string path)
+    {
+        var manifest = ManifestFile.Read(File.ReadAllBytes(Releases.PathOf("1.6.0", "handout.json")));
+
+        Assert.That(manifest.Files.Single(file => file.Path == path).Owner, Is.EqualTo(Owner.Student));
+    }
+
+    [Test]
     public void The_status_shows_a_grade_of_an_earlier_release()
     {
         foreach (string path in (string[])["labs/echo", ".labs/echo"]) Directory.CreateDirectory($"{_folder.Path}/{path}");

@@ -22,7 +22,7 @@ public sealed class LeftoverTests
         var lab = BuiltLab.All.Single(lab => lab.Name == "kv-server");
         var search = lab.Suite.Find(Search)!;
         ulong seedOfLargeTrial = Enumerable.Range(0, 2000).Select(trial => Seeds.Derive(1, Search, trial))
-            .First(seed => TrialRunner.Run(search, lab.Subject, seed).Run is { Search.IsLarge: true });
+            .First(drawn => TrialRunner.Run(search, lab.Subject, drawn).Run is { Search.IsLarge: true });
         using var submission = EchoSubmission.Empty();
         foreach (string file in Directory.EnumerateFiles(Path.Combine(Releases.Root, "solutions-private/kv-server/src"), "*.cs"))
         {
@@ -32,8 +32,9 @@ public sealed class LeftoverTests
 
         Scenario[] part = [.. lab.Suite.Scenarios.Where(scenario => scenario.Part == "A")];
         var names = part.Select(scenario => scenario.Name);
+        string seed = Seeds.Format(seedOfLargeTrial);
 
-        var points = PointsOfEachWay(submission, Releases.Root, names, "kv-server", "--part", "A", "--seed", Seeds.Format(seedOfLargeTrial));
+        var points = PointsOfEachWay(submission, Releases.Root, names, "kv-server", "--part", "A", "--seed", seed);
 
         Assert.That(points, Is.All.EqualTo(part.Sum(scenario => scenario.Points) - 1));
     }

@@ -1,0 +1,29 @@
+using Labs.Framework;
+
+namespace Labs.SpreadLab;
+
+/// <summary>A server that keeps telling each peer the highest number that it knows.</summary>
+public sealed class SpreadServer : ISpreadServer
+{
+    private static readonly TimeSpan Period = 500.Milliseconds();
+
+    /// <summary>Starts the server.</summary>
+    public SpreadServer(INode node)
+    {
+        node.Handle((HighestKnown known) =>
+        {
+            Offer(known.Number);
+            return new HighestNoted();
+        });
+
+        // Each peer has its own loop, so that a silent one holds up no other.
+        foreach (var peer in node.Others)
+            node.Every(Period, () => peer.CallAsync(new HighestKnown(Highest), Period));
+    }
+
+    /// <inheritdoc/>
+    public int Highest { get; private set; }
+
+    /// <inheritdoc/>
+    public void Offer(int number) => Highest = Math.Max(Highest, number);
+}
