@@ -14,6 +14,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
     /// <summary>Stores the results of a run. Runs of the same sources add up, so that a single test doesn't replace a whole part.</summary>
     public void Keep(TestedSources sources, IReadOnlyList<Scenario> scenarios, IReadOnlyDictionary<Scenario, TestOutcome> outcomes)
     {
+        string[] required = [.. scenarios.Where(scenario => scenario.Points > 0).Select(scenario => scenario.Part).Distinct()];
         foreach (var part in outcomes.Where(pair => pair.Value != TestOutcome.NotRun).GroupBy(pair => pair.Key.Part))
         {
             var earlier = Find(part.Key);
@@ -25,7 +26,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
                     known[scenario.Name] = outcome;
             }
 
-            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known);
+            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, required);
             Try(() => WholeFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
         }
     }
@@ -70,4 +71,10 @@ internal sealed partial class LastTestRuns(string root, string lab)
 /// <param name="Sources">What was tested.</param>
 /// <param name="Scenarios">The number of all scenarios of the part.</param>
 /// <param name="Outcomes">The outcomes of those that were run, by name.</param>
-internal sealed record LastTestRun(string Schema, TestedSources Sources, int Scenarios, Dictionary<string, TestOutcome> Outcomes);
+/// <param name="RequiredParts">The lab's parts that give points, which only its suite knows.</param>
+internal sealed record LastTestRun(
+    string Schema, TestedSources Sources, int Scenarios, Dictionary<string, TestOutcome> Outcomes, IReadOnlyList<string> RequiredParts)
+{
+    /// <summary>Whether a scenario was run, and has not passed.</summary>
+    public bool HasFailed(string scenario) => Outcomes.GetValueOrDefault(scenario) is TestOutcome.Failed or TestOutcome.Unwritten;
+}

@@ -25,7 +25,11 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
         }
         catch (Exception error) when (error is SubjectException or LabException or FormatException)
         {
-            result.SetResult(Reported.TryAdd(error, true) ? ResultState.Failure : ResultState.Ignored, error.Message);
+            bool isNew = Reported.TryAdd(error, true);
+            if (isNew)
+                result.SetResult(ResultState.Failure, error.Message);
+            else
+                result.SetResult(ResultState.Ignored, "Not run; see the failed test.");
         }
 
         return result;

@@ -30,9 +30,10 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 
     /// <summary>Returns the command for one scenario. If its name is too long, the filter has only some of its words.</summary>
     /// <param name="name">The scenario's name.</param>
-    /// <param name="others">The names of the other scenarios, which the filter must not match.</param>
-    public string ForScenario(string name, IReadOnlyList<string> others)
+    /// <param name="all">The names of all scenarios. The filter matches no other.</param>
+    public string ForScenario(string name, IEnumerable<string> all)
     {
+        string[] others = [.. all.Where(other => other != name)];
         string start = $"{ForAll()} --filter ";
         var unique = Excerpts(name)
             .Where(words => !others.Any(other => other.Contains(words, StringComparison.OrdinalIgnoreCase)))

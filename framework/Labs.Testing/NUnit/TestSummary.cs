@@ -33,7 +33,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         if (failures.First is { } first)
             lines.AddRange(StartLines(first).Prepend(""));
         else if (!isMine && !place.IsReference)
-            lines.AddRange(NextLines(parts.FindAll(part => part.HasRun)));
+            lines.AddRange([.. NextLines(parts.FindAll(part => part.HasRun)), .. OtherLabLines()]);
         return lines;
     }
 
@@ -50,11 +50,32 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             yield break;
         }
 
-        string[] others = [.. suite.Scenarios.Select(scenario => scenario.Name).Where(name => name != first.Scenario)];
         yield return "Its whole report is above. To run only this test:";
-        yield return $"  {_commands.ForScenario(first.Scenario, others)}";
+        yield return $"  {_commands.ForScenario(first.Scenario, suite.Scenarios.Select(scenario => scenario.Name))}";
         if (first.Picture is not null)
             yield return $"To list its events: {place.Command("replay", suite.Lab.Name)}";
+    }
+
+    // In the repository's root, the labs run one after the other. One that passes must not hide where to start in an earlier one.
+    private string[] OtherLabLines()
+    {
+        if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrials(root).Last() is not { } last || last.Lab == suite.Lab.Name)
+            return [];
+        try
+        {
+            var lab = Lab.Load(Path.Combine(root, "labs", last.Lab, Lab.FileName));
+            var runs = new LastTestRuns(root, lab.Name);
+            if (!lab.Parts.Any(part => runs.Find(part.Name)?.HasFailed(last.Scenario) == true))
+                return [];
+            var commands = _commands with { Lab = lab, Models = last.Models };
+            string command = commands.ForScenario(last.Scenario, lab.Scenarios.Select(scenario => scenario.Name));
+            return ["", $"But {lab.Name} failed in its last run. Start with this test:", $"  {command}"];
+        }
+        catch (LabException)
+        {
+            // That lab's own tests report the error.
+            return [];
+        }
     }
 
     private string[] NextLines(List<PartOutcome> run)

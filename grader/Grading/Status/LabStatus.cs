@@ -75,7 +75,7 @@ internal sealed class LabStatus
 
     private string PassedInTests()
     {
-        string[] passed = [.. _tested.Where(part => part.Value is { Outcome.HasPassed: true, Change: null }).Select(part => part.Key)];
+        string[] passed = [.. _tested.Where(part => part.Value.IsDone).Select(part => part.Key)];
         return passed.Length == 0 ? "" : $"; {Named(passed)} passed in dotnet test";
     }
 
@@ -88,7 +88,7 @@ internal sealed class LabStatus
         if (watched is not null) return watched.Outcome == WatchOutcome.OneTrial || Doubt(watched) is not null;
         if (grade is null || !HasSameSources(grade) || IsOld(grade)) return true;
         bool hasPassedFewTrials = grade.Score == grade.MaxScore && Doubt(grade) is not null;
-        return hasPassedFewTrials && tested.Outcome is { HasPassed: true, HasFewTrials: false };
+        return hasPassedFewTrials && tested.IsDone;
     }
 
     private static string PointsBefore(LabResult? grade, WatchFinding? watched)
@@ -183,24 +183,21 @@ internal sealed class LabStatus
         return models is null || IsAsInCourse(models) ? commands : commands.On(_lab, models);
     }
 
-    // A student who uses dotnet test stays with it for the part that is open. Returns null if another command has found that part.
+    // A student who uses dotnet test stays with it until each part has passed. Returns null for other students.
     private string? NextTest()
     {
-        if (_tested.Count == 0) return null;
-        string[] models = _tested.Values.Last().Models;
-        foreach (var (part, grade, watched) in _parts)
-        {
-            if (_tested.TryGetValue(part.Name, out var tested))
-            {
-                if (tested.GivesPoints && !tested.Outcome.HasPassed) return new TestCommandLine(_lab, tested.Models).ForPart(part.Name);
-            }
-            else if (watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten || grade?.Score < grade?.MaxScore)
-            {
-                return null;
-            }
-        }
+        if (_tested.Values.LastOrDefault() is not { } last) return null;
+        var open = _parts.Where(one => last.RequiredParts.Contains(one.Part.Name) && !HasPassed(one.Part, one.Grade, one.Watched));
+        return open.Select(one => one.Part.Name).FirstOrDefault() is { } part
+            ? new TestCommandLine(_lab, last.Models).ForPart(part)
+            : CommandsOn(last.Models).Grade();
+    }
 
-        return CommandsOn(models).Grade();
+    private bool HasPassed(LabPart part, LabResult? grade, WatchFinding? watched)
+    {
+        if (_tested.GetValueOrDefault(part.Name) is { } tested) return tested.Outcome.HasPassed;
+        if (watched is not null) return watched.Outcome is WatchOutcome.OneTrial or WatchOutcome.AllTrials;
+        return grade is not null && grade.Score == grade.MaxScore;
     }
 
     private string Next()

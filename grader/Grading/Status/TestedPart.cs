@@ -9,8 +9,11 @@ namespace Labs.Grader.Grading;
 /// <param name="Change">What has changed since that run; null if nothing has.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)
 {
-    /// <summary>Whether the part is not optional.</summary>
-    public bool GivesPoints { get; private init; }
+    /// <summary>The lab's parts that give points.</summary>
+    public required IReadOnlyList<string> RequiredParts { get; init; }
+
+    /// <summary>Whether today's sources have passed all scenarios, with as many trials as in a grade.</summary>
+    public bool IsDone => Change is null && Outcome is { HasPassed: true, HasFewTrials: false };
 
     /// <summary>Reads the last runs of a part; returns null if there are none.</summary>
     public static TestedPart? Find(LabCatalog catalog, Lab lab, string part)
@@ -20,7 +23,7 @@ internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? 
         var outcome = new PartOutcome(part, run.Scenarios, [.. run.Outcomes.Values]);
         return new TestedPart(outcome, models, ChangeBetween(run.Sources, TestedSources.Read(catalog.Root, lab, models)))
         {
-            GivesPoints = lab.Scenarios.Any(scenario => scenario.Points > 0 && run.Outcomes.ContainsKey(scenario.Name)),
+            RequiredParts = run.RequiredParts,
         };
     }
 

@@ -41,6 +41,6 @@ public sealed class MyTestsTests
         var results = run.Run(Submissions.Toy()).Values;
 
         Assert.That(results.Count(result => result.ResultState == ResultState.Failure), Is.EqualTo(1));
-        Assert.That(results.Select(result => result.Message), Is.All.StartsWith("labs/toy/my-tests/bad.plan, line 6: seed appears twice"));
+        Assert.That(results.Select(result => result.Message), Has.One.StartsWith("labs/toy/my-tests/bad.plan, line 6: seed appears twice"));
     }
 }

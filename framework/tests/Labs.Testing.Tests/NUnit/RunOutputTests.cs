@@ -103,6 +103,19 @@ public sealed class RunOutputTests
     }
 
     [Test]
+    public void A_lab_that_passes_leads_back_to_another_that_has_failed()
+    {
+        string labFile = Path.Combine(_run.Root, "labs/toy/tests/bin/lab.json");
+        File.Copy(labFile, Path.Combine(_run.Root, "labs/toy/lab.json"));
+        _run.Run(Submissions.Toy("ThrowsInItsConstructor"), "LABS_TRIALS=1");
+        File.WriteAllText(labFile, File.ReadAllText(labFile).Replace("\"toy\"", "\"other\"", StringComparison.Ordinal));
+
+        _run.Run(Submissions.Toy(), "LABS_TRIALS=1");
+
+        Assert.That(Output.TrimEnd(), Does.EndWith("with this test:\n  dotnet test labs/toy/tests --filter Servers_greet_each_other"));
+    }
+
+    [Test]
     [Category("Thorough")]
     public void A_replay_that_takes_too_long_leaves_the_failure_as_it_was()
     {

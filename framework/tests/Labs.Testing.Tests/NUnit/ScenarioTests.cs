@@ -225,8 +225,8 @@ public sealed class ScenarioTests
     [TestCase("LABS_SEED=12", "LABS_SEED: '12' is not a seed; write 0x and up to 16 hexadecimal digits, or 'random'.")]
     [TestCase("LABS_TRIALS=none", "LABS_TRIALS is 'none'; it must be a whole number, at least 1.")]
     [TestCase("LABS_TIME_LIMIT=0", "LABS_TIME_LIMIT is '0'; it must be a whole number, at least 1.")]
-    public void An_invalid_setting_fails_each_scenario_with_the_same_message(string setting, string message) =>
-        Assert.That(_run.Run(Submissions.Toy(), setting).Values.Select(result => result.Message), Is.All.EqualTo(message));
+    public void An_invalid_setting_is_explained_once(string setting, string message) =>
+        Assert.That(_run.Run(Submissions.Toy(), setting).Values.Select(result => result.Message), Has.One.EqualTo(message));
 
     [Test]
     public void The_error_for_a_missing_submission_or_class_says_what_to_do()
@@ -236,7 +236,7 @@ public sealed class ScenarioTests
 
         Assert.That(
             missing.Values.Select(result => result.Message),
-            Is.All.EqualTo($"The submission's assembly {_run.Subject} doesn't exist; build the submission first."));
+            Has.One.EqualTo($"The submission's assembly {_run.Subject} doesn't exist; build the submission first."));
         Assert.That(
             empty.Values.Select(result => result.Message),
             Is.All.Match("^No public class implements IToy; write `public sealed class Toy : IToy`. Part [AB] needs it.$"));

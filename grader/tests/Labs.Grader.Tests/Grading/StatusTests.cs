@@ -7,7 +7,7 @@ public sealed class StatusTests
 {
     private const string TestRun = """
         {"schema":"labs-test/1","sources":{"sourceHash":"","labHash":"","models":[]},"scenarios":2,
-         "outcomes":{"A_written_value_survives_a_crash":"Failed"}}
+         "outcomes":{"A_written_value_survives_a_crash":"Failed"},"requiredParts":["A"]}
         """;
 
     [Test]
