@@ -14,7 +14,9 @@ internal sealed class ProtocolSearch : PlanSearch
     // A new request shows that the servers still work. But it can also repair the damage of a bug.
     private const int LastRequestPercent = 40;
 
+    // The scenario that has only cuts has few trials, but its part must find the bugs of a lasting cut.
     private const int LastingCutPercent = 40;
+    private const int LastingCutPercentWithOnlyCuts = 95;
 
     private readonly ProtocolDeclaration _protocol;
     private readonly ProtocolSteps _requests;
@@ -54,7 +56,8 @@ internal sealed class ProtocolSearch : PlanSearch
             _peers.Stop();
         if (Dice.Chance(LastRequestPercent))
             _requests.Draw(_requests.AnyReady());
-        if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(LastingCutPercent))
+        int cutPercent = Faults.Allowed == Harm.Cut ? LastingCutPercentWithOnlyCuts : LastingCutPercent;
+        if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(cutPercent))
             _lastingCut.Draw();
     }
 

@@ -167,6 +167,9 @@ internal abstract class GroupSearch : PlanSearch
     /// <summary>Draws work that changes the state.</summary>
     protected virtual void DrawChange() => DrawWork();
 
+    /// <summary>Draws the work between two of many restarts.</summary>
+    protected virtual void DrawChangeAfterRestart() => DrawChange();
+
     /// <summary>Draws work whose answer depends on the last <see cref="DrawChange"/>.</summary>
     protected virtual void DrawQuestion() => DrawWork();
 
@@ -214,7 +217,7 @@ internal abstract class GroupSearch : PlanSearch
         {
             _restartAll();
             Connect(Servers);
-            DrawChange();
+            DrawChangeAfterRestart();
             WaitForAnswersUpTo(Odds.AnswerAfterRestartMilliseconds.Milliseconds());
         }
     }

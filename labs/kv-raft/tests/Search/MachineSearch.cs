@@ -62,11 +62,20 @@ internal sealed class MachineSearch : GroupSearch
         if (Dice.Chance(_percent.Unusual))
             _submit(DrawUnusualCommand(), server);
         else if (Dice.Chance(_percent.Long))
-            _submit($"{_commands} ".PadRight(LongCommand, '.'), server);
+            DrawLongCommand(server);
         else if (Dice.Chance(_percent.Equal))
             _submit("x", server);
         else
             _submitNew(server, Dice.Between(1, _burst));
+    }
+
+    // Short commands would seldom add up to the limit of the log.
+    protected override void DrawChangeAfterRestart()
+    {
+        if (_cluster.LogLimit < long.MaxValue && Leaders is [.., var leader])
+            DrawLongCommand(leader);
+        else
+            DrawChange();
     }
 
     protected override void DrawGrowth(Server leader) => _submit("many", leader);
@@ -99,6 +108,8 @@ internal sealed class MachineSearch : GroupSearch
             Servers,
             () => Leaders is [var leader] && Servers.All(server => _cluster.Count(server) >= _cluster.Count(leader)));
     }
+
+    private void DrawLongCommand(Server server) => _submit($"{_commands} ".PadRight(LongCommand, '.'), server);
 
     private string DrawUnusualCommand() =>
         Dice.Chance(Odds.EmptyCommand) ? "" : Dice.Chance(Odds.BinaryCommand) ? BinaryCommand : Dice.Pick(UnusualTexts.All);

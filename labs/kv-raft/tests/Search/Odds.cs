@@ -79,7 +79,7 @@ internal static class Odds
     public const int ReplyToCopy = 40;
 
     // Many clients or a long time between a put and its resend find a table that forgets clerks.
-    public const int LateResend = 3;
+    public const int LateResend = 5;
     public const int LateResendInLargeTrial = 50;
     public const int PutsBeforeResendMax = 300;
 

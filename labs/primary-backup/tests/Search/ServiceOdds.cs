@@ -23,11 +23,11 @@ internal static class ServiceOdds
     public const int Large = 12;
 
     // Transfers in chunks, of which one is lost, late or repeated.
-    public const int ManyKeys = 3;
+    public const int ManyKeys = 4;
     public const int ManyKeysMax = 300;
-    public const int TransfersOfManyKeys = 2;
+    public const int TransfersOfManyKeys = 4;
     public const int HarmedPartsMax = 12;
-    public const int PartIsHarmed = 40;
+    public const int PartIsHarmed = 60;
     public const int WriteAtHarmedPart = 30;
 
     // In the other cases, clients ask before there is a view.

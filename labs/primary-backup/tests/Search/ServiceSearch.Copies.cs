@@ -81,7 +81,11 @@ internal sealed partial class ServiceSearch
         Scale.DrawFill(ServiceOdds.ManyKeysMax);
         for (var left = ServiceOdds.TransfersOfManyKeys; left > 0 && (Primary, Backup) is ({ } primary, { } backup); left--)
         {
-            AtCopies(primary, (_, number) => HarmPart(number), () => ReplaceBackup(backup));
+            AtCopies(primary, (_, number) => HarmPart(number), () =>
+            {
+                ReplaceBackup(backup);
+                AwaitSuccessor();
+            });
             FailOver();
             AwaitSuccessor();
         }
@@ -92,7 +96,7 @@ internal sealed partial class ServiceSearch
         if (number > ServiceOdds.HarmedPartsMax || !Dice.Chance(ServiceOdds.PartIsHarmed))
             return;
         var delay = Dice.Pick(ServiceOdds.SlowPartMilliseconds).Milliseconds();
-        Dice.OneOf(Messages.Lose, () => Messages.Hold(delay), () => Messages.Duplicate(delay))();
+        Dice.OneOf(Messages.Lose, Messages.Lose, () => Messages.Hold(delay), () => Messages.Duplicate(delay))();
         if (Dice.Chance(ServiceOdds.WriteAtHarmedPart))
             DrawOperation(AnyReady(), isWrite: true);
     }
