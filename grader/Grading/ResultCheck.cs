@@ -1,5 +1,6 @@
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -79,10 +80,10 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
-        if (_file.Tests.Any(HasOtherPlans))
+        if (_file.Tests.Any(HasOtherTrials))
         {
             output.WriteLine(
-                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherPlans)} of these scenarios have changed. "
+                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherTrials)} of these scenarios have changed. "
                 + "Of these, only the verdicts were compared; only that release can repeat their trials.");
         }
 
@@ -123,12 +124,18 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         SubmissionHash = request.Submission.FormerHashes.Contains(_file.SubmissionHash) ? _file.SubmissionHash : now.SubmissionHash,
         Notes = _file.Notes,
         Tests = [.. now.Tests.Zip(_file.Tests, (test, stored) =>
-            HasOtherPlans(stored) && test.Verdict == stored.Verdict
+            HasOtherTrials(stored) && test.Verdict == stored.Verdict
                 ? stored with { Score = AsInFile(test, stored).Score }
                 : WithMembersOf(stored, AsInFile(test, stored)))],
     };
 
-    private bool HasOtherPlans(TestResult stored) => Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince);
+    private bool HasOtherTrials(TestResult stored) =>
+        Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince) || HasLongerLoop(stored, _file.Framework);
+
+    /// <summary>Whether a release has stopped an endless loop of this scenario later than this one does.</summary>
+    internal static bool HasLongerLoop(TestResult stored, string release) =>
+        Release.IsBefore(release, Release.SameLoopLimitsSince)
+        && stored.Failures.Any(failure => failure.Kind == FailureReport.Word(FailureKind.BusyLoop));
 
     // Up to release 1.2.0, a failure had its reason only as a sentence. Only 1.4.0 counted early ends among the passes.
     internal static TestResult WithMembersOf(TestResult stored, TestResult now) => now with

@@ -196,6 +196,16 @@ public sealed class VerifyTests
         return ResultCheck.WithMembersOf(stored, now).AdvisedRule == stored.AdvisedRule;
     }
 
+    [TestCase("busy-loop", "1.6.0", ExpectedResult = true)]
+    [TestCase("busy-loop", "1.7.0", ExpectedResult = false)]
+    [TestCase("safety", "1.6.0", ExpectedResult = false)]
+    public bool Only_an_endless_loop_of_an_earlier_release_may_have_run_longer(string kind, string release)
+    {
+        var stored = Trials("any", failed: 1);
+
+        return ResultCheck.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
+    }
+
     private static TestResult Trials(string scenario, int passed = 0, int failed = 0) => new()
     {
         Name = scenario,
