@@ -19,8 +19,8 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
     private static readonly Type[] Libraries =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(ScenarioAttribute).BaseType!];
 
-    /// <summary>Whether a file mentions NUnit. Only then do the tests see the student's classes, as in <c>Suites.targets</c>.</summary>
-    public bool HasUnitTests => Files.Any(file => SubmissionCompiler.TextOf(file).ToString().Contains("NUnit.", StringComparison.Ordinal));
+    /// <summary>Whether a file has a plain test. Only then do the tests see the student's classes, as in <c>Suites.targets</c>.</summary>
+    public bool HasUnitTests => Files.Any(file => HasTestAttribute(SubmissionCompiler.TextOf(file).ToString()));
 
     /// <summary>The student's classes, for unit tests; null if the tests don't see them.</summary>
     public LabSources? Submission { get; init; }
@@ -55,6 +55,9 @@ internal sealed record MyTestsSources(SuiteFiles Suite, IReadOnlyList<SourceFile
             Warnings = compiled.Warnings,
         };
     }
+
+    private static bool HasTestAttribute(string source) =>
+        source.Replace("NUnit.Framework.", "", StringComparison.Ordinal).Contains("[Test", StringComparison.Ordinal);
 
     // This copy of the student's classes shows its internal members to the tests. No trial's server is made from it.
     private static SubmissionAssembly CompileFor(string tests, LabSources lab, CompileJob job)
