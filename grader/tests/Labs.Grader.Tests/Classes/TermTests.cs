@@ -177,7 +177,7 @@ public sealed class TermTests
         Assert.That(_course.Run("batch", "out", "--forget", "seed-secret").Error, Does.Contain("other seeds"));
         Assert.That(_course.Read("out/options.csv"), Is.EqualTo(options));
 
-        Assert.That(Run("batch", "out", "--deadline", "due.txt"), Does.Contain("which had: --deadline ").And.Contain("ada had 80 points. Now: 90 "));
+        Assert.That(Run("batch", "out", "--deadline", "due.txt"), Does.Contain("switched off: --deadline ").And.Contain("ada had 80 points. Now: 90 "));
         File.Delete(_course.PathOf("due.txt"));
         Assert.That(_course.Run("batch", "out").Error, Does.StartWith("labs: out remembers --deadline due.txt, but that file is gone; "));
         Run("batch", "out", "--forget", "deadline", "--forget", "roster", "--forget", "grade-file");
