@@ -10,7 +10,7 @@ public static partial class Annotations
     /// <summary>The number of annotations that GitHub shows.</summary>
     public const int AnnotationsMax = 10;
 
-    private const int LinesMax = 12;
+    private const int LinesMax = 40;
 
     /// <summary>Writes annotations for the scenarios that lose the most points. Scenarios that fail alike share one.</summary>
     /// <param name="output">The job's log.</param>
@@ -28,21 +28,28 @@ public static partial class Annotations
             .Where(test => !report.IsPassed(test))
             .OrderByDescending(test => StudentReport.PointsOf(test) - StudentReport.ScoreOf(test))
             .ThenByDescending(test => (double)test.Failed / Math.Max(1, test.Trials))
-            .GroupBy(test => (PlaceOf(test)?.Value, CauseOf(report, test)))
+            .GroupBy(test => CauseOf(report, test))
             .Take(AnnotationsMax);
         foreach (var alike in worst)
         {
-            var test = alike.First();
+            var test = alike.FirstOrDefault(one => EvidenceOf(one) is not null) ?? alike.First();
             string[] lines =
-                [report.Outcome(test), .. report.FailureLines(test).Take(LinesMax), .. StudentReport.Others([.. alike.Skip(1)])];
+                [report.Outcome(test), .. report.FailureLines(test).Take(LinesMax), .. StudentReport.Others([.. alike.Except([test])])];
             var place = PlaceOf(test);
             string points = $"{StudentReport.ScoreOf(test)}/{StudentReport.PointsOf(test)}";
             Write(output, place, folder, $"{StudentReport.TitleOf(test)} ({test.Part}, {points})", string.Join('\n', lines));
         }
     }
 
-    private static Match? PlaceOf(TestResult test) =>
-        test.Failures.Select(failure => StackLine().Match(failure.Details)).FirstOrDefault(match => match.Success);
+    private static StoredEvidence? EvidenceOf(TestResult test) =>
+        test.Failures.Select(failure => failure.Evidence).FirstOrDefault(evidence => evidence is not null);
+
+    private static Place? PlaceOf(TestResult test)
+    {
+        if (test.Failures is [var first, ..] && StackLine().Match(first.Details) is { Success: true } frame) return Place.Of(frame);
+        if (EvidenceOf(test) is not { File: { } file, Line: { } line }) return null;
+        return new Place(file.StartsWith("labs/", StringComparison.Ordinal) ? file["labs/".Length..] : file, $"{line}");
+    }
 
     // A scenario that shows no failure, such as a hidden one, is like no other.
     private static object CauseOf(StudentReport report, TestResult test) =>
@@ -57,16 +64,16 @@ public static partial class Annotations
             .Take(AnnotationsMax).ToList();
         string title = $"{report.Lab}: the submission was not run";
         if (placed.Count == 0) Write(output, null, folder, title, report.RefusalText);
-        foreach (var match in placed) Write(output, match, folder, title, match.Groups["text"].Value);
+        foreach (var match in placed) Write(output, Place.Of(match), folder, title, match.Groups["text"].Value);
     }
 
-    private static void Write(TextWriter output, Match? place, string? folder, string title, string message)
+    private static void Write(TextWriter output, Place? place, string? folder, string title, string message)
     {
         string where = "";
         if (place is not null && folder is not null)
         {
-            string path = folder.Length == 0 ? place.Groups["path"].Value : $"{folder}/{place.Groups["path"].Value}";
-            where = $"file={Property(path)},line={place.Groups["line"].Value},";
+            string path = folder.Length == 0 ? place.Path : $"{folder}/{place.Path}";
+            where = $"file={Property(PlainText.Line(path))},line={place.Line},";
         }
 
         output.WriteLine($"::error {where}title={Property(PlainText.Line(title))}::{Data(message)}");
@@ -92,4 +99,9 @@ public static partial class Annotations
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CompilerLine();
+
+    private sealed record Place(string Path, string Line)
+    {
+        public static Place Of(Match match) => new(match.Groups["path"].Value, match.Groups["line"].Value);
+    }
 }

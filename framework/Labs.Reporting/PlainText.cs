@@ -1,5 +1,4 @@
-using System.Globalization;
-using System.Text;
+using Labs.Simulation;
 
 namespace Labs.Reporting;
 
@@ -21,31 +20,13 @@ public static class PlainText
 
     private static string Clean(string text, int most, bool keepLines)
     {
-        var clean = new StringBuilder(Math.Min(text.Length, most) + 16);
-        foreach (var rune in text.EnumerateRunes())
-        {
-            if (clean.Length >= most)
-            {
-                clean.Append(" ...");
-                break;
-            }
-
-            if (keepLines && rune.Value == '\n') clean.Append('\n');
-            else if (keepLines && rune.Value == '\r') continue;
-            else if (rune.Value == '\t') clean.Append(' ');
-            else if (IsPlain(rune)) clean.Append(rune);
-            else clean.Append($"\\u{{{rune.Value:x}}}");
-        }
-
-        // For GitHub's runner, this begins a command, even in the middle of a line.
-        return clean.Replace("##[", "# #[").ToString();
+        // A text may be megabytes long, and only its carriage returns are dropped.
+        int length = (int)Math.Min(text.Length, (2L * most) + 2);
+        string start = text[..length].Replace('\t', ' ');
+        string[] lines = keepLines ? start.Replace("\r", "", StringComparison.Ordinal).Split('\n') : [start];
+        string clean = string.Join('\n', lines.Select(SafeText.Of));
+        if (clean.Length <= most) return length == text.Length ? clean : $"{clean} ...";
+        int end = char.IsLowSurrogate(clean[most]) ? most + 1 : most;
+        return $"{clean[..end]} ...";
     }
-
-    private static bool IsPlain(Rune rune) => Rune.GetUnicodeCategory(rune) switch
-    {
-        // Format characters can reverse text, or hide it.
-        UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse => false,
-        UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator or UnicodeCategory.OtherNotAssigned => false,
-        _ => rune.Value != 0xFFFD,
-    };
 }

@@ -107,7 +107,7 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns the failures of all scenarios, as lines. A failure of several scenarios is listed only with the first.</summary>
     internal IEnumerable<(TestResult Test, IReadOnlyList<string> Lines)> Failures() => Tests
         .SelectMany(test => Shown(test).Select(failure => (Test: test, Failure: failure)))
-        .GroupBy(found => CauseOf(found.Failure))
+        .GroupBy(found => CauseOf(found.Failure), (_, same) => same.OrderBy(found => found.Failure.Evidence is null))
         .GroupBy(same => same.First().Test)
         .Select(causes => (causes.Key, (IReadOnlyList<string>)
         [
@@ -147,6 +147,8 @@ public sealed record StudentReport(LabResult Result)
     private IEnumerable<string> Lines(TestResult test, TrialFailure failure)
     {
         yield return ReasonLine(failure);
+        string[] timeline = failure.Evidence is { } evidence ? PlainText.Lines(evidence.Timeline).Split('\n') : [];
+        foreach (string line in timeline) yield return line;
         foreach (string line in CodeLines(failure.IsUnwritten ? null : failure.Place)) yield return line;
         yield return ShowsSeeds ? $"  trial {failure.Trial}, seed {Hex.Format(failure.Seed)}" : $"  trial {failure.Trial}";
         if (ShowsSeeds) yield return $"  {Replay(test, failure)}";

@@ -48,4 +48,7 @@ public sealed record TrialFailure
 
     /// <summary>The command that repeats this trial.</summary>
     public required string Replay { get; init; }
+
+    /// <summary>The explanation; null unless this is the first failure of one of the first bugs.</summary>
+    internal StoredEvidence? Evidence { get; init; }
 }

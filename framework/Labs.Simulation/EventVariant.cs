@@ -63,4 +63,10 @@ public enum EventVariant
 
     /// <summary>A note says that a channel has refused an item.</summary>
     RefusedItem,
+
+    /// <summary>A note says that a failed check refers to the note's cause.</summary>
+    Citation,
+
+    /// <summary>A note has the state of all servers when a wait has timed out.</summary>
+    Summary,
 }

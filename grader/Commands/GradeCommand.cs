@@ -35,7 +35,8 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private readonly Option<bool> _resume = Inputs.Flag("--resume", "Resume the grading that the journal has recorded");
     private readonly Option<Shard?> _shard = Inputs.Shard("Run only every N-th scenario, starting with the I-th; 'labs merge' combines the results");
     private readonly Option<bool> _quiet = Inputs.Quiet();
-    private readonly Option<bool> _verbose = Inputs.Flag("--verbose", "Print a table of all scenarios, and all different failures");
+    private readonly Option<bool> _verbose =
+        Inputs.Flag("--verbose", "Print a table of all scenarios, and the whole report of each different failure");
 
     protected override Symbol[] Symbols =>
     [
@@ -74,7 +75,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
-            progress.Watch(run.Trials, () => run.Run(Context.Cancel, report.TrialToShow));
+            progress.Watch(run.Trials, () => run.Run(Context.Cancel));
         }
         catch (OperationCanceledException)
         {
@@ -83,11 +84,13 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         }
 
         var result = run.Result;
-        report.Print(result, run.Traced);
+        report.Print(result, order => run.Replay(order, Context.Cancel));
         if (parsed.GetValue(_mine))
             return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
         if (choice.IsOwnWork && check is null && request.Secret is null)
             new LastGrades(Catalog).Keep(suite.Suite, result);
+        if (JobLog.IsOn(Context) || Inputs.FirstGiven(parsed, [.. _files.Options]) is not null)
+            result = FailureEvidence.Add(result, request.Submission.Sources, order => run.Replay(order, Context.Cancel));
         var forStudent = ReportOn(result, suite) with { ShowsSeeds = request.Secret is null };
         Publish(parsed, forStudent, request.Submission.Root);
         if (check is not null) return check.PrintComparison(request, result);

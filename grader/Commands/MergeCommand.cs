@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Labs.Grader.Grading;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
 
@@ -24,7 +25,8 @@ internal sealed class MergeCommand(CommandContext context)
         var path = Context.PathOf(parsed.GetRequiredValue(_json));
         OutputFile.Check(path);
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
-        var result = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
+        var merged = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
+        var result = FailureEvidence.AfterMerge(merged);
         OutputFile.Write(path, stream => ResultFile.Write(stream, result));
         string points = LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints);
         Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {points}.");

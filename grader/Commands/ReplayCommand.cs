@@ -12,7 +12,9 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs replay LAB</c>: runs one trial again and prints its events.</summary>
 internal sealed class ReplayCommand(CommandContext context) : LabsCommand(context, "replay", "Repeats one trial and shows its events.")
 {
-    private readonly Option<string?> _scenario = Inputs.ScenarioName("The scenario's name (default: the one in the schedule)");
+    private readonly Argument<string> _lab = Inputs.Lab(" (default: that of the last failure)", isOptional: true);
+    private readonly Option<string?> _scenario =
+        Inputs.ScenarioName("The scenario's name (default: the one in the schedule, or the last failure)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the schedule)");
     private readonly Option<string?> _release = Inputs.Release();
     private readonly Option<string?> _schedule = Inputs.Value(
@@ -29,14 +31,15 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");
 
     private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
+    private readonly Option<bool> _verbose = Inputs.Flag("--verbose", "Print all evidence of the failure, with its events and code");
 
     protected override Symbol[] Symbols =>
     [
-        LabArgument, _scenario, _seed, _release, SubmissionOption, ReferenceOption, ModelOption, _schedule, _plan, _trace, _html, _server,
-        _field, _last,
+        _lab, _scenario, _seed, _release, SubmissionOption, ReferenceOption, ModelOption, _schedule, _plan, _trace, _html, _server,
+        _field, _last, _verbose,
     ];
 
-    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_schedule, _plan], _scenario, _seed);
+    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, _lab, [_schedule, _plan], _scenario, _seed);
 
     private static (string Name, object? Value)[] Fields(TraceEvent happened, LoadedSubmission submission) =>
     [
@@ -49,26 +52,27 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     protected override int Run(ParseResult parsed)
     {
         var (trace, html) = (OutputOf(parsed, _trace), OutputOf(parsed, _html));
-        var scenarios = new ScenarioSource(Catalog, OpenLab(parsed), Context.Cancel);
+        var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
+        var scenarios = new ScenarioSource(Catalog, Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed, _schedule);
         var schedule = PathOf(parsed, _schedule) is { } file
             ? ScheduleInput.Read(file, scenarios, parsed.GetValue(_scenario), parsed.GetValue(_seed))
             : null;
-        var attempt = plan?.Plan.Attempt ?? schedule?.Attempt;
-        string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
+        var shrunk = last?.Attempt.Schedule.Keys is null ? null : last.Attempt;
+        var attempt = plan?.Plan.Attempt ?? schedule?.Attempt ?? shrunk;
+        string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
-        ulong seed = attempt?.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
-        var submission = scenarios.Load(ChoiceOf(parsed));
+        ulong seed = attempt?.Seed ?? last?.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
+        var submission = scenarios.Load(ChoiceOf(parsed).OnModelsOf(last));
 
         var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
         string? field = parsed.GetValue(_field);
-        bool showsFields = field is not null || html is not null;
-        var withEvents = order with { KeepTrace = true, KeepFields = showsFields, Schedule = order.Schedule ?? Schedule.Everything };
+        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
         var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
         plan?.Check(graded);
 
-        var report = new ReplayReport(
-            Context.Output, new EventLines(parsed.GetValue(_server), parsed.GetValue(_last)), submission.FromHere, submission.Sources);
+        var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
+        var report = new ReplayReport(Screen.Open(Context), events, submission) { IsVerbose = parsed.GetValue(_verbose) };
         report.Print(scenario, graded, traced, field);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
         {
@@ -85,7 +89,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
             string again = plan is not null
                 ? submission.Replay.Plan(plan.Path.Shown)
                 : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
-            var page = new RunPage(scenario.Title, traced) { Replays = [again], PathFor = submission.FromHere };
+            var page = FailureDetails.PageOf(scenario, traced, submission, [shrunk is null ? again : submission.Replay.ForLast("replay")]);
             OutputFile.Write(html, (page with { SourceFolder = Context.Folder }).Write);
             report.PrintPicture(html.Shown);
         }

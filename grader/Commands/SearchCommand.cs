@@ -45,7 +45,7 @@ internal sealed class SearchCommand(CommandContext context)
             report = Shrink(submission, found, jobs);
         else
             new ShownTrials(Catalog.Root).Show(shown with { Models = submission.Job.Models });
-        foreach (string line in new FailureOverview([report]).Lines(report)) Context.Print(line);
+        Screen.Open(Context).Print(new ReportLayout(report) { Prefix = FailureOverview.StartHere }.Lines());
         return ExitStatus.PointsLost;
     }
 
@@ -92,7 +92,8 @@ internal sealed class SearchCommand(CommandContext context)
 
     private FailureReport Shrink(LoadedSubmission submission, FoundFailure found, int jobs)
     {
-        var (scenario, report) = (found.Scenario, new ShrinkReport(Screen.Open(Context), submission.FromHere, submission.Sources));
+        var scenario = found.Scenario;
+        var report = new ShrinkReport(Screen.Open(Context), submission) { ShowsEvidence = false };
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
         var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
         report.Print(scenario, shrinker, run);
@@ -102,7 +103,7 @@ internal sealed class SearchCommand(CommandContext context)
         {
             Commands = [files.Save(smallest, files.DefaultPath(smallest.Attempt.Seed))],
         };
-        var page = run.Page(shrinker, failure.Commands, submission.FromHere, Context.Cancel);
-        return failure with { Picture = files.Show(shrinker, run.Traced!, page) };
+        var page = run.Page(shrinker, failure.Commands, submission, Context.Cancel);
+        return failure.Explained(scenario, run.Traced!) with { Picture = files.Show(shrinker, run.Traced!, page) };
     }
 }

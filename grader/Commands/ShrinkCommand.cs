@@ -11,7 +11,8 @@ namespace Labs.Grader.Commands;
 internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     context, "shrink", "Shrinks a failing trial: removes the faults that it doesn't need, and describes the run that remains.")
 {
-    private readonly Option<string?> _scenario = Inputs.ScenarioName();
+    private readonly Argument<string> _lab = Inputs.Lab(" (default: that of the last failure)", isOptional: true);
+    private readonly Option<string?> _scenario = Inputs.ScenarioName("The scenario's name (default: the last failure)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The failing trial's own seed, as shown in a report");
     private readonly Option<string?> _plan = Inputs.Value(
         "--plan", "FILE", "Shrink the plan of a search in this file, instead of a seed's trial");
@@ -26,21 +27,22 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _html = Inputs.Html();
 
     protected override Symbol[] Symbols =>
-        [LabArgument, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, ModelOption, _out, _jobs, _timeLimit, _html];
+        [_lab, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, ModelOption, _out, _jobs, _timeLimit, _html];
 
-    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, [_plan], _scenario, _seed);
+    protected override void Validate(CommandResult result) => PlanInput.RequireTrial(result, _lab, [_plan], _scenario, _seed);
 
     protected override int Run(ParseResult parsed)
     {
-        var scenarios = new ScenarioSource(Catalog, OpenLab(parsed), Context.Cancel);
+        var last = Inputs.FirstGiven(parsed, _scenario, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
+        var scenarios = new ScenarioSource(Catalog, Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed);
-        string name = plan?.Plan.Scenario ?? parsed.GetRequiredValue(_scenario)!;
+        string name = plan?.Plan.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
         if (scenario.Plan is { } hidden) throw new InputException($"{name} is a plan; write --plan {ShellWord.Quote(hidden.Path)}");
-        ulong seed = plan?.Plan.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
-        var failing = plan?.Plan.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
+        ulong seed = plan?.Plan.Attempt.Seed ?? last?.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
+        var failing = plan?.Plan.Attempt ?? last?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
         var (html, given) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
-        var submission = scenarios.Load(ChoiceOf(parsed));
+        var submission = scenarios.Load(ChoiceOf(parsed).OnModelsOf(last));
         var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
         var path = given ?? files.DefaultPath(seed);
         OutputFile.Check(path);
@@ -48,7 +50,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
         string? doubt = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.Doubt();
         if (doubt is not null) Context.Print($"{doubt}\n");
-        var report = new ShrinkReport(Screen.Open(Context), submission.FromHere, submission.Sources);
+        var report = new ShrinkReport(Screen.Open(Context), submission);
         var run = new ShrinkRun(
             submission.Job,
             scenario,
@@ -59,7 +61,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
 
         report.Print(scenario, shrinker, run);
         string replay = files.Save(run.Smallest(shrinker), path);
-        var page = run.Page(shrinker, [replay], submission.FromHere, Context.Cancel);
+        var page = run.Page(shrinker, [replay], submission, Context.Cancel);
         if (files.Show(shrinker, run.Traced!, page, html) is { } picture) report.PrintPicture(picture);
         report.PrintSaved(path.Shown, replay);
 

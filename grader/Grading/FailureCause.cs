@@ -4,17 +4,42 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Groups a submission's failures by cause, so that a failure of several scenarios is explained only once.</summary>
+/// <summary>Groups a submission's failures by their bug, so that a bug that fails several scenarios is explained only once.</summary>
 internal static class FailureCause
 {
-    // These failures judge a whole run, so their reasons differ between scenarios. All others come from a place in the student's code.
+    /// <summary>The number of bugs that get evidence and a picture.</summary>
+    public const int BugsMax = 5;
+
+    // These failures judge a whole run. All others come from a place in the student's code.
     private static readonly string[] Judgements = ["safety", "liveness", "budget", "inconclusive"];
 
-    /// <summary>Returns the cause of a failure, which is equal for failures to report together.</summary>
-    public static object Of(TrialFailure failure) =>
-        IsJudgement(failure) ? (failure.Kind, failure.Reason) : (MarkOf(failure), failure.Place?.File, failure.Place?.Line);
+    /// <summary>Returns what is equal for the failures of one bug.</summary>
+    public static object Of(TrialFailure failure)
+    {
+        var places = new[] { failure.Place, failure.Place?.Caller }.OfType<FailurePlace>();
+        return BugKey.Of(failure.Kind, ViolationOf(failure), places.Select(place => new CodePlace(place.File, place.Line, place.Method)));
+    }
 
-    /// <summary>Returns what is equal for failures that probably have the same bug.</summary>
+    /// <summary>Selects the first failure of each bug. A hidden scenario shares no bug with the others, and comes after them.</summary>
+    /// <returns>The failures, by their scenario's index in the result.</returns>
+    public static IReadOnlyDictionary<int, TrialFailure> FirstOfEachBug(LabResult result) => result.Tests.Index()
+        .Select(test => (test.Index, Test: test.Item, Failure: ToReplay(test.Item)))
+        .Where(found => found.Failure is not null)
+        .OrderBy(found => found.Test.IsHidden)
+        .ThenBy(found => found.Test.Verdict == TestVerdict.Passed)
+        .DistinctBy(found => (found.Test.IsHidden, Of(found.Failure!)))
+        .Take(BugsMax)
+        .ToDictionary(found => found.Index, found => found.Failure!);
+
+    /// <summary>Returns a scenario's first failure that has useful events; null if there is none.</summary>
+    public static TrialFailure? ToReplay(TestResult test) => test.Failures
+        .FirstOrDefault(failure =>
+            !failure.IsUnwritten && failure.Kind != FailureReport.Undecided && FailureReport.IsRepeatable(failure.Kind));
+
+    /// <summary>Creates the order that repeats a failure with its events.</summary>
+    public static TrialOrder OrderOf(TestResult test, TrialFailure failure) => TrialOrder.ToShow(test.Name, failure.Seed);
+
+    /// <summary>Returns the kind and the rule of a failure, by which the failures of different submissions are compared.</summary>
     public static FailureMark MarkOf(TrialFailure failure) => FailureMark.Of(failure.Kind, ViolationOf(failure));
 
     /// <summary>Returns the parts of a failure's reason. A result of an earlier release has only the sentence.</summary>

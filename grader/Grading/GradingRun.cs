@@ -12,6 +12,7 @@ internal sealed class GradingRun : IDisposable
     private readonly Action<Scenario, TrialResult?> _finished;
     private readonly Stopwatch _watch = new();
     private readonly WorkerPool _pool;
+    private readonly ShownRuns _shown;
     private readonly FirstFailure? _first;
     private readonly TrialSequence? _sequence;
     private readonly Dictionary<string, Scenario> _scenarios;
@@ -52,6 +53,7 @@ internal sealed class GradingRun : IDisposable
             ? request.Limits with { TotalTime = TimeBudget.For(request.Suite.Suite.Lab, Trials, request.Limits.Time) }
             : request.Limits;
         _pool = new WorkerPool(request.Jobs, limits, Trials);
+        _shown = new ShownRuns(_pool, _queue.Job);
     }
 
     /// <summary>The number of trials, including repetitions.</summary>
@@ -77,14 +79,10 @@ internal sealed class GradingRun : IDisposable
         ShardOf = _request.ShardOf,
     };
 
-    /// <summary>The trial that was run again with its events; null if none was requested.</summary>
-    public TrialResult? Traced { get; private set; }
-
     /// <summary>Runs all trials.</summary>
     /// <param name="cancel">Cancels the run.</param>
-    /// <param name="choose">Selects a trial to run again with its events, while the workers are still warm.</param>
     /// <exception cref="OperationCanceledException">The run was canceled; <see cref="Result"/> contains the finished trials.</exception>
-    public void Run(CancellationToken cancel, Func<LabResult, TrialOrder?>? choose = null)
+    public void Run(CancellationToken cancel)
     {
         var missing = _request.RequiredSandbox & ~_request.Submission.CompilerSandbox;
         if (missing != SandboxFeatures.None)
@@ -95,9 +93,11 @@ internal sealed class GradingRun : IDisposable
         _pool.Run(_queue, cancel, ShowFirstFailure);
         new RepeatCheck(_pool, cancel).Run(_queue, FinishAgain, order => _request.Journal?.Find(order, isAgain: true));
         ExactLines.Correct(_queue, _pool, cancel);
-        if (choose?.Invoke(Result) is { } order) Traced = _pool.RunWithRetry(place: 0, _queue.Job, order, cancel);
         _watch.Stop();
     }
+
+    /// <summary>Runs a failed trial again with its events, while the workers are still warm.</summary>
+    public TrialResult Replay(TrialOrder order, CancellationToken cancel) => _shown.Of(order, cancel);
 
     /// <summary>Ends the workers, or keeps them for the next command.</summary>
     public void Dispose() => _pool.Dispose();
@@ -129,7 +129,7 @@ internal sealed class GradingRun : IDisposable
         var failed = _first?.Take();
         if (failed is null) return;
         var order = FailureReport.Of(failed.Scenario, failed.Result).OrderForPicture();
-        var traced = order is null ? null : _pool.RunWithRetry(place, _queue.Job, order, cancel);
+        var traced = order is null ? null : _shown.Of(order, cancel, place);
         _first?.Show(failed with { Traced = traced });
     }
 

@@ -47,8 +47,8 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>Writes the command that runs a plan.</summary>
     public string Plan(string path) => Complete($"replay {Lab} --plan {ShellWord.Quote(path)}");
 
-    /// <summary>Writes the command that shrinks a trial.</summary>
-    public string Shrink(string scenario, ulong seed) => Command("shrink", scenario, seed);
+    /// <summary>Writes the command that replays or shrinks the trial that was shown last.</summary>
+    public string ForLast(string verb) => Complete($"{verb} {Lab}");
 
     /// <summary>Writes the command that grades a scenario.</summary>
     public string Grade(string scenario) => Complete(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));

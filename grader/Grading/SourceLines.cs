@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Simulation;
@@ -10,14 +11,14 @@ internal sealed class SourceLines(IReadOnlyList<SourceFile> files)
 {
     private const int WidthMax = 200;
 
+    private readonly ConcurrentDictionary<string, string[]> _lines = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a line is in one of the student's files.</summary>
+    public bool Has(SourceLine line) => LinesOf(line.File).Length > 0;
+
     /// <summary>Returns the text of a line; null if it is not in the student's files.</summary>
-    public string? TextOf(CodePlace place)
-    {
-        string path = SourcePaths.InRepository(place.File);
-        if (files.FirstOrDefault(one => SourcePaths.InRepository(one.Path) == path) is not { } file) return null;
-        string[] lines = file.Text().Replace('\f', ' ').ReplaceLineEndings("\n").Split('\n');
-        return lines.ElementAtOrDefault(place.Line - 1) is { } line ? PlainText.Line(line.Trim(), WidthMax) : null;
-    }
+    public string? TextOf(CodePlace place) =>
+        LinesOf(place.File).ElementAtOrDefault(place.Line - 1) is { } line ? PlainText.Line(line.Trim(), WidthMax) : null;
 
     /// <summary>Adds the text of the line and its callers to the place of a failure.</summary>
     public TrialFailure Describe(TrialFailure failure)
@@ -28,5 +29,13 @@ internal sealed class SourceLines(IReadOnlyList<SourceFile> files)
         foreach (var frame in frames.Skip(1).Reverse())
             caller = new FailurePlace { File = frame.File, Line = frame.Line, Method = frame.Method, Caller = caller };
         return failure with { Place = place with { Text = TextOf(frames[0]), Caller = caller } };
+    }
+
+    private string[] LinesOf(string path) => _lines.GetOrAdd(SourcePaths.InRepository(path), Read);
+
+    private string[] Read(string path)
+    {
+        var file = files.FirstOrDefault(one => SourcePaths.InRepository(one.Path) == path);
+        return file is null ? [] : file.Text().Replace('\f', ' ').ReplaceLineEndings("\n").Split('\n');
     }
 }

@@ -5,13 +5,16 @@ namespace Labs.Grader.Terminal;
 /// <summary>The log of a GitHub Actions job, with annotations at the lines of the code.</summary>
 internal static class JobLog
 {
+    /// <summary>Whether the command runs in a job of GitHub.</summary>
+    public static bool IsOn(CommandContext context) => context.Variable("GITHUB_ACTIONS") == "true";
+
     /// <summary>Writes the annotations if the process runs in a GitHub Actions job.</summary>
     /// <param name="context">The command's context.</param>
     /// <param name="report">The report.</param>
     /// <param name="root">The folder to which the paths in the report are relative; null if the sources are not in a folder.</param>
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
-        if (context.Variable("GITHUB_ACTIONS") != "true") return;
+        if (!IsOn(context)) return;
         Annotations.Write(context.Output, report, root is null ? null : InRepository(context, root));
     }
 

@@ -15,14 +15,16 @@ internal static partial class WordWrap
         if (line.Length <= width || width <= 0) return line;
         bool isCommand = line.Contains($"{ShellWord.Launcher} ", StringComparison.Ordinal);
         int indent = Indent().Match(line).Length;
+        if (!isCommand) return string.Join(Environment.NewLine, new ReportLine(line[..indent], line[indent..]).Wrap(width));
+
         var text = new StringBuilder();
         int column = 0;
-        foreach (Match match in (isCommand ? Argument() : Word()).Matches(line))
+        foreach (Match match in Argument().Matches(line))
         {
             string word = match.Value;
             if (column > 0 && column + word.Length > width)
             {
-                text.Append(isCommand ? new string(' ', width - column) : Environment.NewLine);
+                text.Append(' ', width - column);
                 word = word.TrimStart();
                 word = new string(' ', Math.Max(1, Math.Min(indent, width - word.Length))) + word;
                 column = 0;
@@ -38,9 +40,6 @@ internal static partial class WordWrap
     // Matches the spaces at the start, with a label in a column of its own.
     [GeneratedRegex(@"\A *(?:\w+  +)?", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Indent();
-
-    [GeneratedRegex(" *[^ ]+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Word();
 
     [GeneratedRegex(""" *(?:'[^']*'|"[^"]*"|\\'|[^ ])+""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Argument();

@@ -43,6 +43,9 @@ internal sealed record StoredFailure
     [Description("The command that repeats the trial.")]
     public required string Replay { get; init; }
 
+    [Description("The explanation. Only the first failure of up to five different bugs has one, and no hidden scenario.")]
+    public StoredEvidence? Evidence { get; init; }
+
     public static StoredFailure Of(TrialFailure failure) => new()
     {
         Trial = failure.Trial,
@@ -57,6 +60,7 @@ internal sealed record StoredFailure
         Unwritten = failure.IsUnwritten,
         TraceHash = failure.TraceHash,
         Replay = failure.Replay,
+        Evidence = failure.Evidence,
     };
 
     public TrialFailure ToFailure() => new()
@@ -73,5 +77,6 @@ internal sealed record StoredFailure
         IsUnwritten = Unwritten,
         TraceHash = TraceHash,
         Replay = Replay,
+        Evidence = Evidence,
     };
 }

@@ -30,6 +30,9 @@ internal static class FieldLimits
     /// <summary>The values that are looked at in one run, whether they have changed or not.</summary>
     public const long Reads = 30_000_000;
 
+    /// <summary>The characters or bytes that count as one value when they are formatted.</summary>
+    public const int CharactersPerRead = 8;
+
     /// <summary>The values that the smallest reading counts as, so that an endless loop of calls soon reaches that limit.</summary>
     public const int ReadsOfStepMin = 30;
 }

@@ -16,10 +16,14 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     private readonly Dictionary<object, string> _itemNames = [];
     private int _valuesLeft;
 
+    /// <summary>The work of the last reading on long texts and long collections, for <see cref="FieldLimits.Reads"/>.</summary>
+    public long ExtraReads { get; private set; }
+
     /// <summary>Returns a value whose parts are the main objects. It is the previous reading if nothing has changed.</summary>
     public FieldValue ReadAll(FieldValue? before)
     {
         objects.BeginReading();
+        ExtraReads = 0;
         var parts = new PartList(before);
         for (int i = 0; i < objects.All.Count; i++)
         {
@@ -50,12 +54,13 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), text, isCut));
     }
 
-    private static FieldValue ReadBuffer(Place place, object buffer)
+    private FieldValue ReadBuffer(Place place, object buffer)
     {
         var bytes = FieldText.BytesOf(buffer);
         bool isSameBuffer = place.Before?.Bytes is not null && buffer.Equals(place.Before.Source);
         if (isSameBuffer && bytes.SequenceEqual(place.Before!.Bytes))
             return place.Before;
+        ExtraReads += bytes.Length / FieldLimits.CharactersPerRead;
         return new FieldValue(place.Name, FieldText.OfBytes(bytes), []) { Source = buffer, IsFrozen = true, Bytes = bytes.ToArray() };
     }
 
@@ -81,16 +86,24 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             LayoutKind.SingleItem => Read(place, new[] { layout.Fields[0].Read(value) }),
             LayoutKind.Wait => Leaf(place, WaitText.Of(value), isWait: true),
             LayoutKind.Summarized when value is Peer peer => Leaf(place, peer.Address),
-            LayoutKind.Summarized => Leaf(place, FieldText.Quote(((StringBuilder)value).ToString())),
+            LayoutKind.Summarized => ReadBuilder(place, (StringBuilder)value),
             LayoutKind.Unreadable => Leaf(place, $"({layout.Name}, left out)", isCut: true),
             _ => Leaf(place, "(not shown)"),
         };
+    }
+
+    private FieldValue ReadBuilder(Place place, StringBuilder builder)
+    {
+        ExtraReads += builder.Length / FieldLimits.CharactersPerRead;
+        return Leaf(place, FieldText.Quote(builder.ToString()));
     }
 
     private FieldValue ReadScalar(Place place, object value)
     {
         if (place.Before is { } before && value.Equals(before.Source))
             return before;
+        if (value is string text)
+            ExtraReads += text.Length / FieldLimits.CharactersPerRead;
         string? time = clock.Describe(value);
         return new FieldValue(place.Name, time ?? FieldText.OfScalar(value), [])
         {
@@ -116,6 +129,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (layout.Collection is { } collection)
         {
             var items = collection.Read(value);
+            ExtraReads += items.Skipped;
             AddItems(parts, place, items, collection.Kind);
             text = FieldText.Items(items.Count);
         }
@@ -188,7 +202,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
                 pair ??= layouts.Of(item!).Fields;
                 AddPart(parts, ItemName(pair[0].Read(item!)), pair[1].Read(item!), place.TupleNames);
             }
-            else if (kind == CollectionKind.Set)
+            else if (kind is CollectionKind.Set or CollectionKind.Heap)
             {
                 AddLeaf(parts, ItemName(item), FieldText.Member);
                 _valuesLeft--;

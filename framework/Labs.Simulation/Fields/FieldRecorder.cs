@@ -17,6 +17,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
     private readonly RunningCode _code = new();
     private long _reads;
     private int _changes;
+    private bool _hasFailed;
     private TimeSpan? _fullAt;
     private Func<string, int>? _shardOf;
     private int _shardCount;
@@ -88,9 +89,9 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
             _fullAt = node.World.Now;
     }
 
-    /// <summary>Returns the log of a run that has ended.</summary>
+    /// <summary>Returns the log of a run that has ended; null if a reading has failed.</summary>
     /// <param name="events">The run's events.</param>
-    public FieldLog ToLog(IReadOnlyList<TraceEvent> events)
+    public FieldLog? ToLog(IReadOnlyList<TraceEvent> events)
     {
         if (_fullAt is not null)
         {
@@ -99,6 +100,8 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
                 AddStep(fields);
         }
 
+        if (_hasFailed)
+            return null;
         var placer = new StepPlacer(events, kernel.Trace.FinalNumbers());
         return new FieldLog(_paths.ToArray(DescribeMain), [.. _steps.Select(placer.Place)])
         {
@@ -130,12 +133,27 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         return fields;
     }
 
+    // A submission can hold any object in any condition. If one can't be read, the run must still go on as it did without fields.
+    private FieldValue? Read(NodeFields fields)
+    {
+        try
+        {
+            return _hasFailed ? null : fields.Reader.ReadAll(fields.Reading);
+        }
+        catch (Exception)
+        {
+            _hasFailed = true;
+            return null;
+        }
+    }
+
     private void AddStep(NodeFields fields)
     {
         var before = fields.Reading;
-        var now = fields.Reader.ReadAll(before);
+        if (Read(fields) is not { } now)
+            return;
         fields.Reading = now;
-        _reads += Math.Max(now.Reads, FieldLimits.ReadsOfStepMin);
+        _reads += Math.Max(now.Reads + fields.Reader.ExtraReads, FieldLimits.ReadsOfStepMin);
 
         // A start and a new index are steps even if they change nothing, because that may be the bug.
         bool hasNewIndex = fields.RecordedIndex != fields.Applied;

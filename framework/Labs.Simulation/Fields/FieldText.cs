@@ -15,6 +15,9 @@ internal static partial class FieldText
     /// <summary>The text of each item of a set, whose name is its value.</summary>
     public const string Member = "present";
 
+    private const int Head = FieldLimits.Characters / 2;
+    private const int Tail = FieldLimits.Characters / 4;
+
     private static readonly HashSet<Type> Scalars =
     [
         typeof(string), typeof(decimal), typeof(Guid), typeof(TimeSpan), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),
@@ -43,7 +46,13 @@ internal static partial class FieldText
     {
         if (bytes.IsEmpty)
             return "0 bytes";
-        return IsText(bytes) ? $"'{Escape(Shorten(Encoding.UTF8.GetString(bytes)))}'" : $"0x{Shorten(Convert.ToHexStringLower(bytes))}";
+        if (IsText(bytes))
+            return $"'{SafeText.OfValue(Shorten(Encoding.UTF8.GetString(bytes)))}'";
+        if (2 * bytes.Length <= FieldLimits.Characters)
+            return $"0x{Convert.ToHexStringLower(bytes)}";
+        string head = Convert.ToHexStringLower(bytes[..(Head / 2)]);
+        string tail = Convert.ToHexStringLower(bytes[^(Tail / 2)..]);
+        return $"0x{head}{Gap(2L * bytes.Length, bytes)}{tail}";
     }
 
     /// <summary>Formats a command or a snapshot. Long words, such as encoded data, are cut, so that the other values still fit.</summary>
@@ -52,7 +61,7 @@ internal static partial class FieldText
         if (bytes.IsEmpty || !IsText(bytes))
             return OfBytes(bytes);
         string text = LongWord().Replace(Encoding.UTF8.GetString(bytes), word => $"{word.Value[..4]}...");
-        return $"'{Escape(Shorten(text))}'";
+        return $"'{SafeText.OfValue(Shorten(text))}'";
     }
 
     /// <summary>Returns the content of a buffer.</summary>
@@ -68,7 +77,7 @@ internal static partial class FieldText
         return MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(memory, out _) ? [] : memory.Span;
     }
 
-    public static string Quote(string text) => $"\"{Escape(Shorten(text))}\"";
+    public static string Quote(string text) => $"\"{SafeText.OfValue(Shorten(text))}\"";
 
     public static string Seconds(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
@@ -85,32 +94,14 @@ internal static partial class FieldText
     {
         if (text.Length <= FieldLimits.Characters)
             return text;
-        const int Head = FieldLimits.Characters / 2;
-        const int Tail = FieldLimits.Characters / 4;
-        uint hash = (uint)MessageCodec.Hash(MemoryMarshal.AsBytes(text.AsSpan()));
-        return $"{text[..Head]}...({text.Length - Head - Tail} more, hash {hash:x8})...{text[^Tail..]}";
+        return $"{text[..Head]}{Gap(text.Length, MemoryMarshal.AsBytes(text.AsSpan()))}{text[^Tail..]}";
     }
+
+    private static string Gap(long length, ReadOnlySpan<byte> whole) =>
+        $"...({length - Head - Tail} more, hash {(uint)MessageCodec.Hash(whole):x8})...";
 
     private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 
     [GeneratedRegex(@"[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();
-
-    private static string Escape(string text)
-    {
-        var escaped = new StringBuilder(text.Length);
-        for (int i = 0; i < text.Length; i++)
-        {
-            bool isPaired = char.IsSurrogatePair(text, i) || (i > 0 && char.IsSurrogatePair(text, i - 1));
-            bool isBroken = char.IsSurrogate(text[i]) && !isPaired;
-            if (text[i] == '\n')
-                escaped.Append("\\n");
-            else if (char.IsControl(text[i]) || isBroken)
-                escaped.Append($"\\u{(int)text[i]:x4}");
-            else
-                escaped.Append(text[i]);
-        }
-
-        return escaped.ToString();
-    }
 }

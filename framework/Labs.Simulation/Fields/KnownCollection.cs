@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Reflection;
 
 namespace Labs.Simulation;
 
@@ -15,7 +16,7 @@ internal sealed class KnownCollection
         [typeof(Stack<>)] = CollectionKind.Queue,
         [typeof(ImmutableQueue<>)] = CollectionKind.Queue,
         [typeof(ImmutableStack<>)] = CollectionKind.Queue,
-        [typeof(PriorityQueue<,>)] = CollectionKind.Queue,
+        [typeof(PriorityQueue<,>)] = CollectionKind.Heap,
         [typeof(HashSet<>)] = CollectionKind.Set,
         [typeof(SortedSet<>)] = CollectionKind.Set,
         [typeof(ImmutableSortedSet<>)] = CollectionKind.Set,
@@ -27,10 +28,12 @@ internal sealed class KnownCollection
     };
 
     private readonly Type _type;
+    private readonly PropertyInfo? _count;
 
     private KnownCollection(Type type, CollectionKind kind)
     {
         _type = type;
+        _count = type.GetProperty(nameof(ICollection.Count));
         Kind = kind;
     }
 
@@ -54,12 +57,18 @@ internal sealed class KnownCollection
             return ReadLast(list);
 
         int itemsMax = Kind == CollectionKind.Queue ? FieldLimits.QueuedItems : FieldLimits.Items;
+        int? knownCount = (int?)_count?.GetValue(collection);
+        int count = knownCount ?? ((IEnumerable)collection).Cast<object?>().Count();
+        int first = Kind == CollectionKind.List ? Math.Max(0, count - itemsMax) : 0;
         List<object?> items = [];
         var enumerator = Enumerate(collection);
-        while (items.Count < itemsMax && enumerator.MoveNext())
-            items.Add(enumerator.Current);
-        int count = items.Count < itemsMax ? items.Count : Count(collection);
-        return new CollectionItems(items, FirstIndex: 0, count);
+        for (int index = 0; items.Count < itemsMax && enumerator.MoveNext(); index++)
+        {
+            if (index >= first)
+                items.Add(enumerator.Current);
+        }
+
+        return new CollectionItems(items, first, count, Skipped: knownCount is null ? first + count : first);
     }
 
     private static CollectionItems ReadLast(IList list)
@@ -80,13 +89,6 @@ internal sealed class KnownCollection
         // A subclass may implement the interfaces again, but it can't override the public method.
         return (IEnumerator)_type.GetMethod(nameof(IEnumerable.GetEnumerator))!.Invoke(collection, null)!;
     }
-
-    private int Count(object collection)
-    {
-        if (_type.GetProperty(nameof(ICollection.Count)) is { } count)
-            return (int)count.GetValue(collection)!;
-        return ((IEnumerable)collection).Cast<object?>().Count();
-    }
 }
 
 /// <summary>The ways in which a collection names its items.</summary>
@@ -94,9 +96,13 @@ internal enum CollectionKind
 {
     List,
     Queue,
+
+    /// <summary>The items come in no useful order, so they are shown like those of a set.</summary>
+    Heap,
     Set,
     Dictionary,
 }
 
 /// <summary>The items that were read from a collection, the index of the first one, and the number of all items.</summary>
-internal readonly record struct CollectionItems(List<object?> Items, int FirstIndex, int Count);
+/// <remarks><c>Skipped</c> counts the items that were visited only to count them or to get past them.</remarks>
+internal readonly record struct CollectionItems(List<object?> Items, int FirstIndex, int Count, int Skipped = 0);

@@ -29,8 +29,15 @@ internal sealed class StepPlacer(IReadOnlyList<TraceEvent> events, IReadOnlyDict
         {
             Event = number,
             IsOfEvent = own?.Id == number,
-            Source = step.Source ?? sinceInput.Find(happened => happened.Source is not null)?.Source,
+            Source = step.Source ?? LineAmong(sinceInput),
         };
+    }
+
+    // One small method usually makes all saves, and a wait for a lock comes before the work, so their own lines say little.
+    private static SourceLine? LineAmong(List<TraceEvent> happened)
+    {
+        var first = happened.Find(one => one.Source is not null && one.Event != EventKind.Waits);
+        return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
     }
 
     private static bool IsInput(TraceEvent? happened) => happened?.Event is EventKind.Receive or EventKind.Enter;

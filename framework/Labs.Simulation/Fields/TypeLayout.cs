@@ -105,6 +105,8 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             ancestor = ancestor.BaseType!;
         }
 
+        if (DefinitionOf(ancestor) == typeof(KeyedCollection<,>))
+            ancestor = ancestor.BaseType!;
         if (WrappedField(ancestor) is { } wrapped)
             fields.Add(wrapped);
         var collection = KnownCollection.For(ancestor);
@@ -132,7 +134,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         if (type.IsAssignableTo(typeof(Task)) || isCancellation || type.Assembly == typeof(Channel).Assembly)
             return LayoutKind.Wait;
         bool holdsValues = type.IsValueType || type.IsGenericType || type.IsAssignableTo(typeof(IEnumerable));
-        return holdsValues ? LayoutKind.Unreadable : LayoutKind.Foreign;
+        return holdsValues || type.IsAssignableTo(typeof(Exception)) ? LayoutKind.Unreadable : LayoutKind.Foreign;
     }
 }
 

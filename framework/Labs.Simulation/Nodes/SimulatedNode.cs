@@ -178,6 +178,22 @@ public sealed partial class SimulatedNode
         });
     }
 
+    /// <summary>The number of the event that an invariant or a callback of this node is checking; 0 if no events are kept.</summary>
+    /// <remarks>Keep it for <see cref="Cite"/>.</remarks>
+    public int CurrentEvent => Kernel.Trace.IsKept ? Kernel.Trace.Cause : 0;
+
+    /// <summary>Names an event of this node that a failure is about. Call it for each such event, just before the check fails.</summary>
+    /// <remarks>The report shows the message or timer behind each of them. The latest one counts as the failing event.</remarks>
+    /// <param name="number">The value that <see cref="CurrentEvent"/> had.</param>
+    /// <param name="value">The command or value of the event. The report shows where it was stored and lost.</param>
+    public void Cite(int number, string? value = null)
+    {
+        if (number == 0)
+            return;
+        var note = TraceEvent.Of(World.Now, "tester", EventKind.Note, "the check refers to an earlier event");
+        Kernel.Trace.Note(note with { Variant = EventVariant.Citation, Cause = number, Value = value });
+    }
+
     /// <summary>Says that the result of an earlier call is wrong, so that the report names the line that returned it.</summary>
     /// <remarks>Call it just before the failure. A check of safety that directly follows the call's await doesn't need it.</remarks>
     /// <param name="call">The task that <c>InvokeAsync</c> returned.</param>

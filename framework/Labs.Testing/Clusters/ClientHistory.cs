@@ -131,7 +131,7 @@ public class ClientHistory
     public FailureException Unsafe(string what, string anchor, params ClientOperation[] about)
     {
         ArgumentNullException.ThrowIfNull(about);
-        foreach (var operation in about)
+        foreach (var operation in about.Concat(ReadAfter(about)))
             NoteFinding(operation, EventKind.Conflict, "contradicts the results of other clients");
         _world.Fail(FailureKind.Safety, Describe(what, anchor));
         return Wrong(what, anchor);
@@ -158,6 +158,15 @@ public class ClientHistory
 
     /// <summary>Creates the exception for an answer that the scenario didn't expect.</summary>
     internal FailureException Wrong(string what, string anchor) => new(FailureKind.Safety, Describe(what, anchor));
+
+    // A write without a result can't be wrong itself. It is the last read that shows it as lost or doubled.
+    private IEnumerable<ClientOperation> ReadAfter(ClientOperation[] about)
+    {
+        if (about is not [.., { Kind: not OperationKind.Get, Version: null } write])
+            return [];
+        var reads = _operations.Where(read => read.Kind == OperationKind.Get && read.Key == write.Key && read.Returned > write.Called);
+        return reads.OrderBy(read => read.Returned).TakeLast(1);
+    }
 
     private Violation Describe(string what, string anchor) => RuleOf(anchor)?.Describe(what) ?? Violation.Read($"{what}; {_see(anchor)}");
 

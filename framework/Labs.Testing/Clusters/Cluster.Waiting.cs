@@ -74,6 +74,22 @@ public abstract partial class Cluster
     /// <summary>Describes the state of the servers in one line, for the message of a wait that took too long.</summary>
     public virtual string Describe() => "";
 
+    /// <summary>Whether <see cref="Describe"/> lists all servers. The report then shows that list in its timeline, and not in the
+    /// failure's sentence.</summary>
+    protected virtual bool ListsAllServers => false;
+
+    /// <summary>Adds the text of <see cref="Describe"/> to the sentence of a failure, or to its timeline.</summary>
+    protected string WithState(string seen)
+    {
+        string state = Describe();
+        if (state.Length == 0)
+            return seen;
+        if (!ListsAllServers)
+            return $"{seen}: {state}";
+        World.Kernel.Trace.Note(TraceEvent.Of(World.Now, "tester", EventKind.Note, state) with { Variant = EventVariant.Summary });
+        return seen;
+    }
+
     /// <summary>Creates the exception for a wait that took too long.</summary>
     protected virtual Exception TimedOut(TimeRule rule, string what) => rule.Broken(TimedOutText(LimitOf(rule), what));
 
@@ -215,11 +231,8 @@ public abstract partial class Cluster
             World.NoteMargin(what, World.Now - start, within);
     }
 
-    private string TimedOutText(TimeSpan within, string what)
-    {
-        string state = Describe();
-        return $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}{(state.Length == 0 ? "" : ": ")}{state}";
-    }
+    private string TimedOutText(TimeSpan within, string what) =>
+        WithState($"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}");
 
     private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
 

@@ -49,13 +49,13 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         return new SubmissionAssembly(File.ReadAllBytes(assembly), File.Exists(symbols) ? File.ReadAllBytes(symbols) : null);
     }
 
-    /// <summary>Returns the commands that shrink and repeat a trial, to paste into a shell in the repository's root.</summary>
-    public IReadOnlyList<string> Commands(string lab, Scenario scenario, ulong seed, bool canShrink)
+    /// <summary>Returns the command that repeats a trial.</summary>
+    public string ReplayCommand(string lab, Scenario scenario, ulong seed)
     {
         string trial = scenario.Plan is { } plan
             ? $"{lab} --plan {ShellWord.Quote(plan.Path)}"
             : $"{lab} --scenario {scenario.Name} --seed {Seeds.Format(seed)}";
-        return canShrink ? [Command("shrink", trial), Command("replay", trial)] : [Command("replay", trial)];
+        return Command("replay", trial);
     }
 
     /// <summary>Returns a command for the submission.</summary>

@@ -14,6 +14,9 @@ internal sealed class TestFailures(SuitePlace place, Lab lab, LimitedReplay repl
     // One bug can break many rules, and each replay makes the student wait.
     private const int ReportsMax = 4;
 
+    // The terminal logger indents a message, and breaks longer rows in the middle of a word.
+    private const int Width = ReportLine.ScreenWidth - 7;
+
     private readonly ShownTrials? _shown = place.Root is null ? null : new ShownTrials(place.Root);
 
     // These reports are made without a replay, so that all of them can be compared.
@@ -24,8 +27,12 @@ internal sealed class TestFailures(SuitePlace place, Lab lab, LimitedReplay repl
     public FailureReport? First { get; private set; }
 
     /// <summary>Fails a test with a whole report.</summary>
-    public static void Fail(TestResult test, FailureReport report) =>
-        test.SetResult(ResultState.Failure, report.ToString(), StackTraceOf(report));
+    public static void Fail(TestResult test, FailureReport report)
+    {
+        // The reason stays one line, because editors show it in their lists.
+        var rows = new ReportLayout(report).Lines().SelectMany(line => line.Head.Length > 2 ? line.Wrap(Width) : [line.ToString()]);
+        test.SetResult(ResultState.Failure, string.Join('\n', rows), StackTraceOf(report));
+    }
 
     /// <summary>Returns a few lines about the failures other than the first.</summary>
     public IReadOnlyList<string> Others() =>
@@ -75,7 +82,7 @@ internal sealed class TestFailures(SuitePlace place, Lab lab, LimitedReplay repl
     {
         if (CodePlace.In(report.Details) is not null)
             return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
-        string[] frames = [.. report.ClueLines.Select(seen => $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}")];
+        string[] frames = [.. report.ClueLines.Take(2).Select(seen => $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}")];
         return frames.Length == 0 ? null : string.Join('\n', frames);
     }
 
@@ -100,9 +107,9 @@ internal sealed class TestFailures(SuitePlace place, Lab lab, LimitedReplay repl
 
     private FailureReport Complete(FailureReport report, Scenario scenario, TrialResult traced)
     {
-        var commands = report.IsUnwritten
+        string[] commands = report.IsUnwritten
             ? [place.Command("watch", lab.Name)]
-            : place.Commands(lab.Name, scenario, traced.Seed, report.CanShrink);
+            : [place.ReplayCommand(lab.Name, scenario, traced.Seed)];
         return report with
         {
             Handout = $"labs/{lab.Name}/README.md",

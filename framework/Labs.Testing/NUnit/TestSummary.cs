@@ -9,6 +9,9 @@ namespace Labs.Testing;
 /// <param name="isMine">Whether the scenarios are the student's own.</param>
 internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
 {
+    // The terminal logger indents each row, and breaks a longer one in the middle of a word.
+    private const int RowWidth = ReportLine.ScreenWidth - 8;
+
     private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, isMine);
 
     /// <summary>Returns the lines, with the most important ones last.</summary>
@@ -40,7 +43,9 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     private IEnumerable<string> StartLines(FailureReport first)
     {
         yield return $"Start here: {first.Title} (part {first.Part})";
-        yield return first.IsUnwritten ? $"  {first.ReasonText}" : $"  {first.Kind}: {first.ReasonText}";
+        string reason = first.IsUnwritten ? first.ReasonText : $"{first.Kind}: {first.ReasonText}";
+        foreach (string row in new ReportLine("  ", reason).Wrap(RowWidth))
+            yield return row;
         if (CodePlace.In(first.Details) is { } code)
             yield return $"  {place.PathFor(code.File)}:{code.Line}";
         if (first.IsUnwritten)

@@ -63,6 +63,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
                 return;
             var world = protocol.Cluster.World;
             world.Kernel.Trace.BeginPart(happened.Traced);
+            foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
+                world.Nodes[cited.Server].Cite(cited.Traced);
             throw rule.Fail(world, $"{happened}, but {breach.Message}{Cite(breach.Because)}");
         };
     }

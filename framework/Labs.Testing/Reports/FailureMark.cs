@@ -3,8 +3,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Identifies a bug: two failures with the same kind and the same broken rule count as the same bug, even if servers, keys,
-/// indexes and times differ.</summary>
+/// <summary>The kind and the broken rule of a failure, whatever its servers, keys, indexes and times are. Shrinking keeps it.</summary>
 /// <param name="Kind">The kind's word, such as <c>safety</c>.</param>
 /// <param name="Rule">The place in the handout that the reason refers to, or else the reason without names and numbers.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,5 +1,3 @@
-using Labs.Simulation;
-
 namespace Labs.Testing;
 
 /// <summary>The failed scenarios of one run, with the one to look at first and a few lines for those that differ from it.</summary>
@@ -7,6 +5,8 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 {
+    internal const string StartHere = "Start here: ";
+
     private const int WidthMax = 155;
 
     /// <summary>The failure to look at first: the simplest scenario of the earliest part, which is the first in the order of the suite.
@@ -26,14 +26,11 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     /// Code that is not written yet is left out.</summary>
     public IReadOnlyList<string> Others()
     {
-        var others = failures.Where(failure => failure != First && !failure.IsUnwritten).ToLookup(MessageOf);
-        // A failure that names a line is the easiest to fix, and another rule is more likely to be another bug.
-        var different = others.Where(alike => alike.Key != MessageOf(First))
-            .OrderBy(alike => (!alike.First().HasLine, alike.Key.Rule == RuleOf(First))).ToList();
+        var different = OtherBugs();
         List<string> lines = [.. different.Take(OthersMax).SelectMany(alike => Describe([.. alike]))];
         if (different.Skip(OthersMax).Sum(alike => alike.Count()) is > 0 and int hidden)
             lines.Add($"  {MoreFail(hidden)} in other ways");
-        if (others[MessageOf(First)].Count() is > 0 and int same)
+        if (failures.Count(failure => IsOther(failure) && AreAlike(failure, First)) is > 0 and int same)
             lines.Add($"  {MoreFail(same)} like the first");
         return lines;
 
@@ -44,13 +41,24 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     /// <param name="report">A more detailed report of the first failure, if there is one.</param>
     public IEnumerable<string> Lines(FailureReport? report = null)
     {
-        var (first, others) = ((report ?? First).Lines(), Others());
+        var first = new ReportLayout(report ?? First) { Prefix = StartHere }.Lines();
+        var others = Others();
         string[] after = others.Count == 0 ? [] : ["", "Then:", .. others];
-        return [$"Start here: {first[0]}", .. first.Skip(1), .. after];
+        return [.. first.Select(line => line.ToString()), .. after];
     }
 
     /// <summary>Whether two failures count as the same bug.</summary>
-    internal static bool AreAlike(FailureReport one, FailureReport other) => MessageOf(one) == MessageOf(other);
+    internal static bool AreAlike(FailureReport one, FailureReport other) => one.Bug == other.Bug;
+
+    /// <summary>Groups the failures that differ from the first by their bugs.</summary>
+    /// <remarks>A failure that names a line is the easiest to fix, and another rule is more likely to be another bug.</remarks>
+    internal List<IGrouping<BugKey, FailureReport>> OtherBugs()
+    {
+        var bugs = failures.Where(IsOther).GroupBy(failure => failure.Bug).Where(alike => alike.Key != First.Bug);
+        return [.. bugs.OrderBy(alike => !alike.First().HasLine).ThenBy(alike => alike.Key.Rule == RuleOf(First))];
+    }
+
+    private bool IsOther(FailureReport failure) => failure != First && !failure.IsUnwritten;
 
     private static string[] Describe(FailureReport[] alike)
     {
@@ -89,10 +97,5 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
 
     private static FailureMark RuleOf(FailureReport failure) => FailureMark.Of(failure.Kind, failure.Violation);
 
-    // Many bugs break one rule, and many lines throw one exception. So the words and the line must be equal, too.
-    private static (FailureMark Rule, FailureMark Words, string Code) MessageOf(FailureReport failure) =>
-        (RuleOf(failure), FailureMark.Of(failure.Kind, new Violation(failure.ReasonText)), PlaceOf(failure));
-
-    // Different bugs often fail in the same accessor, so its caller counts, too.
     private static string PlaceOf(FailureReport failure) => string.Join(", called from ", failure.Frames().Take(2));
 }

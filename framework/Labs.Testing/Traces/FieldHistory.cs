@@ -13,12 +13,14 @@ internal sealed class FieldHistory
 
     private readonly ILookup<int, int> _parts;
     private readonly ILookup<string, int> _moments;
+    private readonly HashSet<int> _cutCollections;
     private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
 
     private FieldHistory(FieldLog log)
     {
         Log = log;
         _parts = Enumerable.Range(0, Paths.Count).ToLookup(path => Paths[path].Parent);
+        _cutCollections = [.. Paths.Where(path => path.IsCut && path.Name.StartsWith('[')).Select(path => path.Parent)];
         _moments = Enumerable.Range(0, Steps.Count).ToLookup(moment => Steps[moment].Node);
         foreach (var (moment, step) in Steps.Index())
         {
@@ -35,6 +37,9 @@ internal sealed class FieldHistory
     public IReadOnlyList<FieldPath> Paths => Log.Paths;
 
     public IReadOnlyList<FieldStep> Steps => Log.Steps;
+
+    /// <summary>Whether the fields were recorded up to the end of the run.</summary>
+    public bool IsWhole => Log.FullAt is null;
 
     /// <summary>The nodes that have fields.</summary>
     public IReadOnlyList<string> Nodes => field ??=
@@ -67,6 +72,16 @@ internal sealed class FieldHistory
 
     /// <summary>Whether nothing was ever left out inside a path, so that an item that is missing was really not there.</summary>
     public bool IsComplete(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
+
+    /// <summary>Whether a path lies in no collection that was read only in part, so that it comes and goes only with its value.</summary>
+    public bool IsReadWhole(int path) =>
+        !Paths[path].IsCut && !AncestryOf(path).Skip(1).Any(outer => Paths[outer].IsCut || _cutCollections.Contains(outer));
+
+    /// <summary>Whether a path lies inside a main object that doesn't belong to a lower lab.</summary>
+    public bool IsOfTestedLab(int path) => Paths[path].Parent != Top && !MainObjectOf(path).IsOfLowerLab;
+
+    /// <summary>Returns a text that is equal for the same member of all items of a collection.</summary>
+    public string ShapeOf(int path) => string.Join('.', AncestryOf(path).Select(outer => IsItem(outer) ? "" : Paths[outer].Name));
 
     /// <summary>Names a path as the code would, such as <c>Store._table["k"].Version</c>.</summary>
     public string FullNameOf(int path) => Join(AncestryOf(path));

@@ -8,6 +8,7 @@ namespace Labs.Testing;
 public sealed class FieldListing(RunResult run)
 {
     private const int ValueLength = 200;
+    private const int ItemsMax = 3;
 
     private readonly FieldHistory _history = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
     private readonly RunIndex _index = RunIndex.Of(run);
@@ -48,6 +49,13 @@ public sealed class FieldListing(RunResult run)
     private IEnumerable<int> ShownPaths(int moment, HashSet<int> chosen)
     {
         List<int> changed = [.. _history.Steps[moment].Changes.Keys.Where(chosen.Contains)];
+        // If many items have moved, as in a compaction, one line stands for their collection.
+        var moved = changed.SelectMany(_history.AncestryOf).Distinct().Where(_history.IsItem)
+            .GroupBy(item => _history.Paths[item].Parent)
+            .Where(items => items.Count() > ItemsMax && changed.Contains(items.Key))
+            .Select(items => items.Key)
+            .ToHashSet();
+        changed.RemoveAll(path => _history.AncestryOf(path).Skip(1).Any(moved.Contains));
         var whole = changed.Where(path => ComesOrGoes(moment, path)).ToHashSet();
         var parents = changed.Select(path => _history.Paths[path].Parent).ToHashSet();
         return changed.Where(path => !whole.Contains(_history.Paths[path].Parent) && (whole.Contains(path) || !parents.Contains(path)));
@@ -61,7 +69,26 @@ public sealed class FieldListing(RunResult run)
         if (step.IsSummary)
             return $"at the end of the run; the changes since {TraceText.Time(_history.Log.FullAt!.Value)} were too many to record";
         string number = step.IsOfEvent ? $"event {step.Event}" : $"before event {step.Event}";
-        string?[] parts = [number, StepText.Occasion(step, _index), step.Source?.ToString()];
+        // Assignments are not traced, so this is only a line that ran in the same step.
+        string? line = step.Source is null ? null : $"near {step.Source}";
+        string?[] parts = [number, Occasion(step), line];
         return string.Join(", ", parts.OfType<string>());
+    }
+
+    private string? Occasion(FieldStep step)
+    {
+        var happened = step.IsOfEvent ? _index.Find(step.Event) : null;
+        if (step.IsStart)
+            return step.Incarnation > 1 ? "at its restart" : "at its start";
+        if (step.Arguments is { } arguments)
+            return $"after {step.Method}({ShortText.Of(arguments)})";
+        return happened?.Event switch
+        {
+            EventKind.Enter when happened.Type == step.Method => $"after {ShortText.Of(happened.Text)}",
+            _ when step.Method is not null => $"after {step.Method}",
+            EventKind.Receive or EventKind.Answer => $"after {ShortText.Of(happened.Value ?? "")} from {happened.Peer}",
+            EventKind.Timeout => $"after {happened.Type} to {happened.Peer} got no reply",
+            _ => null,
+        };
     }
 }

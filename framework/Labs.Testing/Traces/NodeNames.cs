@@ -17,7 +17,7 @@ internal static partial class NodeNames
         return name is null ? address.Value : $"{name} {address.Groups["id"].Value}";
     });
 
-    // Some suites write 'server' before the address.
-    [GeneratedRegex(@"(?:\bserver )?(?<![\w-])(?<group>[a-z]+)/(?<id>\d+)\b", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    // Some suites write 'server' before the address. An address in quotation marks is a value, and stays.
+    [GeneratedRegex(@"(?:\bserver )?(?<![\w/""'-])(?<group>[a-z]+)/(?<id>\d+)\b(?!/)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 }

@@ -48,7 +48,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
         {
             var items = parts.Take(length).Select(item => DescribeItem(item, length));
             string whole = $"{{{string.Join(", ", items)}}}";
-            return whole.Length <= length ? whole : text;
+            return whole.Length <= length && !parts.Exists(part => History.Paths[part].IsCut) ? whole : text;
         }
 
         if (length < LengthMin)

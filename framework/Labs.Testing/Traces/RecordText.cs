@@ -50,6 +50,30 @@ public static partial class RecordText
         return [];
     }
 
+    /// <summary>Splits a compact list such as <c>[1, (Term=2, Text="a, b")]</c> into its items.</summary>
+    internal static IReadOnlyList<string> Items(string list)
+    {
+        List<string> items = [];
+        int depth = 0;
+        int start = 1;
+        foreach (var part in Structure().EnumerateMatches(list))
+        {
+            char mark = list[part.Index];
+            if (mark is '(' or '[' or '{')
+                depth++;
+            if (depth == 1 && mark is ',' or ']')
+            {
+                items.Add(list[start..part.Index].Trim());
+                start = part.Index + 1;
+            }
+
+            if (mark is ')' or ']' or '}')
+                depth--;
+        }
+
+        return items;
+    }
+
     /// <summary>Lists the names of all fields in a record, at any depth, that have a number as their value.</summary>
     internal static IEnumerable<string> FieldsWith(string text, string number) =>
         NumberField().Matches(text).Where(field => field.Groups["number"].Value == number).Select(field => field.Groups["name"].Value);

@@ -92,8 +92,12 @@ public sealed class RunIndex
     public NodeCondition? ConditionAfter(TraceEvent happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
-        return _conditions.GetValueOrDefault(happened.Node)?.FindLast(condition => condition.Since.Id <= happened.Id);
+        return ConditionAt(happened.Node, happened.Id);
     }
+
+    /// <summary>Returns the condition of a node just after the event with a number; null if the node has not started yet.</summary>
+    internal NodeCondition? ConditionAt(string node, int number) =>
+        _conditions.GetValueOrDefault(node)?.FindLast(condition => condition.Since.Id <= number);
 
     /// <summary>Returns the events of an activity, from one of them up to a later event.</summary>
     internal List<TraceEvent> StepsBetween(TraceEvent first, TraceEvent last) =>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -52,7 +51,6 @@ public static class TraceText
     {
         ArgumentNullException.ThrowIfNull(seen);
         ArgumentNullException.ThrowIfNull(right);
-        (seen, right) = (Distinct(seen), Distinct(right));
         int at = Math.Max(seen.Length, right.Length) <= ExcerptMax ? 0 : seen.AsSpan().CommonPrefixLength(right);
         return $"{Excerpt(seen, at)} instead of {Excerpt(right, at)}";
     }
@@ -70,18 +68,8 @@ public static class TraceText
     public static string Plain(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (!text.Any(char.IsControl))
-            return text;
-
-        var plain = new StringBuilder(text.Length);
-        foreach (char c in text)
-            plain.Append(c switch { '\n' => "\\n", '\r' => "\\r", '\t' => "\\t", _ => char.IsControl(c) ? "?" : c.ToString() });
-        return plain.ToString();
+        return SafeText.OfValue(text);
     }
-
-    // Makes control characters look different, which Plain replaces with question marks.
-    private static string Distinct(string text) => string.Concat(text.Select(c =>
-        char.IsControl(c) && c is not ('\n' or '\r' or '\t') ? $"\\u{{{(int)c:x}}}" : c.ToString()));
 
     private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 

@@ -17,7 +17,7 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textOf, Source
     public JsonObject ToJson(FailureScene scene)
     {
         var log = scene.Fields.Log;
-        var steps = log.Steps.Where(step => step.Changes.Count > 0).ToList();
+        var steps = new StepEvents(_index).Place(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
         string? focus = scene.Nodes.Intersect(scene.Fields.Nodes).Concat(scene.Fields.Nodes).FirstOrDefault();
@@ -29,27 +29,18 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textOf, Source
             ["isLower"] = Column(log.Paths.Select(path => path.IsOfLowerLab ? 1 : 0)),
             ["event"] = Column(steps.Zip(previousEvents, (step, previous) => step.Event - previous)),
             ["earlier"] = Column(steps.Select(MillisecondsBeforeEvent)),
-            ["node"] = Column(steps.Select(step => textOf(step.Node))),
+            ["node"] = Column(steps.Select(step => textOf(scene.Words.In(step.Node)))),
             ["method"] = Column(steps.Select(step => textOf(step.Method))),
             ["source"] = Column(steps.Select(step => code.NumberOf(step.Source))),
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textOf(change.Value))),
             ["fullAt"] = log.FullAt?.TotalSeconds,
-            ["focus"] = textOf(focus),
-            ["facts"] = new JsonArray([.. StateFacts.In(run).Select(ToJson)]),
+            ["focus"] = textOf(scene.Words.In(focus ?? "")),
         };
     }
 
     private static JsonArray Column(IEnumerable<int> numbers) => new([.. numbers.Select(number => (JsonNode)number)]);
-
-    private JsonObject ToJson(StateFact fact) => new()
-    {
-        ["text"] = fact.Text,
-        ["node"] = textOf(fact.Node),
-        ["event"] = fact.Event - _firstEvent,
-        ["paths"] = Column(fact.Paths),
-    };
 
     // It is -1 for a step that belongs to its event.
     private int MillisecondsBeforeEvent(FieldStep step) =>

@@ -11,12 +11,14 @@ internal static class NodeColumns
         [.. index.Nodes.Where(node => !IsReplaced(index, node)).OrderBy(node => node.StartsWith("client", StringComparison.Ordinal))];
 
     /// <summary>Returns the nodes that the picture shows at first. Of many, they are those of the failure, and their first group.</summary>
-    public static IEnumerable<string> AtOpening(FailureScene scene, IEnumerable<StateFact> facts)
+    public static IEnumerable<string> AtOpening(Diagnosis diagnosis)
     {
+        var scene = diagnosis.Scene;
         string[] all = Of(scene.Index);
         if (all.Length <= ReadableMax)
             return all;
-        string[] involved = [.. scene.Nodes.Take(OpeningMax / 2), .. facts.Select(fact => fact.Node), .. scene.Nodes];
+        var named = diagnosis.Evidence.Select(evidence => evidence.Node).Where(node => node.Length > 0);
+        string[] involved = [.. scene.Nodes.Take(OpeningMax / 2), .. named, .. scene.Nodes];
         var groups = involved.DefaultIfEmpty(all[0]).Select(TracedEvents.GroupOf).Except(["client"]).Take(1);
         var neighbors = groups.SelectMany(group => all.Where(node => TracedEvents.GroupOf(node) == group));
         return involved.Concat(neighbors).Intersect(all).Take(OpeningMax);

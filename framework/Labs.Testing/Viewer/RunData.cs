@@ -14,6 +14,7 @@ internal sealed class RunData(RunPage page)
 
     private readonly Dictionary<string, int> _texts = new(StringComparer.Ordinal) { [""] = 0 };
     private readonly SourceExcerpts _code = new(page);
+    private readonly Wording _words = new(RunIndex.Of(page.Result.Run));
 
     private RunResult Run => page.Result.Run;
 
@@ -32,14 +33,15 @@ internal sealed class RunData(RunPage page)
     public void Write(Utf8JsonWriter json)
     {
         var data = Head();
-        if (Run.Trace.Count > 0)
+        if (Diagnosis.Of(Run) is { } diagnosis)
         {
-            var (index, focus) = (RunIndex.Of(Run), new RunFocus(Run));
-            AddEvents(data, index, focus);
-            AddNodes(data, index);
-            AddPanels(data, index, focus);
-            var scene = new FailureScene(Run);
-            data["firstLanes"] = List(NodeColumns.AtOpening(scene, StateFacts.In(Run)), node => TextOf(node));
+            var scene = diagnosis.Scene;
+            var focus = new RunFocus(scene);
+            AddEvents(data, scene.Index, focus);
+            AddNodes(data, scene.Index);
+            AddPanels(data, scene, focus);
+            AddEvidence(data, diagnosis);
+            data["firstLanes"] = List(NodeColumns.AtOpening(diagnosis), node => NameOf(node));
             if (scene.Fields.Fields.Any())
                 data["fields"] = new FieldData(Run, TextOf, _code).ToJson(scene);
         }
@@ -52,7 +54,8 @@ internal sealed class RunData(RunPage page)
 
     private JsonObject Head()
     {
-        var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? "")).WithTexts(_code.WithPaths);
+        var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? ""))
+            .WithTexts(text => _words.In(_code.WithPaths(text)));
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject
         {
@@ -80,12 +83,12 @@ internal sealed class RunData(RunPage page)
         long before = 0;
         var losses = index.Events.Where(lost => lost.Event == EventKind.Lost).ToLookup(lost => lost.Cause, lost => lost.Value);
         Column("at", happened => -before + (before = happened.At.Ticks));
-        Column("node", happened => TextOf(happened.Node));
+        Column("node", happened => NameOf(happened.Node));
         Column("kind", happened => TextOf(happened.Kind));
-        Column("text", happened => TextOf(ShortText(happened)));
+        Column("text", happened => TextOf(RowText(happened)));
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
         Column("call", happened => happened.Call == 0 ? -1 : happened.Id - happened.Call);
-        Column("peer", happened => TextOf(happened.Peer));
+        Column("peer", happened => NameOf(happened.Peer));
         Column("type", happened => TextOf(happened.Type));
         Column("repeated", happened => index.Repeated.Contains(happened.Id) ? 1 : 0);
         Column("hidden", happened => focus.IsHidden(happened) ? 1 : 0);
@@ -98,7 +101,7 @@ internal sealed class RunData(RunPage page)
         // For each event with a change of state: its place, the count of values, and the name, text and role of each value.
         data["state"] = List(
             index.Events.Where(happened => happened.State is not null).SelectMany(happened => happened.State!
-                .SelectMany(value => new[] { TextOf(value.Name), TextOf(value.Text), (int)value.Role })
+                .SelectMany(value => new[] { TextOf(value.Name), TextOf(StateText(value)), (int)value.Role })
                 .Prepend(happened.State!.Count).Prepend(Place(happened))),
             number => number);
         data["looks"] = List(index.Events.DistinctBy(happened => happened.Kind), happened => Look(happened, EventLook.Of(happened.Event)));
@@ -118,8 +121,8 @@ internal sealed class RunData(RunPage page)
 
     private void AddNodes(JsonObject data, RunIndex index)
     {
-        data["nodes"] = List(NodeColumns.Of(index), node => TextOf(node));
-        data["conditions"] = List(index.Nodes, node => new JsonArray(TextOf(node), List(index.ConditionsOf(node), now => new JsonObject
+        data["nodes"] = List(NodeColumns.Of(index), node => NameOf(node));
+        data["conditions"] = List(index.Nodes, node => new JsonArray(NameOf(node), List(index.ConditionsOf(node), now => new JsonObject
         {
             ["from"] = Place(now.Since),
             ["up"] = !now.IsDown,
@@ -137,39 +140,58 @@ internal sealed class RunData(RunPage page)
         });
     }
 
-    private void AddPanels(JsonObject data, RunIndex index, RunFocus focus)
+    private void AddPanels(JsonObject data, FailureScene scene, RunFocus focus)
     {
-        (data["violation"], data["breaking"]) = (Place(focus.Violation), Place(focus.Breaking));
-        data["isBrokenByEvent"] = focus.IsBrokenByEvent;
+        var index = scene.Index;
+        data["violation"] = Place(scene.Violation);
+        data["breaking"] = Place(scene.Breach ?? scene.Violation);
+        data["isBrokenByEvent"] = scene.Breach is not null;
         // Each await throws an exception again, and only the first time shows its line.
-        var thrown = index.Events.Take(Place(focus.Violation)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
+        var thrown = index.Events.Take(Place(scene.Violation)).Reverse().TakeWhile(happened => happened.Event == EventKind.Throw);
         bool hasStack = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;
-        data["thrown"] = hasStack ? Place(thrown.LastOrDefault() ?? focus.Violation) : -1;
-        data["clues"] = List(Stall.In(Run)?.Clues ?? [], clue =>
-            new JsonObject { ["text"] = clue.Text, ["event"] = Place(clue.Event), ["source"] = _code.NumberOf(clue.Source) });
-        data["accused"] = List(focus.Accused().Take(AccusedMax), operation => new JsonObject
+        data["thrown"] = hasStack ? Place(thrown.LastOrDefault() ?? scene.Violation) : -1;
+        data["accused"] = List(scene.Suspects().Take(AccusedMax), operation => new JsonObject
         {
-            ["title"] = $"{(operation.End is null ? "Without an answer" : "From call to return")}: {NameOf(operation.Begin, index)}",
+            ["title"] = $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, index)}",
             ["steps"] = List(focus.StepsOf(operation), step => Place(step)),
         });
         data["silent"] = List(focus.SilentLinks(NodeColumns.Of(index)).Take(SilentMax), send => Place(send));
-        var table = TrafficTable.Of(Run);
-        data["trafficTitle"] = table?.Title ?? "";
-        data["traffic"] = List(table?.Rows ?? [], row => new JsonObject
+    }
+
+    private void AddEvidence(JsonObject data, Diagnosis diagnosis)
+    {
+        var scene = diagnosis.Scene;
+        var steps = new StepEvents(scene.Index);
+        var rows = Diagnosis.InOrderOfTime(diagnosis.Evidence.Where(evidence => evidence.Relevance != Relevance.Aside));
+        data["evidence"] = List(rows, evidence => new JsonObject
         {
-            ["sender"] = row.Sender,
-            ["message"] = TrafficTable.MessageOf(row),
-            ["count"] = row.Count,
-            ["bytes"] = row.Bytes,
-            ["source"] = _code.NumberOf(row.Source),
-            ["event"] = table?.ExampleOf(row) is { } example ? Place(example) : null,
+            ["at"] = Wording.When(evidence.At),
+            ["node"] = NameOf(evidence.Node),
+            ["text"] = evidence.Text,
+            ["details"] = List(evidence.Details, text => text),
+            ["event"] = Place(EventOf(evidence)),
+            ["source"] = _code.NumberOf(evidence.Source),
+            ["paths"] = List(evidence.Paths, path => path),
+            ["isLead"] = evidence == diagnosis.Lead,
         });
+        // Nothing happens in the event of a timeout or of a broken budget.
+        data["isStall"] = scene.Chain is { Links.Count: > 0 };
+        data["opening"] = Place(scene.Breach is null && diagnosis.Lead is { } lead ? EventOf(lead) : scene.Violation);
+
+        TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? steps.ResultOf(evidence.Event) : evidence.Event;
     }
 
     // The step of a plan says what a call of the scenario is for.
-    private static string NameOf(TraceEvent begin, RunIndex index) => begin.Event != EventKind.Called ? begin.Text
-        : index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text
-        : $"the scenario's call of {begin.Node}";
+    private string TitleOf(TraceEvent begin, RunIndex index)
+    {
+        if (begin.Event != EventKind.Called)
+            return begin.Text;
+        return _words.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
+    }
+
+    private string StateText(StateValue value) => value.Role == StateRole.Cut ? _words.In(value.Text) : value.Text;
+
+    private int NameOf(string? node) => TextOf(_words.In(node ?? ""));
 
     // A turning point is a restart, a crash, or a change of any state except the progress of the log and the links.
     private static bool IsTurningPoint(TraceEvent happened) =>
@@ -178,12 +200,14 @@ internal sealed class RunData(RunPage page)
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not "applied" });
 
     // The row already has the other node, and less punctuation lets most messages fit.
-    private static string ShortText(TraceEvent happened) => happened switch
+    private string RowText(TraceEvent happened) => happened switch
     {
-        { Event: EventKind.Lost } => $"{happened.Type} to {happened.Peer}: {happened.Value}",
+        { Event: EventKind.Lost } => _words.In($"{happened.Type} to {happened.Peer}: {happened.Value}"),
         { Event: EventKind.Save or EventKind.Call } => RecordText.Compact(happened.Text),
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
-        _ => happened.Text,
+        { Event: EventKind.Log } => happened.Text,
+        { Event: EventKind.Throw, Source: { } line } => $"{happened.Type} at {line}",
+        _ => _words.In(happened.Text),
     };
 
     private static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> convert) => new([.. items.Select(convert)]);

@@ -2,43 +2,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The events that the picture of a run points to: where it went wrong, and which operations and links that is about.</summary>
-internal sealed class RunFocus
+/// <summary>The events that a picture shows around a failure: their causes, the steps of operations, and silent links.</summary>
+internal sealed class RunFocus(FailureScene scene)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(0.5);
 
-    private readonly RunIndex _index;
-    private readonly bool _isStall;
+    private readonly RunIndex _index = scene.Index;
 
-    /// <summary>Finds the events of a run that has at least one.</summary>
-    public RunFocus(RunResult run)
-    {
-        (_index, _isStall) = (RunIndex.Of(run), run.Failure?.Kind == FailureKind.Liveness);
-        var failure = _index.Last(EventKind.Failure);
-        // The suite may check a client's result much later.
-        var wrong = _index.Last(EventKind.Conflict) is { } conflict ? _index.CauseOf(conflict) : null;
-        Violation = failure is null ? run.Trace[^1]
-            : (run.Failure?.Cause is null ? null : _index.Last(EventKind.Explanation))
-                ?? (wrong?.Event == EventKind.Return ? wrong : failure);
-        Breaking = CausesOf(Violation).Prepend(Violation).FirstOrDefault(TracedEvents.IsAtNode) ?? Violation;
-        IsBrokenByEvent = run.Failure is { Kind: not (FailureKind.Liveness or FailureKind.Budget) } && Breaking.IsAtNode();
-    }
-
-    /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
-    public TraceEvent Violation { get; }
-
-    /// <summary>The event of a server or client that caused the violation.</summary>
-    public TraceEvent Breaking { get; }
-
-    /// <summary>Whether a single event of a server or client broke the run. A timeout and a budget have no such event.</summary>
-    public bool IsBrokenByEvent { get; }
-
-    private bool HasWaited => _isStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
+    private bool HasWaited => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
     /// <summary>Returns the cause that the picture shows.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
-        var cause = _index.CauseOf(happened);
+        bool isCited = happened == scene.End && scene.Citations.Count > 0;
+        var cause = isCited ? scene.Citations[0].Event : _index.CauseOf(happened);
         // Operations that begin at once don't cause each other.
         while (happened.Event is EventKind.Invoke or EventKind.Deviates && cause?.Event == EventKind.Invoke)
             cause = _index.CauseOf(cause);
@@ -47,21 +24,12 @@ internal sealed class RunFocus
     }
 
     /// <summary>Whether an event has no row, because another one says the same. The steps of a plan always have one.</summary>
-    public bool IsHidden(TraceEvent happened) => happened.Event == EventKind.Deviates
-        ? happened.Type != PlanStep.Kind
-        : happened.Event == EventKind.Lost && _index.CauseOf(happened)?.At == happened.At;
-
-    /// <summary>Returns the operations with wrong results, or after a timeout the one that the scenario waited for. If it waited for
-    /// something else, they are all operations without an answer.</summary>
-    public IEnumerable<TracedOperation> Accused()
+    public bool IsHidden(TraceEvent happened) => happened.Event switch
     {
-        var wrong = _index.Operations.Where(operation => operation.IsWrong).ToList();
-        if (wrong.Count > 0 || !_isStall)
-            return wrong;
-        var waiting = _index.Operations.Where(operation => operation.End is null
-            && !_index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id)).ToList();
-        return waiting.Find(operation => operation.Begin == CauseOf(Violation)) is { } awaited ? [awaited] : waiting;
-    }
+        EventKind.Deviates => happened.Type != PlanStep.Kind,
+        EventKind.Lost => _index.CauseOf(happened)?.At == happened.At,
+        _ => happened.Variant == EventVariant.Citation,
+    };
 
     /// <summary>Returns the steps of an operation: its effects, the causes of its return, and the crashes in between.</summary>
     /// <remarks>A request that left before the call is a step, too, if its reply led to the return.</remarks>

@@ -18,7 +18,7 @@ public sealed record RunPage(string Title, TrialResult Result)
     private static readonly string[] Scripts =
     [
         "elements.js", "run.js", "lanes.js", "fields.js", "code.js", "hint.js", "head.js", "details.js", "states.js", "list.js",
-        "history.js", "tree.js", "changes.js", "compare.js", "input.js", "page.js",
+        "history.js", "tree.js", "changes.js", "evidence.js", "compare.js", "input.js", "page.js",
     ];
 
     /// <summary>Commands that repeat this trial. Without them, the page doesn't reveal the seed.</summary>
@@ -34,6 +34,9 @@ public sealed record RunPage(string Title, TrialResult Result)
     /// events refer to, links to their files, and has the handout's hints for its failure. Leave it null for a page that goes to another
     /// machine.</summary>
     public string? SourceFolder { get; init; }
+
+    /// <summary>Whether the page may quote a line. A line of a reference solution must not be quoted.</summary>
+    internal Func<Simulation.SourceLine, bool> MayQuote { get; init; } = static _ => true;
 
     /// <summary>Writes the page.</summary>
     public void Write(Stream stream)

@@ -36,7 +36,7 @@ internal sealed partial class SourceExcerpts(RunPage page)
     private JsonObject Excerpt(SourceLine line)
     {
         var (shown, path) = Locate(page.PathFor(line.File));
-        string[] text = path is null ? [] : Read(path);
+        string[] text = path is null || !page.MayQuote(line) ? [] : Read(path);
         int first = Math.Max(1, line.Line - Before);
         var around = text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1);
         return new JsonObject

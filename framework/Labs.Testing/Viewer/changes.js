@@ -1,25 +1,9 @@
-// The parts of the details about the student's fields: the report's facts, and the changes of the value that the reader has clicked.
-/* exported changesPart, factsPart */
+// The part of the details with the changes of the value that the reader has clicked.
+/* exported changesPart */
 /* global describe, element, listAt, placeElement */
 
 const ListedStepsMax = 40;
 const ChangesOfStepMax = 5;
-
-/** @param {ShownPage} page */
-function factsPart(page) {
-  const { tree, run, selected } = page;
-  const facts = tree?.history.columns.facts ?? [];
-  const isShown = [run.opening, run.violation, ...facts.map(fact => fact.event)].includes(selected);
-  if (!tree || !facts.length || !isShown) return [];
-  /** @type {(fact: StateFact) => void} */
-  const show = fact => {
-    tree.pointed = fact.paths;
-    page.select(fact.event, true);
-    tree.show(fact.node);
-  };
-  const items = facts.map(fact => element('li', {}, element('button', { click: () => show(fact) }, fact.text)));
-  return [element('h2', {}, 'What your fields show'), element('ol', { class: 'facts' }, ...items)];
-}
 
 /** @param {ShownPage} page */
 function changesPart(page) {
@@ -64,9 +48,13 @@ function stepElement(page, tree, path, changes) {
   const seconds = run.seconds[event] - Math.max(0, earlier[step]) / 1000;
   const when = `${seconds.toFixed(3)} s, ${isOfEvent ? '' : 'before '}event ${run.idOf(event)}`;
   const name = history.texts[method[step]];
-  const isNamedByEvent = isOfEvent && run.textOf(event).startsWith(name);
+  // A change of state has no text, so the message before it is the occasion.
+  const cause = run.causeOf[event];
+  const input = !run.textOf(event) && run.seconds[cause] === run.seconds[event] && run.node[cause] === run.node[event] ? cause : event;
+  const isNamedByEvent = isOfEvent && run.textOf(input).startsWith(name);
   const call = name && !isNamedByEvent ? `, after ${name}` : '';
-  const occasion = element('span', { class: 'occasion' }, element('small', {}, `${when}${call} `), ...isOfEvent ? describe(run, event) : []);
+  const occasion =
+    element('span', { class: 'occasion' }, element('small', {}, `${when}${call} `), ...isOfEvent ? describe(run, input) : []);
   const go = () => {
     page.select(event, true);
     tree.show(node[step]);

@@ -22,7 +22,7 @@ function codeElements(run, event) {
   const isOwn = run.source[event] > 0 || run.isResponse(event) || next === undefined;
   const lines = linesOfEvent(run, isOwn ? event : next).map(one => isOwn ? one : { ...one, title: `Then ${one.title.toLowerCase()}` });
   // The line of a clue may belong to another event, such as the wait in a loop.
-  const clue = run.clues.find(one => one.event === event);
+  const clue = run.isStall ? run.evidence.find(one => one.event === event) : undefined;
   const blamed = run.code[(clue?.source ?? 0) - 1];
   if (blamed && !lines.some(({ line, caller }) => line === blamed || caller === blamed))
     lines.unshift({ title: 'Clue seen at', line: blamed, caller: undefined });

@@ -1,6 +1,6 @@
-// The right side of the page: the parts that explain the selected event. The clues of a stall come first.
+// The right side of the page: the parts that explain the selected event. The evidence comes first.
 /* exported detailElements, tablePart */
-/* global changesPart, codeElements, describe, element, factsPart, logsPart, placeElement, statePart, statesPart, timeText */
+/* global changesPart, codeElements, describe, element, evidencePart, logsPart, placeElement, statePart, statesPart, timeText */
 
 const StepsMax = 16;
 const EffectsMax = 8;
@@ -9,9 +9,9 @@ const EffectsMax = 8;
 function detailElements(page) {
   const { run, selected } = page;
   const isStart = selected === run.violation;
-  const isClue = run.clues.some(clue => clue.event === selected);
-  // A timeout is caused only by the clock, so its clues replace its causes.
-  const isTimeout = isStart && run.clues.length > 0;
+  const isClue = run.isStall && run.evidence.some(row => row.event === selected);
+  // A timeout is caused only by the clock, so its evidence replaces its causes.
+  const isTimeout = isStart && run.isStall;
   // A stack trace names the line of code to look at first.
   const isTrace = isStart && run.thrown >= 0;
   const details = textPart('Details of the failure', run.details);
@@ -19,8 +19,7 @@ function detailElements(page) {
   /** @type {(isShown: boolean, part: (page: ShownPage) => HTMLElement[]) => HTMLElement[]} */
   const when = (isShown, part) => isShown ? part(page) : [];
   return [
-    changesPart(page), when(isStart || run.traffic.some(row => row.event === selected), trafficPart),
-    when(isClue || isTimeout, cluesPart), factsPart(page),
+    changesPart(page), evidencePart(page),
     eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
     when(isStart, operationsPart), isTrace ? [] : code, logsPart(page),
     when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)),
@@ -52,13 +51,6 @@ function eventLink(page, event, isAside = false) {
   const code = isAside ? undefined : run.code[run.source[event] - 1];
   return element('li', { class: isAside && 'aside' }, element('button', { click: () => page.select(event) },
     element('small', {}, `${run.idOf(event)} `), element('b', {}, run.nodeOf(event)), ' ', ...describe(run, event)), code && placeElement(code));
-}
-
-/** @param {ShownPage} page */
-function cluesPart(page) {
-  const clues = page.run.clues.map(({ text, event }) =>
-    element('li', { 'aria-current': String(event === page.selected) }, element('button', { click: () => page.select(event, true) }, text)));
-  return [element('h2', {}, 'Why it is stuck'), element('ol', { class: 'clues' }, ...clues)];
 }
 
 /** @param {ShownPage} page */
@@ -105,16 +97,4 @@ function effectsPart(page) {
   const next = [];
   for (let i = selected + 1; i < run.count && next.length < EffectsMax; i++) if (run.causeOf[i] === selected && !run.hidden[i]) next.push(i);
   return linksPart(page, 'Effects', next);
-}
-
-/** @param {ShownPage} page */
-function trafficPart(page) {
-  const { run } = page;
-  const rows = run.traffic.map(({ sender, message, count, bytes, source, event }) => {
-    const name = event === null ? message : element('button', { class: 'link', click: () => page.select(event, true) }, message);
-    const place = source ? element('div', {}, placeElement(run.code[source - 1])) : null;
-    const numbers = [count, bytes].map(number => element('td', { class: 'amount' }, number.toLocaleString('en')));
-    return element('tr', {}, element('td', {}, sender), element('td', {}, name, place), ...numbers);
-  });
-  return tablePart(run.trafficTitle, ['sender', 'message', 'count', 'bytes'], rows);
 }

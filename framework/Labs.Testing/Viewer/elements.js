@@ -3,10 +3,13 @@
 'use strict';
 
 /**
+ * @typedef {{ at: string, node: number, text: string, details: string[], event: number, source: number, paths: number[],
+ *   isLead: boolean }} Evidence
  * @typedef {{ name: string, text: string, role: number }} StateValue
  * @typedef {StateValue & { since: number, before: string }} StatePart
  *
  * @typedef {object} ShownRun The data that RunData.cs writes, with the look-ups of run.js. An event is its place in the columns.
+ * @property {string[]} texts
  * @property {string} title
  * @property {string} verdict
  * @property {string} reason
@@ -28,11 +31,10 @@
  * @property {number} thrown The event that threw the failure's exception; -1 if there is none.
  * @property {boolean} hasFailed
  * @property {boolean} isBrokenByEvent
- * @property {{ text: string, event: number, source: number }[]} clues The chain from what was late; none unless the run stalled.
+ * @property {Evidence[]} evidence The rows of the report, in the order of time.
+ * @property {boolean} isStall
  * @property {{ title: string, steps: number[] }[]} accused
  * @property {number[]} silent
- * @property {{ sender: string, message: string, count: number, bytes: number, source: number, event: number | null }[]} traffic
- * @property {string} trafficTitle
  * @property {number[]} nodes
  * @property {CodeLine[]} code
  * @property {number[]} source For each event, its line's number in the list of code, from 1; 0 for none.

@@ -20,7 +20,7 @@ function headElement(page) {
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,
-        run.clues.length ? link(`last step at ${numberOf(run.opening)}`, run.opening)
+        run.isStall ? link(`last step at ${numberOf(run.opening)}`, run.opening)
           : run.isBrokenByEvent ? link(`broken by ${numberOf(run.breaking)}, at ${run.nodeOf(run.breaking)}`, run.breaking)
             : `${run.count} events`,
         run.see ? element('span', {}, ' · read ', hintLink(run.see, run.hint)) : null)));

@@ -2,7 +2,6 @@
 /* exported FieldHistory, listAt */
 
 /**
- * @typedef {{ text: string, node: number, event: number, paths: number[] }} StateFact
  * @typedef {{ step: number, path: number, before: string | null, after: string | null }} FieldChange
  *
  * @typedef {object} FieldColumns
@@ -20,7 +19,6 @@
  * @property {number[]} value The new text; -1 if the path is gone.
  * @property {number | null} fullAt The time after which only the end of the run was recorded.
  * @property {number} focus The node that the failure is about.
- * @property {StateFact[]} facts
  */
 
 /**

@@ -78,7 +78,8 @@ class List {
   scrollTo(i, isCentered) {
     const at = this.rowOf[i] * this.rowHeight;
     // What follows a clue matters as much as what led to it.
-    if (isCentered) this.box.scrollTop = at - this.height * (this.run.clues.some(clue => clue.event === i) ? 0.4 : 0.7);
+    const isInChain = this.run.isStall && this.run.evidence.some(clue => clue.event === i);
+    if (isCentered) this.box.scrollTop = at - this.height * (isInChain ? 0.4 : 0.7);
     else if (at < this.top + 3 * this.rowHeight) this.box.scrollTop = at - 3 * this.rowHeight;
     else if (at > this.top + this.height - 4 * this.rowHeight) this.box.scrollTop = at - this.height + 4 * this.rowHeight;
   }

@@ -1,8 +1,8 @@
 // The page: its layout, and the selected event.
 
-// Shortens a node's address, but keeps the number of its group: server/2 becomes s2, and group-1/2 becomes g1/2.
+// Shortens a node's name, but keeps the number of its group: server 2 becomes s2, and group-1/2 becomes g1/2.
 function shorten(name) {
-  return name.replace(/^(.)[^\d/]*(\d*)\//, (_, letter, group) => letter + (group && `${group}/`));
+  return name.replace(/^(.)[^\d/ ]*(\d*)[/ ]/, (_, letter, group) => letter + (group && `${group}/`));
 }
 
 class Page {
@@ -124,7 +124,7 @@ class Page {
     this.tree?.followSelection();
     if (!this.list.only) this.list.setPath(i);
     // A clue may be one of thousands of similar events, which should stay folded.
-    if ([...this.run.clues, ...this.run.traffic].some(shown => shown.event === i)) this.list.build();
+    if (this.run.evidence.some(shown => shown.event === i)) this.list.build();
     this.list.open(i);
     this.list.build();
     if (this.list.rowOf[i] < 0) this.showAll();

@@ -3,7 +3,7 @@
 class Run {
   constructor(data) {
     // An older picture, which is opened for comparison, lacks these parts.
-    Object.assign(this, { clues: [], traffic: [], conditions: [], looks: [], arrives: [], fate: [], delayed: [], hidden: [] }, data);
+    Object.assign(this, { evidence: [], conditions: [], looks: [], arrives: [], fate: [], delayed: [], hidden: [] }, data);
     const count = this.count = data.at.length;
     this.seconds = new Float64Array(count);
     this.causeOf = new Int32Array(count).fill(-1);
@@ -24,7 +24,7 @@ class Run {
     }
     this.stretches = new Map(this.conditions);
     this.lookByKind = new Map(this.looks.map(look => [look.kind, look]));
-    this.opening = this.clues.at(-1)?.event ?? this.traffic[0]?.event ?? this.violation;
+    this.opening ??= this.violation;
     this.readStates();
   }
 
@@ -40,8 +40,8 @@ class Run {
 
   // The only node of a group needs no number.
   shortNameOf(node) {
-    const [group] = this.texts[node].split('/');
-    return this.nodes.filter(other => this.texts[other].startsWith(`${group}/`)).length === 1 ? group : this.texts[node];
+    const [group] = this.texts[node].split(/[/ ]/);
+    return this.nodes.filter(other => this.texts[other].split(/[/ ]/)[0] === group).length === 1 ? group : this.texts[node];
   }
 
   readStates() {

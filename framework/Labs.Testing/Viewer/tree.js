@@ -22,7 +22,8 @@ class FieldTree {
     /** @type {Set<number>} The paths that a search has found. */
     this.found = new Set();
     /** The paths that the chosen fact names. */
-    this.pointed = history.columns.facts[0]?.paths ?? [];
+    this.pointed = [...page.run.evidence].sort((one, other) => Number(other.isLead) - Number(one.isLead))
+      .find(row => row.paths.length)?.paths ?? [];
     /** @type {{ node: number, path: number } | null} The value whose changes are listed. */
     this.picked = null;
     this.title = element('summary');
@@ -80,14 +81,14 @@ class FieldTree {
 
   isAtFact() {
     const { run, selected } = this.page;
-    return selected === run.opening || this.history.columns.facts.some(fact => fact.event === selected);
+    return selected === run.opening || run.evidence.some(fact => fact.event === selected);
   }
 
   // The chosen node and its neighbors in its group.
   group() {
     const { nodes, texts } = this.history;
     /** @type {(node: number) => string} */
-    const groupOf = node => texts[node].split('/')[0];
+    const groupOf = node => texts[node].split(/[/ ]/)[0];
     const all = [...nodes].filter(node => groupOf(node) === groupOf(this.node))
       .sort((one, other) => texts[one].localeCompare(texts[other], 'en', { numeric: true }));
     const first = Math.max(0, all.indexOf(this.node) - TreeColumnsMax + 1);

@@ -41,8 +41,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         {
             var result = WithTime(one.Result, counted);
             var grade = one.Request ?? (result.Refusal is null ? Load(submission, counted, cancel) : null);
-            folder.WritePictures(
-                grade is null || !_kept.IsCurrent(result) ? new Dictionary<string, byte[]>() : FailurePictures.Make(grade, result, cancel));
+            if (grade is not null && _kept.IsCurrent(result)) result = Explain(result, grade, folder, cancel);
+            else folder.WritePictures(new Dictionary<string, byte[]>());
             folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
         }
     }
@@ -56,6 +56,15 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         return results.Of(submission).Find() is { } known && _kept.Keeps(known, candidate)
             ? known
             : Grade(submission, candidate, trials, cancel).Result;
+    }
+
+    // Writes the pictures, and returns the result with the evidence of the same runs.
+    private static LabResult Explain(LabResult result, GradeRequest grade, SubmissionFolder folder, CancellationToken cancel)
+    {
+        using var pool = new WorkerPool(size: 1, grade.Limits);
+        var runs = new ShownRuns(pool, grade.Submission.Job with { RequiredSandbox = grade.RequiredSandbox });
+        folder.WritePictures(FailurePictures.Make(grade, result, order => runs.Of(order, cancel)));
+        return FailureEvidence.Add(result, grade.Submission.Sources, order => runs.Of(order, cancel));
     }
 
     // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.

@@ -66,7 +66,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         string jobs = isVerbose ? $", {Count(request.Jobs, "trial")} at a time" : "";
         int withoutPoints = request.Scenarios.Count(scenario => scenario.Points == 0);
         string optional = withoutPoints > 0 && withoutPoints < request.Scenarios.Count ? $" ({withoutPoints} optional)" : "";
-        console.Print($"Grading {request.Submission.Name} for {lab}: {Count(request.Scenarios.Count, "scenario")}{optional}{seed}{jobs}.");
+        console.Print($"Grading {lab} with the code in '{request.Submission.Name}': {Count(request.Scenarios.Count, "scenario")}{optional}{seed}{jobs}.");
         if (request.Suite.CourseRelease is { } release)
             console.Print($"Course release {PlainText.Line(release, most: 100)}, on release {Release.Current} of Labs.");
     }

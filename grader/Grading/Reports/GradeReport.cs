@@ -17,6 +17,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private const int WarningsMax = 2;
     private const int VerboseWarningsMax = 5;
 
+    // The title and the reason.
+    private const int LinesOfReminder = 2;
+
     // A student's own tests give no points, and are not optional parts.
     private readonly bool _isMine = request.Scenarios is [{ IsMine: true }, ..];
 
@@ -40,10 +43,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
         var report = Report(test) with { Count = "" };
         _early = report.Show(catalog, request.Submission, failed.Scenario, failed.Traced);
-        var lines = IsTerminal ? _early.Lines() : Reminder(_early);
+        var lines = LinesOf(_early, "First failure: ");
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
-        string[] block = ["", $"First failure: {lines[0]}", .. lines.Skip(1), "", goesOn];
-        console.PrintAboveBar(block.Select(console.Fit));
+        console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : lines.Take(LinesOfReminder)), "", goesOn]);
     }
 
     /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
@@ -55,7 +57,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             Print("");
             PrintWarnings();
             if (_early is not null && IsTerminal) Print("Start here: the first failure, above.");
-            else PrintFailures(result, traced: null);
+            else PrintFailures(result, replay: null);
         }
 
         Print($"Interrupted: {result.Tests.Sum(test => test.Trials):N0} trials were run; this is not a grade.");
@@ -63,8 +65,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     /// <summary>Prints the result.</summary>
     /// <param name="result">The result.</param>
-    /// <param name="traced">The trial of <see cref="TrialToShow"/>; null if it was not run.</param>
-    public void Print(LabResult result, TrialResult? traced)
+    /// <param name="replay">Runs a trial again with its events.</param>
+    public void Print(LabResult result, Func<TrialOrder, TrialResult> replay)
     {
         result = Shown(result);
         var summary = new GradeSummary(result, _isMine);
@@ -72,7 +74,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             PrintPoints(result);
             PrintWarnings();
-            PrintFailures(result, traced);
+            PrintFailures(result, replay);
             foreach (string line in Advice.Lines(result, DemandOf, ReplayOf)) Print(line);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
@@ -127,23 +129,14 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string line in Screen.Wrap(text)) Print(line);
     }
 
-    /// <summary>Selects the trial to draw, which is the most important failure; null if there is none.</summary>
-    public TrialOrder? TrialToShow(LabResult result)
-    {
-        // A picture would reveal the faults of a scenario with a secret seed.
-        if (detail == GradeDetail.Quiet || request.Secret is not null || _early is not null) return null;
-        return Overview(Shown(result))?.First.OrderForPicture();
-    }
-
-    private static IReadOnlyList<string> Reminder(FailureReport report) =>
-        [$"{report.Title} (part {report.Part})", $"  {report.Kind}: {report.ReasonText}"];
+    private List<ReportLine> LinesOf(FailureReport report, string prefix) =>
+        new ReportLayout(report) { Prefix = prefix, IsVerbose = IsVerbose }.Lines();
 
     private FailureOverview? Overview(LabResult result)
     {
         FailureReport[] lost = [.. result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0).Select(Report)];
         if (lost.Length == 0) return null;
-        var simplest = new FailureOverview(lost);
-        var first = simplest.First;
+        var first = new FailureOverview(lost).First;
         int shown = Array.FindIndex(lost, report => report.Scenario == _early?.Scenario);
         if (_early is not null && shown >= 0)
         {
@@ -151,10 +144,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             lost[shown] = first;
         }
 
-        return new FailureOverview(lost) { First = first, OthersMax = IsVerbose ? lost.Length : simplest.OthersMax };
+        return new FailureOverview(lost) { First = first };
     }
 
-    private void PrintFailures(LabResult result, TrialResult? traced)
+    private void PrintFailures(LabResult result, Func<TrialOrder, TrialResult>? replay)
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
@@ -163,19 +156,35 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var first = overview.First;
         bool wasShown = first.Scenario == _early?.Scenario;
         // A secret seed must not get into a file.
-        if (request.Secret is null && !wasShown)
-            first = first.Show(catalog, request.Submission, request.Scenarios.First(one => one.Name == first.Scenario), traced);
-        foreach (string line in wasShown && IsTerminal ? LinesAfterEarly(overview) : overview.Lines(first)) Print(console.Fit(line));
+        if (request.Secret is not null) first = Explained(first, replay);
+        else if (!wasShown) first = first.Show(catalog, request.Submission, ScenarioOf(first), Traced(first, replay));
+
+        var lines = LinesOf(first, FailureOverview.StartHere);
+        if (wasShown && IsTerminal) lines = [.. lines.Take(LinesOfReminder), new("  ", $"{first.Count}. Its whole report is above.")];
+        console.Print(lines);
         Print("");
+        if (IsVerbose) PrintOtherBugs(overview, replay);
+        else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
     }
 
-    private static List<string> LinesAfterEarly(FailureOverview overview)
+    private void PrintOtherBugs(FailureOverview overview, Func<TrialOrder, TrialResult>? replay)
     {
-        var reminder = Reminder(overview.First);
-        List<string> lines = [$"Start here: {reminder[0]}", reminder[1], $"  {overview.First.Count}. Its whole report is above."];
-        if (overview.Others() is [_, ..] others) lines.AddRange(["", "Then:", .. others]);
-        return lines;
+        foreach (var (index, alike) in overview.OtherBugs().Index())
+        {
+            bool hasEvidence = index + 1 < FailureCause.BugsMax;
+            console.Print(LinesOf(hasEvidence ? Explained(alike.First(), replay) : alike.First(), "Then: "));
+            if (alike.Count() > 1) Print($"  the same in {Quantity.Count(alike.Count() - 1, "other scenario")}");
+            Print("");
+        }
     }
+
+    private FailureReport Explained(FailureReport report, Func<TrialOrder, TrialResult>? replay) =>
+        Traced(report, replay) is { Verdict: Verdict.Failed } traced ? report.Explained(ScenarioOf(report), traced) : report;
+
+    private static TrialResult? Traced(FailureReport report, Func<TrialOrder, TrialResult>? replay) =>
+        report.OrderForPicture() is { } order ? replay?.Invoke(order) : null;
+
+    private Scenario ScenarioOf(FailureReport report) => request.Scenarios.First(scenario => scenario.Name == report.Scenario);
 
     // A failure that names a line of the student's code is the easiest to fix.
     private FailureReport Report(TestResult test) => test.Failures

@@ -2,17 +2,20 @@ using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Simulation;
 using Labs.Testing;
+using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
 /// <summary>Prints one trial: its events in order, the submission's output, and the result.</summary>
-/// <param name="output">The writer to print to.</param>
+/// <param name="console">The console to print on.</param>
 /// <param name="events">The filter for the events.</param>
-/// <param name="fromHere">Rewrites the paths of the submission's files in a text.</param>
-/// <param name="sources">The lines of these files.</param>
-internal sealed class ReplayReport(TextWriter output, EventLines events, Func<string, string> fromHere, SourceLines sources)
+/// <param name="submission">The submission.</param>
+internal sealed class ReplayReport(IAnsiConsole console, EventLines events, LoadedSubmission submission)
 {
     private const int LineMax = 2000;
+
+    /// <summary>Whether to print all evidence of a failure.</summary>
+    public bool IsVerbose { get; init; }
 
     /// <summary>Prints the trial.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -23,53 +26,54 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     public void Print(Scenario scenario, TrialResult graded, TrialResult traced, string? field = null)
     {
         var shown = field is null ? traced.Run.Trace : ChangesAndFaults(traced.Run, field);
-        output.WriteLine($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
-        output.WriteLine();
+        console.Print($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
+        console.Print("");
         foreach (string line in events.Of(shown))
-            output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
-        if (traced.Run.Trace.Count == 0) output.WriteLine("No events were recorded.");
+            console.Print(submission.FromHere(PlainText.Line(line, LineMax)));
+        if (traced.Run.Trace.Count == 0) console.Print("No events were recorded.");
 
         // Printed lines are among the events, if there are any.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
-        output.WriteLine();
-        output.WriteLine(fromHere(Verdict(graded)));
-        foreach (string line in FailureDetails.After(scenario, traced, sources).Concat(Advice.Lines(traced.Run)))
-            output.WriteLine(fromHere(PlainText.Line(line, LineMax)));
+        console.Print("");
+        console.Print(submission.FromHere(Verdict(graded)));
+        console.Print(FailureDetails.BodyOf(scenario, traced, submission, IsVerbose));
+        foreach (string line in Advice.Lines(traced.Run))
+            console.Print(submission.FromHere(PlainText.Line(line, LineMax)));
         if (HostEnded.Is(graded)) return;
-        output.WriteLine($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
+        console.Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         if (graded.Run.TraceHash == traced.Run.TraceHash && graded.Verdict == traced.Verdict) return;
         if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
         {
-            output.WriteLine("The events above are from a second run. A large trial that is near its limit of time or memory ends at another event in each run.");
+            console.Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
             return;
         }
 
         if (HostEnded.Is(traced))
         {
-            output.WriteLine($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
+            console.Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
         }
 
-        output.WriteLine($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}. {Verdict(traced)}");
-        output.WriteLine("The reason may be a Log call with side effects, or code that behaves differently in each process.");
+        console.Print($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}. {Verdict(traced)}");
+        console.Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
     }
 
     /// <summary>Compares the trial with the file that its schedule came from.</summary>
     public void PrintComparison(ScheduleFile file, TrialResult graded, bool isOtherRelease)
     {
-        output.WriteLine();
+        console.Print("");
         var (run, failure) = (graded.Run, graded.Run.Failure);
         // A later release may word the reason differently.
         if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.Word(failure.Kind) == file.Kind)
-            output.WriteLine("The run is the same as that of the file, event by event.");
+            console.Print("The run is the same as that of the file, event by event.");
         else if (failure is not null && FailureReport.Word(failure.Kind) == file.Kind && failure.Reason == file.Reason)
-            output.WriteLine($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
+            console.Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
-            output.WriteLine($"This is not the failure of the file ({file.Kind}): {PlainText.Line(file.Reason)}");
+            console.Print($"The file recorded a different failure ({file.Kind}): {PlainText.Line(file.Reason)}");
         if (run.UnusedKeys.Count == 0) return;
-        output.WriteLine($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} deviations of the file didn't happen:");
-        foreach (string key in run.UnusedKeys) output.WriteLine($"  {PlainText.Line(key)}");
+        console.Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
+        foreach (string key in run.UnusedKeys) console.Print($"  {PlainText.Line(key)}");
     }
 
     /// <summary>Prints the steps of a plan that didn't happen, because the run never reached them.</summary>
@@ -78,16 +82,16 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
         // A step of a hidden plan may have run with another name for its message.
         var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
         foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
-            output.WriteLine($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
+            console.Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
     }
 
     /// <summary>Prints the path of the run's picture.</summary>
-    public void PrintPicture(string path) => output.WriteLine($"To see it as a picture, open {path} in a browser.");
+    public void PrintPicture(string path) => console.Print($"To see it as a picture, open {path} in a browser.");
 
     private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)
     {
         if (run.Trace.Count == 0) return [];
-        if (run.Fields is null) throw new InputException("a hidden scenario records no fields; remove --field");
+        if (run.Fields is null) throw new InputException("this run has no fields, because its scenario is hidden or they could not be read; remove --field");
         var listing = new FieldListing(run);
         var changes = listing.ChangesOf(field);
         if (changes.Count == 0)
@@ -104,10 +108,10 @@ internal sealed class ReplayReport(TextWriter output, EventLines events, Func<st
     private void PrintBlock(string title, string text)
     {
         if (text.Length == 0) return;
-        output.WriteLine();
-        output.WriteLine(title);
+        console.Print("");
+        console.Print(title);
         foreach (string line in PlainText.Lines(text, most: 64 * 1024).TrimEnd('\n').Split('\n'))
-            output.WriteLine($"  | {fromHere(line)}");
+            console.Print($"  | {submission.FromHere(line)}");
     }
 
     private static string Verdict(TrialResult result)

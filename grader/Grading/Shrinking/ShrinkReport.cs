@@ -8,11 +8,13 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Prints how a failing trial is shrunk, and the events of the shortest run.</summary>
 /// <param name="console">The console to print on.</param>
-/// <param name="fromHere">Rewrites the paths of the submission's files in a text.</param>
-/// <param name="sources">The lines of these files.</param>
-internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fromHere, SourceLines sources)
+/// <param name="submission">The submission.</param>
+internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submission)
 {
     private const int LineMax = 2000;
+
+    /// <summary>Whether the evidence follows the story. It needn't if a whole report follows.</summary>
+    public bool ShowsEvidence { get; init; } = true;
 
     /// <summary>Runs a search, and shows its progress.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -37,11 +39,16 @@ internal sealed class ShrinkReport(IAnsiConsole console, Func<string, string> fr
         Print("");
         Print($"{scenario.Title}:");
         foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
-        foreach (string line in Story.Of(smallest.Run)) Print(fromHere(PlainText.Line(line, LineMax)));
-        foreach (string line in FailureDetails.After(scenario, smallest, sources)) Print(fromHere(PlainText.Line(line, LineMax)));
+        foreach (string line in Story.Of(smallest.Run)) Print(submission.FromHere(PlainText.Line(line, LineMax)));
+        if (ShowsEvidence)
+        {
+            Print("");
+            console.Print(FailureDetails.BodyOf(scenario, smallest, submission));
+        }
+
         Print("");
         foreach (string line in ShrinkDoubts.Of(before, after, run.OriginalStall, Stall.In(smallest.Run)))
-            Print(fromHere(PlainText.Line(line, LineMax)));
+            Print(submission.FromHere(PlainText.Line(line, LineMax)));
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }
 

@@ -81,8 +81,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     public Finding Smallest(Shrinker shrinker) => Traced!.Run.Failure is null ? shrinker.Best : shrinker.Best with { Result = Traced };
 
     /// <summary>Returns the picture of the smallest run, with the most similar run that passes.</summary>
-    public RunPage Page(Shrinker shrinker, IReadOnlyList<string> replays, Func<string, string> pathFor, CancellationToken cancel) =>
-        new(scenario.Title, Traced!) { Replays = replays, Passing = FindPassing(shrinker.Best.Attempt, cancel), PathFor = pathFor };
+    public RunPage Page(Shrinker shrinker, IReadOnlyList<string> replays, LoadedSubmission submission, CancellationToken cancel) =>
+        FailureDetails.PageOf(scenario, Traced!, submission, replays) with { Passing = FindPassing(shrinker.Best.Attempt, cancel) };
 
     private PassingRun? FindPassing(Attempt smallest, CancellationToken cancel)
     {

@@ -73,7 +73,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     {
         var report = FailureReport.Of(scenario, result).With(submission).Show(catalog, submission, scenario, result);
         // For missing code, the report would suggest this very command.
-        Show((report.IsUnwritten ? report with { Commands = [] } : report).Lines(), NextStep);
+        var layout = new ReportLayout(report.IsUnwritten ? report with { Commands = [] } : report);
+        ShowRows(console.Rows(layout.Lines()), NextStep);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
@@ -96,15 +97,17 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         console.Print($"{lab}: {line}");
     }
 
+    private void Show(IEnumerable<string> lines, string end) => ShowRows(lines.Select(console.Fit), end);
+
     // Writes the whole screen at once, because writing it line by line would flicker.
-    private void Show(IEnumerable<string> lines, string end)
+    private void ShowRows(IEnumerable<string> rows, string end)
     {
         if (_isTerminal) console.Clear();
         console.Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
         console.Print("");
-        foreach (string[] block in (string[][])[[.. lines], _warnings, _mine])
+        foreach (string[] block in (string[][])[[.. rows], [.. _warnings.Select(console.Fit)], [.. _mine.Select(console.Fit)]])
         {
-            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Select(console.Fit).Append("")));
+            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
         }
 
         if (end.Length > 0) console.Print(end);

@@ -43,6 +43,10 @@ internal sealed record TrialOrder(
     /// <summary>The processor time after which a large trial ends early; null until the order is sent to a worker.</summary>
     public TimeSpan? TimeIfLarge { get; init; }
 
+    /// <summary>Creates the order for a trial with all that a report and a picture need.</summary>
+    public static TrialOrder ToShow(string scenario, ulong seed) =>
+        new(scenario, 0, seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything };
+
     /// <summary>Creates the order for an attempt to shrink a trial.</summary>
     public static TrialOrder For(Scenario scenario, Attempt attempt, bool keepTrace = false) =>
         new(scenario.Name, 0, attempt.Seed, keepTrace) { Schedule = attempt.Schedule, Servers = attempt.Servers };

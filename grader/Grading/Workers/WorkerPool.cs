@@ -88,6 +88,8 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     /// <summary>Returns the final result of a trial. If the host ended its first run, it runs again with twice the limits.</summary>
     public TrialResult Retry(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
     {
+        // Reading the fields may be what took too long.
+        order = order with { KeepFields = false };
         // If there is no time for a second run, the first result says more than an error about the time.
         var last = HostEnded.Is(first) && !_budget.IsSpent ? RunAlone(job, order, limits.Twice, cancel) : first;
         if (!HostEnded.IsBySystem(last)) return last;

@@ -144,9 +144,7 @@ public sealed class AgreementFaultScenarios
             var calls = cluster.Network.Calls;
             await cluster.PassAsync(8.Seconds());
             Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - calls, "requests from five servers in 8 s without agreement");
-            Rules.Majority.Check(
-                cluster.LastCommitted == before || cluster.World.IsFaultSuppressed,
-                $"index {cluster.LastCommitted} was applied while only two of five servers were connected");
+            cluster.CheckNothingAppliedAfter(before, "while only two of five servers were connected");
             cluster.EndFaults();
         }
 

@@ -89,9 +89,7 @@ public sealed class AgreementScenarios
             var before = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync();
             await cluster.PassAsync(Waits.NoCommit);
-            Rules.Majority.Check(
-                cluster.LastCommitted == before || cluster.World.IsFaultSuppressed,
-                $"index {cluster.LastCommitted} was applied although no majority was connected");
+            cluster.CheckNothingAppliedAfter(before, "although no majority was connected");
             await cluster.ConvergeAsync();
         }
     }

@@ -79,11 +79,10 @@ public sealed class ScenarioTests
         var result = _run.Run(Submissions.Toy("ThrowsInACall"), "LABS_TRIALS=7", "LABS_SEED=0x2a")["A_server_answers"];
 
         Assert.That(result.ResultState, Is.EqualTo(ResultState.Failure));
-        Assert.That(result.Message, Does.StartWith("A server answers (part A)\n  exception: toy/0 threw InvalidOperationException"));
+        Assert.That(result.Message, Does.StartWith("A server answers (part A)\n  exception: server 0 threw InvalidOperationException"));
         Assert.That(result.Message, Does.Contain("\n  3 of 3 trials failed (the other 4 were not run), at "));
         Assert.That(result.Message, Does.Match(@"\n  code     Subject\.cs:\d+ in Toy\.Ask\n"));
         Assert.That(result.Message, Does.Contain(
-            "\n  run      ./lab shrink toy --scenario A_server_answers --seed 0x000000000000002a --submission answers" +
             "\n  run      ./lab replay toy --scenario A_server_answers --seed 0x000000000000002a --submission answers"));
     }
 

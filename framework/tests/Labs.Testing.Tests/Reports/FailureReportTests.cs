@@ -47,8 +47,15 @@ public sealed class FailureReportTests
         {
             new(TimeSpan.Zero, "tester", "start", ""),
             new(TimeSpan.FromTicks(12_345_678), "toy/0", "send", "Hello { From = 0 } to toy/1"),
-            new(TimeSpan.FromTicks(12_345_999), "toy/1", "throw", "InvalidOperationException at Toy.OnHello in Toy.cs:line 12"),
-            new(TimeSpan.FromTicks(12_345_999), "toy/1", "throw", "InvalidOperationException at Toy.GreetAsync in Toy.cs:line 44"),
+            new(TimeSpan.FromTicks(12_345_999), "toy/1", "throw", "InvalidOperationException at Toy.OnHello in Toy.cs:line 12")
+            {
+                Type = "InvalidOperationException",
+                Source = new SourceLine("Toy.cs", 12),
+            },
+            new(TimeSpan.FromTicks(12_345_999), "toy/1", "throw", "InvalidOperationException at Toy.GreetAsync in Toy.cs:line 44")
+            {
+                Type = "InvalidOperationException",
+            },
             new(TimeSpan.FromTicks(12_345_999), "toy/1", "log", "two\nlines and a \u001b[31mcolour"),
             new(TimeSpan.FromMinutes(10), "world", "failure", "no more greetings"),
         };
@@ -65,12 +72,13 @@ public sealed class FailureReportTests
 
         Assert.That(report.ToString(), Is.EqualTo("""
             Servers greet each other (part A)
-              left-simulation: toy/1 threw: no more greetings
-              3 of 17 trials failed, at 1.234 599 s of virtual time
+              left-simulation: server 1 threw: no more greetings
+              3 of 17 trials failed, at 1.235 s of virtual time
+            > 1.235 s  server 1  throws InvalidOperationException, which is caught or never awaited
+                                 labs/toy/src/Toy.cs:12
               code     labs/toy/src/Toy.cs:20 in Toy.Greet
                        called from labs/toy/src/Toy.cs:12 in Toy.OnHello
                        called from labs/toy/src/Toy.cs:44 in Toy.GreetAsync
-              also     toy/1 threw InvalidOperationException at Toy.OnHello in labs/toy/src/Toy.cs:line 12
               read     labs/toy/README.md#greetings
               picture  .labs/toy.html
               run      ./lab shrink toy
@@ -92,7 +100,7 @@ public sealed class FailureReportTests
     }
 
     [Test]
-    public void Evidence_fills_a_report_up_to_ten_lines()
+    public void Without_a_timeline_a_report_shows_the_first_lines_of_the_details()
     {
         var report = new FailureReport("A", "One", "safety", "no order of the operations explains what the clients saw")
         {
@@ -100,7 +108,7 @@ public sealed class FailureReportTests
             Commands = ["./lab shrink toy", "./lab replay toy"],
         };
 
-        Assert.That(report.Lines(), Has.Count.EqualTo(10).And.Member("  | operation 5").And.Member("  | ... 35 more lines"));
+        Assert.That(report.Lines(), Has.Count.EqualTo(12).And.Member("  | operation 7").And.Member("  | ... 33 more lines"));
     }
 
     [TestCase("budget", "budget")]
@@ -150,7 +158,7 @@ public sealed class FailureReportTests
         Assert.That(FailureReport.Of(Greeting, new TrialResult(0x2A, Verdict.Inconclusive, run)).ToString(), Is.EqualTo("""
             Servers greet each other (part A)
               inconclusive: too many states
-              at 2.000 000 s of virtual time
+              at 2.000 s of virtual time
             """));
     }
 
@@ -179,6 +187,10 @@ public sealed class FailureReportTests
     [TestCase("", "connected to all")]
     public void The_connections_of_a_server_are_described_in_words(string others, string text) =>
         Assert.That(TraceText.State([new StateValue("cut off from", others, StateRole.Cut)]), Is.EqualTo(text));
+
+    [Test]
+    public void No_text_is_a_command_for_a_runner_or_reverses_its_line() =>
+        Assert.That(TraceText.Plain("##[error]\u202e"), Is.EqualTo("# #[error]\\u{202e}"));
 
     [Test]
     public void Control_characters_that_differ_are_shown_by_their_numbers() =>

@@ -54,7 +54,7 @@ public sealed class ShownCallTests
 
         var report = new FailureReport("A", "Asks", "exception", "").WithEventsOf(new TrialResult(1, Verdict.Failed, run));
 
-        Assert.That($"{report}", Does.Contain("Subject.cs:14 in Toy.Ask\n  input    The tests had just called Ask(question: \"\")."));
+        Assert.That($"{report}", Does.Contain("server 1  runs Ask(question: \"\")\n  code     Subject.cs:14 in Toy.Ask"));
     }
 
     [Test]
@@ -67,10 +67,10 @@ public sealed class ShownCallTests
         Assert.That(index.Calls.First(call => call.Send.Type == "Ping").Answer!.Text, Does.EndWith("from toy/1"));
     }
 
-    [TestCase("calls", 1, "server 0 +Ping .* Subject.cs:11")]
-    [TestCase("calls", 3, "server 0 +Ping .* Subject.cs:11")]
-    [TestCase("bytes", 1, "server 1 +Load .* Subject.cs:12")]
-    [TestCase("calls of one", 1, "server 1 +Load .* Subject.cs:12")]
+    [TestCase("calls", 1, "server 0  sends Ping .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:11")]
+    [TestCase("calls", 3, "server 0  sends Ping .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:11")]
+    [TestCase("bytes", 1, "server 1  sends Load .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:12")]
+    [TestCase("calls of one", 1, "server 1  sends Load .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:12")]
     public void A_budget_lists_exactly_the_messages_that_it_has_counted(string counter, int divisor, string firstRow)
     {
         long used = 0;
@@ -86,7 +86,7 @@ public sealed class ShownCallTests
 
         var report = new FailureReport("A", "Quiet", "budget", run.Failure!.Reason).WithEventsOf(new TrialResult(1, Verdict.Failed, run));
         Assert.That(run.Traffic!.Rows.Sum(row => counter == "bytes" ? row.Bytes : row.Count), Is.EqualTo(used));
-        Assert.That($"{report}", Does.Match($"allowed\n  sent .* from 1.000 s to 4.000 s:\n +sender .*\n +{firstRow}\n"));
+        Assert.That($"{report}", Does.Match($"\n> .*{firstRow}"));
     }
 
     [Test]

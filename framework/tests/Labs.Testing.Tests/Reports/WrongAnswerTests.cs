@@ -6,7 +6,7 @@ using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Reports;
 
-/// <summary>Checks the report's line about a wrong answer. A clerk answers each question in another way, and the scenario refuses
+/// <summary>Checks the report's rows about a wrong answer. A clerk answers each question in another way, and the scenario refuses
 /// all answers.</summary>
 [TestFixture(OptimizationLevel.Debug)]
 [TestFixture(OptimizationLevel.Release)]
@@ -95,32 +95,32 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
 
     private readonly Subject _toy = Load(level);
 
-    [TestCase("at-once", "GetAsync of client 0 returned null at once")]
-    [TestCase("promised", "returned 7")]
-    [TestCase("locked", "returned null after 10 ms")]
-    [TestCase("stored", "Its last call of the tests, PutAsync, had returned \"Maybe\" after 5 ms")]
-    [TestCase("text", "returned (Command=\"put k\")")]
-    [TestCase("lazy", "returned ... after")]
-    [TestCase("retried", "It had sent Get twice, and last got Got(Value=\"old\") from server 0")]
-    [TestCase("retried", "Another attempt, with Number=1 instead of 2, had reached server 0")]
-    [TestCase("applied", "SubmitAsync had passed on a result of Apply")]
+    [TestCase("at-once", "client 0  GetAsync returns null at once")]
+    [TestCase("promised", "returns 7")]
+    [TestCase("locked", "returns null after 10 ms")]
+    [TestCase("stored", "its call of PutAsync returns \"Maybe\" after 5 ms")]
+    [TestCase("text", "returns (Command=\"put k\")")]
+    [TestCase("lazy", "returns ... after")]
+    [TestCase("retried", "server 0  answers a resent Get with Got(Value=\"old\")")]
+    [TestCase("retried", "server 0  gets Get with Number=1 (later 2)")]
+    [TestCase("applied", "server 0  answers Get with Got")]
     public void A_wrong_answer_has_its_line_and_keeps_the_hash(string way, string words)
     {
         var run = Run(client => GetAsync(client, way));
 
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(AnswerOf(run), Does.Contain(words).And.Contain($"({SourceLines.Of(Source, way)} `"));
+        Assert.That(AnswerOf(run), Does.Contain(words).And.Contain($" {SourceLines.Of(Source, way)}\n"));
         Assert.That(run.TraceHash, Is.EqualTo(Run(client => GetAsync(client, way), keepsTrace: false).TraceHash));
     }
 
     [Test]
     public void A_return_is_quoted_with_its_condition() => Assert.That(
         AnswerOf(Run(client => client.InvokeAsync((IToy toy) => toy.Ask("early")))),
-        Does.Contain("`if (question == \"early\") return \"no\";"));
+        Does.Contain("| if (question == \"early\") return \"no\";"));
 
     [Test]
-    public void The_first_line_of_a_longer_block_is_quoted_with_its_braces() =>
-        Assert.That(AnswerOf(Run(client => GetAsync(client, "block"))), Does.Match("""`if \(way == "block"\) \{ var given .*; \.\.\. }`"""));
+    public void The_first_line_of_a_longer_block_is_quoted_with_its_brace() =>
+        Assert.That(AnswerOf(Run(client => GetAsync(client, "block"))), Does.Contain("""| if (way == "block") { var given """));
 
     [Test]
     public void A_later_failure_is_about_a_result_only_if_the_suite_says_so([Values] bool isNoted)
@@ -134,7 +134,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
                 client.NoteWrongResult(call);
         });
 
-        Assert.That(AnswerOf(run), isNoted ? Does.Contain("returned null") : Is.Null);
+        Assert.That(AnswerOf(run), isNoted ? Does.Contain("returns null") : Does.Not.Contain("GetAsync"));
     }
 
     [Test]
@@ -152,11 +152,10 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     private static Task GetAsync(SimulatedNode client, string way) =>
         client.InvokeAsync((IToy toy) => (Task)toy.GetType().GetMethod("GetAsync")!.Invoke(toy, [way])!);
 
-    private static string? AnswerOf(RunResult run)
+    private static string AnswerOf(RunResult run)
     {
         var report = new FailureReport("A", "Gets", "safety", "") { TextOf = place => Source.Split('\n')[place.Line - 1] };
-        return report.WithEventsOf(new TrialResult(1, Verdict.Failed, run)).Lines()
-            .SingleOrDefault(line => line.StartsWith("  answer", StringComparison.Ordinal));
+        return report.WithEventsOf(new TrialResult(1, Verdict.Failed, run)) + "\n";
     }
 
     private RunResult Run(Func<SimulatedNode, Task> ask, bool keepsTrace = true)

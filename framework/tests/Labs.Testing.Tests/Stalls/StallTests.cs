@@ -76,8 +76,9 @@ public sealed class StallTests
         static IEnumerable<SourceLine?> Lines(RunResult run) => Stall.In(run)!.Clues.Select(clue => clue.Source);
     }
 
-    [Test]
-    public void A_needless_election_leads_to_the_last_request_of_the_leader()
+    [TestCase(false, "At 0.001 s on server 1: last hears from server 0: it gets Rumor(Number=1), and answers Heard(Number=1)")]
+    [TestCase(true, "At 0.000 s on server 0: sends its last Rumor to server 1 before the election, which is lost")]
+    public void A_needless_election_leads_to_the_last_request_of_the_leader(bool isLost, string request)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
         var delay = new NetworkProfile.Range(1.Milliseconds(), 1.Milliseconds());
@@ -95,17 +96,32 @@ public sealed class StallTests
             return node;
         });
 
+        if (isLost)
+            world.Network.Isolate(world.Nodes[1]);
+
         var run = world.Run(async () =>
         {
-            await world.Tester.Delay(400.Milliseconds());
+            await world.Tester.Delay(100.Milliseconds());
+            world.Network.Heal();
+            await world.Tester.Delay(300.Milliseconds());
             throw new FailureException(FailureKind.Liveness, "the leader was replaced");
         });
 
         Assert.That(Stall.In(run)!.Clues.Take(2).Select(clue => clue.Text), Is.EqualTo(new[]
         {
-            "At 0.301 s, server 1 began an election against server 0, the leader",
-            "Its last request from server 0 had arrived 300 ms earlier: Rumor(Number=1)",
+            "At 0.301 s on server 1: begins an election while server 0 leads",
+            request,
         }));
+    }
+
+    [Test]
+    public void A_timeout_names_a_jump_of_the_clock([Values] bool hasJump)
+    {
+        var traced = new TrialResult(1, Verdict.Failed, Run("sleeps", hasJump: hasJump));
+
+        string report = new FailureReport("A", "Numbers", "liveness", "timed out").WithEventsOf(traced).ToString();
+
+        Assert.That(report.Contains("client 0  its time of day jumps", StringComparison.Ordinal), Is.EqualTo(hasJump), report);
     }
 
     [Test]
@@ -115,10 +131,10 @@ public sealed class StallTests
         var report = new FailureReport("A", "Numbers", "liveness", "timed out") { PathFor = path => $"labs/{path}" };
 
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(report.WithEventsOf(traced).ToString(), Does.Contain("why").And.Contain("client 0 has waited")
-            .And.Contain($"(labs/{LineOf("calls")})"));
+        Assert.That(report.WithEventsOf(traced).ToString(), Does.Contain("client 0  begins its operation")
+            .And.Contain($" labs/{LineOf("calls")}"));
         Assert.That(report.WithEventsOf(traced).Why!.Source, Is.EqualTo(LineOf("declines")));
-        Assert.That(report.WithEventsOf(traced.WithoutCode()).ToString(), Does.Contain("why").And.Not.Contain(".cs"));
+        Assert.That(report.WithEventsOf(traced.WithoutCode()).ToString(), Does.Contain("client 0  sends").And.Not.Contain(".cs"));
     }
 
     private static SourceLine LineOf(string comment) => SourceLines.Of(Source, comment);

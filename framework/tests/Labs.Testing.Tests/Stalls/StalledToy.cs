@@ -132,10 +132,10 @@ internal static class StalledToy
     private static readonly Subject Toy = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [Source]));
 
     /// <summary>Runs the lab's only scenario; without events if their limit is 0.</summary>
-    public static RunResult Run(string bug, int traceLimit = 200_000, int seconds = 2)
+    public static RunResult Run(string bug, int traceLimit = 200_000, int seconds = 2, bool hasJump = false)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = traceLimit > 0, TraceLimit = traceLimit });
-        return world.Run(() => new NumberCluster(new Trial(world, Toy, 3), bug).RunAsync(seconds.Seconds()));
+        return world.Run(() => new NumberCluster(new Trial(world, Toy, 3), bug).RunAsync(seconds.Seconds(), hasJump));
     }
 
     private sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node.Id}")
@@ -145,7 +145,7 @@ internal static class StalledToy
 
     private sealed class NumberCluster(Trial trial, string bug) : Cluster(trial)
     {
-        public async Task RunAsync(TimeSpan limit)
+        public async Task RunAsync(TimeSpan limit, bool hasJump)
         {
             var delay = new NetworkProfile.Range(1.Milliseconds(), 1.Milliseconds());
             Profile = new NetworkProfile { RequestDelay = delay, ReplyDelay = delay, IsLossSilent = true };
@@ -155,6 +155,8 @@ internal static class StalledToy
             if (bug is "asks-follower" or "asks-cut-off")
                 World.ShowState(node => node.Id == 1 ? [new("role", "leader", StateRole.Leads)] : null);
             await PassAsync(520.Milliseconds());
+            if (hasJump)
+                client.JumpClock(-60.Seconds());
             if (bug is "asks-dead" or "awaits-all")
                 servers[2].Crash();
             foreach (var other in bug == "asks-cut-off" ? servers[1..] : [])

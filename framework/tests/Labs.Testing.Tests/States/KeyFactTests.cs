@@ -27,6 +27,7 @@ public sealed class KeyFactTests
             public string Ask(string text)
             {
                 if (text == "") _table.Clear();
+                else if (text == "many") for (int i = 0; i < 500; i++) _table[$"{i}"] = "";
                 else _table["k"] = text;
                 return "";
             }
@@ -48,9 +49,10 @@ public sealed class KeyFactTests
             string[] texts = ["", "a", "ab", "aba", .. Enumerable.Range(0, laterWrites).Select(number => $"aba{number}")];
             foreach (string text in texts)
                 await servers[0].InvokeAsync((IToy toy) => toy.Ask(text));
+            await OperateWronglyAsync(client, OperationKind.Get, texts[^1]);
         });
 
-        Assert.That(report, Does.Contain("server 0 had set _table[\"k\"] from \"ab\" to \"aba\""));
+        Assert.That(report, Does.Contain("_table[\"k\"]: \"ab\" -> \"aba\""));
     }
 
     [Test]
@@ -65,9 +67,36 @@ public sealed class KeyFactTests
             await OperateWronglyAsync(client, OperationKind.Get, "");
         });
 
-        const string Loss = "server 1 had sent Set to server 0 once, last at .*, but it never arrived";
-        Assert.That(report, Does.Contain("_table[\"k\"] was absent on server 0"));
+        const string Loss = "server 1  sends Set to server 0 once, but it never arrives";
+        Assert.That(report, Does.Contain("_table[\"k\"] is absent on server 0"));
         Assert.That(report, isLost ? Does.Match(Loss) : Does.Not.Match(Loss));
+    }
+
+    [Test]
+    public void A_lost_append_has_the_change_that_overwrote_it()
+    {
+        string report = Report(async (servers, client) =>
+        {
+            await OperateWronglyAsync(client, OperationKind.Append, "[1]");
+            foreach (string text in new[] { "[2]", "[2][3]", "[2][3][4]" })
+                await servers[0].InvokeAsync((IToy toy) => toy.Ask(text));
+            await OperateWronglyAsync(client, OperationKind.Get, "[2][3][4]");
+        });
+
+        Assert.That(report, Does.Contain("_table[\"k\"]: \"[1]\" -> \"[2]\""));
+    }
+
+    [Test]
+    public void A_table_that_was_read_only_in_part_gets_no_claim_about_its_entries()
+    {
+        string report = Report(async (servers, client) =>
+        {
+            await servers[0].InvokeAsync((IToy toy) => toy.Ask("a"));
+            await servers[0].InvokeAsync((IToy toy) => toy.Ask("many"));
+            await OperateWronglyAsync(client, OperationKind.Get, "b");
+        });
+
+        Assert.That(report, Does.Contain("it went wrong").And.Not.Contain("_table["));
     }
 
     private static Task SendAsync(SimulatedNode node, string text) =>

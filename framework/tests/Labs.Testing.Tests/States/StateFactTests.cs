@@ -55,9 +55,9 @@ public sealed class StateFactTests
             await ApplyAsync(servers[1], 1, "restore k a");
         });
 
-        Assert.That(report, Does.Match(@"Replicas first differ at index 1, .*: Toy._used\[3\] is false on server 1 .* true on server 0"));
-        Assert.That(report, Does.Contain("server 1 (which had got a snapshot of index 1)"));
-        Assert.That(report, Does.Not.Contain("_me").And.Not.Contain("_table"));
+        Assert.That(report, Does.Contain("_used[3] is false, but at the same index it was true on server 0"));
+        Assert.That(report, Does.Contain("server 1  restores a snapshot of index 1"));
+        Assert.That(report, Does.Not.Contain("_me").And.Not.Contain("also different"));
     }
 
     [Test]
@@ -71,7 +71,7 @@ public sealed class StateFactTests
             await ApplyAsync(servers[0], 1, "nothing");
         });
 
-        Assert.That(report, Does.Contain("Toy._table[\"k\"] is absent on server 0, but was \"a\" before its restart."));
+        Assert.That(report, Does.Contain("_table[\"k\"] is absent, but at the same index it was \"a\" before its restart"));
     }
 
     [TestCase(false)]
@@ -89,7 +89,7 @@ public sealed class StateFactTests
             },
             isSlow);
 
-        Assert.That(report, Does.Contain("it went wrong").And.Not.Contain("differ"));
+        Assert.That(report, Does.Contain("it went wrong").And.Not.Contain("at the same index"));
     }
 
     [Test]
@@ -104,7 +104,27 @@ public sealed class StateFactTests
             await AnswerWronglyAsync(servers[0]);
         });
 
-        Assert.That(report, Does.Match(@"The restart of server 0 at .* changed _vote from 2 to null and _table from .* to empty\."));
+        Assert.That(report, Does.Match(@"server 0  restarts.*\n +_table: .* -> empty; _vote: 2 -> null"));
+    }
+
+    [Test]
+    public void Only_the_last_restart_is_named_even_if_the_failing_turn_sets_the_lost_field_again()
+    {
+        string report = Report(async servers =>
+        {
+            foreach (string command in new[] { "put harmless a", "vote" })
+            {
+                await servers[0].InvokeAsync((IToy toy) => toy.Ask(command));
+                servers[0].Crash();
+                servers[0].Start();
+                await servers[0].World.Tester.Delay(1.Seconds());
+            }
+
+            await servers[0].InvokeAsync((IToy toy) => servers[0].World.Fail(FailureKind.Safety, $"it votes again{toy.Ask("vote")}"));
+        });
+
+        Assert.That(
+            report, Does.Match(@"1.000 s  server 0  restarts.*\n +_vote: 2 -> null").And.Not.Contain("0.000 s  server 0  restarts"));
     }
 
     [Test]
@@ -119,9 +139,9 @@ public sealed class StateFactTests
             await AnswerWronglyAsync(servers[0]);
         });
 
-        Assert.That(report, Does.Contain("_table[\"k\"] was absent on server 0; \"a\" on server 1."));
-        Assert.That(report, Does.Match("""server 0 had removed _table\["k"\] = "a" at .*, after Ask\("drop k"\)\."""));
-        Assert.That(report, Does.Contain("The key \"k\" is in shard 3. For that shard, server 0 had _used[3] = true"));
+        Assert.That(report, Does.Contain("_table[\"k\"] is absent on server 0; \"a\" on server 1"));
+        Assert.That(report, Does.Match("""server 0  runs Ask\("drop k"\) at index 2\n +removes _table\["k"\] = "a"\n"""));
+        Assert.That(report, Does.Match("the key \"k\" is in shard 3\n +server 0 has _used.3. = true"));
     }
 
     private static async Task ApplyAsync(SimulatedNode server, int index, string command)

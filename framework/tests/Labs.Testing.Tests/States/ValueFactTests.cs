@@ -41,10 +41,10 @@ public sealed class ValueFactTests
 
     private static readonly Suite Suite = Submissions.LoadSuite(Declaration, [Works, "The_protocol_works_with_concurrent_requests"]);
 
-    [TestCase("279", "2", @"A message with 279 reached server 2 at .*\n.* server 2 had 279 in _held\[0\]")]
-    [TestCase("7", "2", @"A message with 7 reached server 2 at .*\n.* server 2 had 7 in _held\[0\]")]
-    [TestCase("279", "1", "No request with 279 was sent to server 2")]
-    [TestCase("279", "1", @"why .* server 0 .*279.*\. It has sent no request to server 2\.")]
+    [TestCase("279", "2", @"(?s)server 2  gets Note\(Value=279\).* server 2  ends with _held\[0\]")]
+    [TestCase("7", "2", @"(?s)server 2  gets Note\(Value=7\).* server 2  ends with _held\[0\]")]
+    [TestCase("279", "1", "no request with 279 was ever sent to server 2")]
+    [TestCase("279", "1", "server 0 .*279.*, and never sends a request to server 2")]
     public void The_report_says_how_far_the_missing_value_has_come(string value, string target, string expected)
     {
         string source = Source.Replace("VALUE", value, StringComparison.Ordinal).Replace("TARGET", target, StringComparison.Ordinal);

@@ -67,7 +67,7 @@ public sealed class RunIndexTests
     }
 
     [TestCase(FailureKind.Safety, "accused")]
-    [TestCase(FailureKind.Budget, "traffic")]
+    [TestCase(FailureKind.Budget, "evidence")]
     public void No_panel_of_the_picture_changes_if_the_events_and_the_failure_are_reworded(FailureKind kind, string panel)
     {
         var run = Run(kind);
@@ -107,6 +107,8 @@ public sealed class RunIndexTests
         var data = JsonNode.Parse(zip)!.AsObject();
         foreach (string column in (string[])["node", "kind", "peer", "type", "fate", "nodes"])
             data[column] = string.Join(' ', data[column]!.AsArray().Select(number => (string?)data["texts"]![(int)number!]));
+        foreach (var row in data["evidence"]!.AsArray())
+            row!["node"] = (string?)data["texts"]![(int)row["node"]!];
         foreach (string words in (string[])["text", "texts", "reason", "state", "story"])
             data.Remove(words);
         return data;

@@ -136,6 +136,6 @@ public sealed class TrialRunnerTests
         var result = TrialRunner.Replay(_suite.Scenarios[0], subject, TrialRunner.Run(_suite.Scenarios[0], subject, 3));
 
         Assert.That(FailureReport.Of(_suite.Scenarios[0], result).ToString(), Does.Match(
-            @"server \d threw InvalidOperationException at [\d.]+ s, which was caught or never awaited \(Subject.cs:\d+\)"));
+            @"server \d  throws InvalidOperationException, which is caught or never awaited\s+Subject.cs:\d+"));
     }
 }

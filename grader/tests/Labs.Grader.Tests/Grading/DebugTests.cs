@@ -12,7 +12,8 @@ public sealed class DebugTests
         using var course = Forgetful();
         Assert.That(course.Run("debug").Error, Does.StartWith("labs: no failure was shown yet"));
 
-        string[] shrink = Regex.Match(course.Grade("--scenario", "Search*").Output, "lab (shrink .*)").Groups[1].Value.Split(' ');
+        string trial = Regex.Match(course.Grade("--scenario", "Search*").Output, "lab replay (.*)").Groups[1].Value;
+        string[] shrink = ["shrink", .. trial.Split(' ')];
         Assert.That(course.Run("debug").Output, Does.Contain($"runs the trial with seed {shrink[^1]} of 'Search in crashes'"));
         Assert.That(new RememberedSeeds(course.Root).Of("keeper", "Search_in_crashes").Select(Seeds.Format), Is.EqualTo([shrink[^1]]));
 
@@ -27,6 +28,18 @@ public sealed class DebugTests
             Does.Contain("the trial with seed").And.Contain($"Search_in_crashes.html\n  stop     before event {number}, "));
         Assert.That(course.Run("debug", "--event", "99999").Error, Does.Contain("last event of .labs/keeper/Search_in_crashes.html"));
         Assert.That(course.Run("debug", "--event", "0").Output, Does.Contain("the shrunk run").And.Not.Contain("stop"));
+    }
+
+    [Test]
+    public void Without_a_scenario_replay_and_shrink_take_the_last_failure()
+    {
+        using var course = Forgetful();
+        Assert.That(course.Run("replay").Error, Does.StartWith("labs: no failure was shown yet"));
+
+        string[] replay = Regex.Match(course.Grade("--scenario", "Search*").Output, "lab (replay .*)").Groups[1].Value.Split(' ');
+
+        Assert.That(course.Run("replay").Output, Does.Contain("Trace hash").And.EqualTo(course.Run(replay).Output));
+        Assert.That(course.Run("shrink", "keeper").Output, Does.Contain("Search_in_crashes.shrunk.html"));
     }
 
     [Test]
@@ -66,6 +79,7 @@ public sealed class DebugTests
 
         course.Grade("--mine");
 
+        Assert.That(course.Run("replay", "keeper").Output, Does.Contain("Trace hash"));
         Assert.That(course.Run("debug").Output, Does.EndWith("debug the test It_forgets of labs/keeper/my-tests\n"));
     }
 

@@ -54,10 +54,11 @@ public sealed class ExactLineTests
     {
         using var course = new KeeperCourse();
         course.Write(KeeperCourse.Server, Keeper);
-        const string Frames = @"KeeperServer.cs:12 in Keeper.At\s+private int At.int index. => _log.index.;\s+"
+        const string Frames = @"KeeperServer.cs:12 in Keeper.At[\s|]+private int At.int index. => _log.index.;\s+"
             + @"called from \S+:10 in Keeper.AddAsync\s+called from \S+:5 in Keeper.Write\s";
 
-        string grade = course.Grade("--scenario", "A_written*", "--trials", "10", "--json", "result.json").Output;
+        // With this seed, the activity runs before the crash.
+        string grade = course.Grade("--scenario", "A_written*", "--seed", "0xebf51e1ca2aafe6f", "--json", "result.json").Output;
         var result = ResultReader.Read(File.ReadAllBytes(course.PathOf("result.json")));
         using var feedback = new MemoryStream();
         TextFile.Write(feedback, new StudentReport(result));

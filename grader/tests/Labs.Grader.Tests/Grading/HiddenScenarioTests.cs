@@ -44,7 +44,7 @@ public sealed class HiddenScenarioTests
         var outcome = _course.Run(
             ["replay", "vault", "--submission", "class/ada", "--scenario", "Thirteen_is_doubled_too", "--seed", "0x1", "--field", "n"]);
 
-        Assert.That(outcome.Error, Does.Contain("a hidden scenario records no fields"));
+        Assert.That(outcome.Error, Does.Contain("no fields, because its scenario is hidden"));
     }
 
     [Test]

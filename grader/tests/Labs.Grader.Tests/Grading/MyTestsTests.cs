@@ -34,14 +34,14 @@ public sealed class MyTestsTests
         _course.WriteMine(Passing + Failing);
 
         var graded = _course.Grade("--mine");
-        var commands = Regex.Matches(graded.Output, "run +\\S*lab (.*)")
+        var commands = Regex.Matches(graded.Output, "(?:run|shorter) +\\S*lab (.*)")
             .Select(line => _course.Run(line.Groups[1].Value.Split(' '))).ToList();
 
         Assert.That((graded.Status, graded.Error), Is.EqualTo((1, "")));
         Assert.That(graded.Output, Does.Contain("safety: it remembers").And.Contain("1 of your 2 tests passed; 2 of 4 trials failed."));
         Assert.That(graded.Output, Does.Not.Contain("oints").And.Not.Contain("optional"));
         Assert.That(_course.PathOf(".labs/keeper/It_forgets.html"), Does.Exist);
-        Assert.That(commands.Select(outcome => (outcome.Status, outcome.Error)), Is.EqualTo([(0, ""), (1, "")]));
+        Assert.That(commands.Select(outcome => (outcome.Status, outcome.Error)), Is.EqualTo([(1, ""), (0, "")]));
         Assert.That(commands.Select(outcome => outcome.Output), Is.All.Contains("it remembers"));
     }
 
@@ -143,6 +143,7 @@ public sealed class MyTestsTests
     public void Without_unit_tests_no_class_of_the_student_hides_one_of_the_suite()
     {
         _course.Write("labs/keeper/src/Same.cs", "public class KeeperCluster;");
+        _course.Write("labs/keeper/my-tests/Usings.cs", "global using NUnit.Framework;");
         _course.WriteMine(Passing);
 
         Assert.That(_course.Grade("--mine").Output, Does.Contain("1 of your 1 test passed"));

@@ -78,7 +78,7 @@ public sealed class OptionalPartTests
         var report = new GradeReport(console, catalog, request, GradeDetail.Normal);
         using var run = new GradingRun(request, (_, _) => { });
         run.Run(CancellationToken.None);
-        report.Print(run.Result, traced: null);
+        report.Print(run.Result, order => run.Replay(order, CancellationToken.None));
         return (run.Result, screen.ToString().ReplaceLineEndings("\n"));
     }
 }

@@ -33,8 +33,9 @@ public sealed class ShrinkTests
         string text = File.ReadAllText(file).Replace("'no'", "'nay'").Replace("\"safety\"", "\"liveness\"");
         File.WriteAllText(file, text.Replace("\"deviations\": []", "\"deviations\": [{\"key\": \"crash echo/0 #1\"}]"));
         var edited = LabsProcess.RunIn(submission.Folder, command.Split(' '));
-        Assert.That(edited.Output, Does.Contain("\nThis is not the failure of the file (liveness): server 0 heard 'hello' and said 'nay'\n"));
-        Assert.That(edited.Output, Does.EndWith("\n1 of 1 deviations of the file didn't happen:\n  crash echo/0 #1\n"));
+        Assert.That(
+            edited.Output, Does.Contain("\nThe file recorded a different failure (liveness): server 0 heard 'hello' and said 'nay'\n"));
+        Assert.That(edited.Output, Does.EndWith("\n1 of 1 faults and delays in the file didn't happen:\n  crash echo/0 #1\n"));
     }
 
     [Test]

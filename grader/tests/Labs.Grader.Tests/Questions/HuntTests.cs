@@ -95,7 +95,7 @@ public sealed class HuntTests
         string html = Encoding.UTF8.GetString(page.ToArray());
         string packed = Regex.Match(html, "id=\"run\">(?<run>[^<]*)<", RegexOptions.None, TimeSpan.FromSeconds(10)).Groups["run"].Value;
         using var run = new StreamReader(new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress));
-        Assert.That(html + run.ReadToEnd(), Does.Contain("keeper/0").And.Not.Contain("KeeperServer"));
+        Assert.That(html + run.ReadToEnd(), Does.Contain("server 0").And.Not.Contain("KeeperServer"));
     }
 
     [Test]

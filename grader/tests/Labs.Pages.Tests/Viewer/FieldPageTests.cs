@@ -68,7 +68,7 @@ public sealed class FieldPageTests
     public async Task Of_many_nodes_only_a_few_have_a_lane_at_first()
     {
         await Expect(_page.Locator(".heads span")).ToHaveCountAsync(6);
-        await Expect(_page.Locator(".heads span").Last).ToHaveTextAsync("server/7");
+        await Expect(_page.Locator(".heads span").Last).ToHaveTextAsync("server 7");
 
         await _page.GetByText("Show all 30 nodes").ClickAsync();
 

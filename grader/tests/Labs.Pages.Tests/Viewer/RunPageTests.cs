@@ -35,7 +35,7 @@ public sealed partial class RunPageTests
 
         await Expect(_page.Locator("h1")).ToContainTextAsync(run.Reason);
         await Expect(Selected).ToContainTextAsync(run.Reason);
-        await Expect(_page.Locator(".chain").First.Locator("li").First).ToContainTextAsync("server/1 receive ← server/");
+        await Expect(_page.Locator(".chain").First.Locator("li").First).ToContainTextAsync("server 1 receive ← server ");
     }
 
     [Test]
@@ -116,7 +116,7 @@ public sealed partial class RunPageTests
     {
         await Open(new SampleRun(20) { HasCrash = true });
 
-        await Expect(_page.Locator(".side .all")).ToContainTextAsync("server/2 (down)");
+        await Expect(_page.Locator(".side .all")).ToContainTextAsync("server 2 (down)");
     }
 
     [Test]
@@ -162,20 +162,20 @@ public sealed partial class RunPageTests
 
         await _page.Keyboard.PressAsync("Escape");
         await _page.GetByText("Filter").ClickAsync();
-        await _page.GetByLabel("server/2", new() { Exact = true }).UncheckAsync();
+        await _page.GetByLabel("server 2", new() { Exact = true }).UncheckAsync();
 
-        Assert.That(await _page.Locator(".row .node").AllInnerTextsAsync(), Has.Some.Contains("server/0").And.None.Contains("server/2"));
+        Assert.That(await _page.Locator(".row .node").AllInnerTextsAsync(), Has.Some.Contains("server 0").And.None.Contains("server 2"));
     }
 
     [Test]
     public async Task A_failing_run_is_compared_with_the_nearest_passing_run()
     {
-        await Open(new SampleRun(20), new PassingRun("server/2 is slow", new SampleRun(30).Run()));
+        await Open(new SampleRun(20), new PassingRun("server 2 is slow", new SampleRun(30).Run()));
 
         await _page.GetByText("compare the two runs").ClickAsync();
 
         var comparison = _page.GetByRole(AriaRole.Dialog, new() { Name = "Two runs compared" });
-        await Expect(comparison).ToContainTextAsync("Without this: server/2 is slow");
+        await Expect(comparison).ToContainTextAsync("Without this: server 2 is slow");
         await Expect(comparison.Locator(".differs").First).ToContainTextAsync(new SampleRun(20).Reason);
     }
 

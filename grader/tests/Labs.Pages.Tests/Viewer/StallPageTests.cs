@@ -33,8 +33,8 @@ public sealed class StallPageTests
     {
         await Open(Run(), _folder);
 
-        await Expect(Selected).ToContainTextAsync("server/2 reply");
-        await Expect(_page.Locator(".clues li").First).ToContainTextAsync("server 0 has sent Rumor");
+        await Expect(Selected).ToContainTextAsync("server 2 reply");
+        await Expect(_page.Locator(".evidence li").First).ToContainTextAsync("server 0 sends Rumor");
         await Expect(_page.Locator(".excerpt mark")).ToHaveTextAsync("2return new Heard(count); // <img src=x>");
         string? link = await _page.GetByRole(AriaRole.Link, new() { Name = "Server.cs:2" }).First.GetAttributeAsync("href");
         Assert.That(link, Does.StartWith("vscode://file/").And.Contain("labs-viewer%20%23").And.EndWith("/Server.cs:2"));
@@ -48,7 +48,7 @@ public sealed class StallPageTests
         await _page.Keyboard.PressAsync("v");
 
         await Expect(Selected).ToContainTextAsync("timed out");
-        await Expect(_page.Locator(".side")).ToContainTextAsync("Why it is stuck");
+        await Expect(_page.Locator(".side")).ToContainTextAsync("What led to the failure");
         await Expect(_page.Locator(".side")).Not.ToContainTextAsync("Why: the causes");
     }
 
@@ -147,8 +147,8 @@ public sealed class StallPageTests
 
         await Open(new TrialResult(1, Verdict.Failed, run), sourceFolder: null);
 
-        await Expect(Selected).ToContainTextAsync("server/0 send");
-        await Expect(_page.Locator("td.amount").First).ToHaveTextAsync($"{run.Calls}");
+        await Expect(Selected).ToContainTextAsync("server 0 send");
+        await Expect(_page.Locator(".evidence .lead")).ToContainTextAsync($"sends Rumor {run.Calls} times");
     }
 
     private ILocator Selected => _page.Locator(".row[aria-selected=true]");

@@ -131,6 +131,8 @@ public abstract class ServiceCluster : Cluster<Server>
         }
     }
 
+    protected override bool ListsAllServers => true;
+
     public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
     {
         null => server.IsUp ? $"{server} has no Raft" : $"{server} is down",

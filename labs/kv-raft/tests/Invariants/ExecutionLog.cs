@@ -5,7 +5,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <remarks>A command may be executed once for each time that it is submitted, and each execution answers at most one caller.</remarks>
 internal sealed class ExecutionLog(World world)
 {
-    private readonly List<(string Command, ulong Hash, Server By)> _executed = [];
+    private readonly List<(string Command, ulong Hash, Server By, int Event)> _executed = [];
     private readonly Dictionary<string, Submissions> _submitted = new(StringComparer.Ordinal);
 
     // The positions whose answers a caller has got.
@@ -52,11 +52,12 @@ internal sealed class ExecutionLog(World world)
         if (position <= Count)
         {
             var first = _executed[position - 1];
-            if (first.Command != command && first.By == server)
+            if (first.Command == command) return;
+            first.By.Node.Cite(first.Event);
+            server.Node.Cite(server.Node.CurrentEvent);
+            if (first.By == server)
                 throw Rules.SameCommands.Fail(world, $"{server} executed {Command.Show(first.Command)} as command {position} before a restart, and {Command.Show(command)} as command {position} after it");
-            if (first.Command != command)
-                throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}");
-            return;
+            throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Show(first.Command)}, and {server} executed {Command.Show(command)}");
         }
 
         if (!_submitted.TryGetValue(command, out var submissions))
@@ -68,7 +69,7 @@ internal sealed class ExecutionLog(World world)
         }
 
         submissions.Positions.Add(position);
-        _executed.Add((command, Machine.HashAfter(HashOf(Count), command), server));
+        _executed.Add((command, Machine.HashAfter(HashOf(Count), command), server, server.Node.CurrentEvent));
     }
 
     private ulong HashOf(int commands) => commands == 0 ? 0 : _executed[commands - 1].Hash;

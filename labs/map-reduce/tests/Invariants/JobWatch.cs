@@ -223,5 +223,9 @@ internal sealed class JobWatch
 
     private static int Lines(string text) => text.Count(letter => letter == '\n');
 
-    private FailureException Unsafe(Rule rule, SimulatedNode worker, string what) => rule.Fail(_world, $"worker {worker.Id} {what}");
+    private FailureException Unsafe(Rule rule, SimulatedNode worker, string what)
+    {
+        worker.Cite(worker.CurrentEvent);
+        return rule.Fail(_world, $"worker {worker.Id} {what}");
+    }
 }

@@ -70,6 +70,8 @@ public sealed class KvCluster : PaxosGroup
         History.Check(SequentialModel.Kv);
     }
 
+    protected override bool ListsAllServers => true;
+
     public override string Describe() => string.Join(", ", Servers.Select(server => server.IsUp
         ? $"{server} knows of instances up to {server.Max} and has forgotten those below {server.Min}"
         : $"{server} is down"));

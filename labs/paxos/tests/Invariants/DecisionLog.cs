@@ -6,6 +6,7 @@ internal sealed class DecisionLog
 {
     private readonly Dictionary<int, HashSet<string>> _proposed = [];
     private readonly SortedDictionary<int, (string Value, PaxosServer By)> _decided = [];
+    private readonly Dictionary<int, int> _decisionEvents = [];
     private readonly Dictionary<int, int> _done = [];
     private readonly List<int> _byBeginning = [];
     private readonly Dictionary<int, long[]> _savesAtBeginning = [];
@@ -58,6 +59,7 @@ internal sealed class DecisionLog
         Rules.ProposedValue.Check(value is not null, $"{server} reports instance {sequence} as decided, but without a value");
         if (_decided.TryAdd(sequence, (value, server)))
         {
+            _decisionEvents[sequence] = server.Node.CurrentEvent;
             server.Node.World.Tell($"{server} reports \"{PaxosServer.Show(value)}\" as decided in instance {sequence}");
             Rules.ProposedValue.Check(
                 _proposed.TryGetValue(sequence, out var values) && values.Contains(value),
@@ -67,6 +69,12 @@ internal sealed class DecisionLog
         }
 
         var (first, by) = _decided[sequence];
+        if (first != value)
+        {
+            by.Node.Cite(_decisionEvents[sequence], first);
+            server.Node.Cite(server.Node.CurrentEvent, value);
+        }
+
         Rules.OneValue.Check(
             first == value,
             $"instance {sequence} has two values: {by} decided \"{PaxosServer.Show(first)}\", and {server} \"{PaxosServer.Show(value)}\"");

@@ -194,9 +194,19 @@ public sealed partial class RaftCluster
     {
         RequireMinority(Servers);
         await PassAsync(time);
-        Rules.Majority.Check(
-            _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed,
-            $"index {proposal.Index} (term {proposal.Term}) was applied, but its leader had no majority");
+        var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
+        if (!holds)
+            _committedLog[proposal.Index].Cite();
+        Rules.Majority.Check(holds, $"index {proposal.Index} (term {proposal.Term}) was applied, but its leader had no majority");
+    }
+
+    /// <summary>Fails the trial if any server has applied an index after this one.</summary>
+    internal void CheckNothingAppliedAfter(int index, string when)
+    {
+        if (LastCommitted == index || World.IsFaultSuppressed)
+            return;
+        _committedLog[LastCommitted].Cite();
+        throw Rules.Majority.Broken($"index {LastCommitted} was applied {when}");
     }
 
     /// <summary>Crashes a follower, commits a command without it, and restarts the leader, so that the follower lacks a command when a new

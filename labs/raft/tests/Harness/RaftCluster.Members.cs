@@ -53,8 +53,11 @@ public sealed partial class RaftCluster
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
         await PassAsync(Waits.NoCommit);
+        var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
+        if (!holds)
+            _committedLog[proposal.Index].Cite();
         Rules.Majority.WithHints("majority-of-the-members").Check(
-            _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed,
+            holds,
             $"index {proposal.Index} (term {proposal.Term}) was applied, but {reason}");
     }
 

@@ -118,16 +118,25 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         (_elections.Barred, _elections.BarredAfter) = ([], 0);
     }
 
-    public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
+    protected override bool ListsAllServers => true;
+
+    public override string Describe()
     {
-        null => server.IsUp ? $"{server} is up, but its Status is null" : $"{server} is down",
-        { IsLeader: true } status => $"{server} leads in term {status.Term}{Applied(server)}",
-        var status => $"{server} is in term {status.Term}{Applied(server)}",
-    }));
+        var alike = Servers.GroupBy(StateOf)
+            .Select(equal => $"{(equal.Count() == 1 ? $"{equal.First()}" : Name([.. equal]))}: {equal.Key}");
+        return string.Join("; ", alike);
+    }
+
+    private string StateOf(RaftServer server) => server.Status switch
+    {
+        null => server.IsUp ? "up, but its Status is null" : "down",
+        { IsLeader: true } status => $"leader in term {status.Term}{Applied(server)}",
+        var status => $"term {status.Term}{Applied(server)}",
+    };
 
     /// <summary>Creates the failure for something that a solution must do if nothing disturbs it.</summary>
     private FailureException Unexpected(Rule rule, string what) =>
-        new(rule.Kind, rule.Describe($"{what}: {Describe()}")) { DependsOnEarlierFaults = true };
+        new(rule.Kind, rule.Describe(WithState(what))) { DependsOnEarlierFaults = true };
 
     // A large trial has more time, so its waits say nothing about the margin of a limit.
     private void EndWait(TimeRule rule, string what, TimeSpan start)
@@ -137,7 +146,7 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
         World.WaitingFor = null;
     }
 
-    private string Applied(RaftServer server) => _committedLog.Count == 0 ? "" : $" and applied up to index {server.LastApplied}";
+    private string Applied(RaftServer server) => _committedLog.Count == 0 ? "" : $", applied up to {server.LastApplied}";
 
     private static RaftServer? AgreedLeader(IReadOnlyList<RaftServer> among)
     {

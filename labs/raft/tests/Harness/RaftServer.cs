@@ -11,6 +11,9 @@ public sealed partial class RaftServer : NodeHandle
     /// <summary>The server's current status; <see langword="null"/> while it is down.</summary>
     public RaftStatus? Status => Node.Inspect<IRaft, RaftStatus>(static raft => raft.Status);
 
+    /// <summary>The number of the event in which the server last became leader, for reports.</summary>
+    internal int ElectionEvent { get; set; }
+
     /// <summary>Whether the server is up and believes that it leads.</summary>
     public bool Leads => Status is { IsLeader: true };
 

@@ -10,8 +10,9 @@ internal static class ShownState
     public static List<StateValue> Of(IRaft raft) =>
         OfProbe(raft) ?? Of(raft.Status.IsLeader ? RaftRole.Leader : RaftRole.Follower, raft.Status.Term);
 
-    /// <summary>Returns the state of a server of which only role and term are known.</summary>
-    public static List<StateValue> Of(RaftRole role, int term) => [Role(role), Term(term)];
+    /// <summary>Returns the state of a server of which only role and term are known. If it doesn't lead, it may be a candidate.</summary>
+    public static List<StateValue> Of(RaftRole role, int term) =>
+        [role == RaftRole.Follower ? new("role", "not leader", StateRole.Follows) : Role(role), Term(term)];
 
     /// <summary>Reads all values of a server's probe; returns <see langword="null"/> if one of them is not written.</summary>
     /// <param name="raft">The server.</param>

@@ -4,6 +4,8 @@ namespace Labs.RaftLab.Tests;
 /// that the other servers applied at that index.</summary>
 internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog, SnapshotPlan plan) : IRaftHost
 {
+    private int _lastEvent;
+
     /// <summary>The last index that was applied since the server's last start; 0 before the first one.</summary>
     public int Last { get; private set; }
 
@@ -19,22 +21,36 @@ internal sealed class AppliedLog(RaftServer server, CommittedLog committedLog, S
     public void Apply(ApplyMessage message)
     {
         CheckReady();
+        var isNext = message.Index == Last + 1;
+        if (!isNext)
+            CiteLastTwo();
         Rules.InOrder.Check(
-            message.Index == Last + 1,
+            isNext,
             $"{server} applied index {message.Index} {(Last == 0 ? "as its first index after it started" : $"right after index {Last}")}");
         committedLog.Apply(server, message.Index, message.Term, Commands.Text(message.Command));
         Last = LastEntry = message.Index;
+        _lastEvent = server.Node.CurrentEvent;
     }
 
     public void ApplySnapshot(SnapshotMessage message)
     {
         if (plan.DemandsRestore)
             CheckReady();
+        var isForward = message.LastIncludedIndex >= Last;
+        if (!isForward)
+            CiteLastTwo();
         Rules.Snapshots.Check(
-            message.LastIncludedIndex >= Last,
+            isForward,
             $"{server} applied a snapshot up to index {message.LastIncludedIndex} after index {Last}, which goes backwards");
         committedLog.ApplySnapshot(server, message);
         Last = message.LastIncludedIndex;
+        _lastEvent = server.Node.CurrentEvent;
+    }
+
+    private void CiteLastTwo()
+    {
+        server.Node.Cite(_lastEvent);
+        server.Node.Cite(server.Node.CurrentEvent);
     }
 
     private void CheckReady() => Rules.Snapshots.Check(

@@ -105,8 +105,15 @@ internal sealed class CommittedLog
         var last = Count;
         while (last > 0 && this[last].CommittedBy >= promise.Term)
             last--;
+        var isComplete = promise.Index > last;
+        if (!isComplete)
+        {
+            this[promise.Index].Cite();
+            leader.Node.Cite(leader.ElectionEvent);
+        }
+
         Rules.LeaderComplete.Check(
-            promise.Index > last,
+            isComplete,
             $"{leader} leads in term {promise.Term}, but lacks an entry: it proposes at index {promise.Index}, where {this[promise.Index].By} had already applied {Commands.Show(this[promise.Index].Command)}");
     }
 
@@ -119,8 +126,15 @@ internal sealed class CommittedLog
         if (index <= Count)
         {
             var first = this[index];
+            var isSame = first.Term == term && string.Equals(first.Command, command, StringComparison.Ordinal);
+            if (!isSame)
+            {
+                first.Cite();
+                server.Node.Cite(server.Node.CurrentEvent, command);
+            }
+
             Rules.SameCommands.Check(
-                first.Term == term && string.Equals(first.Command, command, StringComparison.Ordinal),
+                isSame,
                 $"index {index}: {first.By} applied {Commands.Show(first.Command)} (term {first.Term}), {server} applied {Commands.Show(command)} (term {term})");
             return;
         }
@@ -188,5 +202,10 @@ internal sealed class CommittedLog
     {
         /// <summary>A term in which the entry was known to be committed. The leaders of all later terms have it.</summary>
         public int CommittedBy { get; set; } = int.MaxValue;
+
+        private int Event { get; } = By.Node.CurrentEvent;
+
+        /// <summary>Lets the report of a failure show how the entry was applied, and what became of its command.</summary>
+        public void Cite() => By.Node.Cite(Event, Command);
     }
 }

@@ -28,8 +28,11 @@ internal sealed class CopyWatch(IReadOnlyList<RaftServer> servers, Rule rule, Fu
         long[] before = _before[command];
         // The event in which this server applies the command is not counted yet.
         var without = servers.Where(server => count(server) == before[server.Id] && (server != first || rule == Rules.Saved));
+        var hasMajority = without.Count() <= servers.Count / 2;
+        if (!hasMajority)
+            first.Node.Cite(first.Node.CurrentEvent, command);
         rule.Check(
-            without.Count() <= servers.Count / 2,
+            hasMajority,
             $"{first} applied {Commands.Show(command)} at index {index}, but a majority ({string.Join(", ", without)}) {lack}");
     }
 }

@@ -5,6 +5,7 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {
     private readonly Dictionary<int, (RaftServer Server, int Incarnation)> _leaders = [];
     private readonly (int Incarnation, int Term)[] _seen = new (int, int)[servers.Count];
+    private readonly Dictionary<int, int> _electionEvents = [];
     private readonly int[] _startedIn = new int[servers.Count];
     private readonly long[] _callsBefore = new long[servers.Count];
 
@@ -47,6 +48,8 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
         {
             server.Node.World.Tell($"{server} leads in term {term}");
             CheckElection(server, term);
+            server.ElectionEvent = server.Node.CurrentEvent;
+            _electionEvents[term] = server.ElectionEvent;
             _leaders[term] = (server, server.Node.Incarnation);
             LastLedTerm = Math.Max(LastLedTerm, term);
             return;
@@ -54,6 +57,12 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 
         if (leader == (server, server.Node.Incarnation))
             return;
+
+        if (leader.Server != server)
+        {
+            leader.Server.Node.Cite(_electionEvents[term]);
+            server.Node.Cite(server.Node.CurrentEvent);
+        }
 
         Rules.OneLeader.Check(leader.Server == server, $"term {term} has two leaders: servers {leader.Server.Id} and {server.Id}");
         // A leader that has saved its role may go on leading after a restart. One that has forgotten its term was elected again.

@@ -52,6 +52,8 @@ public sealed class Group : Cluster<Server>
         }
     }
 
+    protected override bool ListsAllServers => true;
+
     public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
     {
         null => $"{server} is down",

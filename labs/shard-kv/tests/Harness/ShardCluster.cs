@@ -164,4 +164,6 @@ public sealed class ShardCluster : Cluster
     }
 
     public override string Describe() => string.Join("; ", _groups.Select(group => $"{group}: {group.Describe()}"));
+
+    protected override bool ListsAllServers => true;
 }

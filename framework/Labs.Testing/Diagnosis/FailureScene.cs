@@ -1,0 +1,192 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Chooses what a failure is about: its events, its operation, its key or values, and its nodes.</summary>
+internal sealed class FailureScene
+{
+    private const int CausesMax = 12;
+
+    /// <summary>Finds the scene of a run that has events.</summary>
+    public FailureScene(RunResult run)
+    {
+        Run = run;
+        Index = RunIndex.Of(run);
+        Words = new Wording(Index);
+        Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
+        Turns = new TurnIndex(Index, Fields);
+        End = Index.Last(EventKind.Failure) ?? Index.Events[^1];
+        Citations = [.. FindCitations()];
+        Chain = WaitChain.Of(run);
+        Operation = WrongOperation();
+        Violation = FindViolation();
+        IsStall = run.Failure?.Kind == FailureKind.Liveness && Operation?.End is null && run.Explanation is null;
+        if (IsStall)
+        {
+            Moment = End;
+            Operation = AwaitedOperation();
+            Nodes = [.. StalledNodes().Distinct()];
+            return;
+        }
+
+        Breach = FindBreach();
+        var wrong = Operation?.End ?? Breach ?? End;
+        var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
+        if (Operation is not null)
+        {
+            causes.RemoveAll(cause => cause.Id < Operation.Begin.Id);
+            Reply = causes.Find(cause => cause.Event == EventKind.Reply && Fields.Nodes.Contains(cause.Node));
+        }
+
+        // A node that has answered wrongly may have changed since, so its reply is the moment that counts.
+        Moment = Reply ?? wrong;
+        Nodes = [.. causes.Prepend(Moment).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()];
+    }
+
+    public RunResult Run { get; }
+
+    public RunIndex Index { get; }
+
+    public Wording Words { get; }
+
+    public FieldHistory Fields { get; }
+
+    public TurnIndex Turns { get; }
+
+    /// <summary>Whether a check has refused a result or a state, or has waited in vain.</summary>
+    public bool IsJudged => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
+
+    /// <summary>Whether something came too late, and not wrongly.</summary>
+    public bool IsStall { get; }
+
+    /// <summary>The waits of a run without progress; null for other runs.</summary>
+    public WaitChain? Chain { get; }
+
+    /// <summary>The event in which the check has failed.</summary>
+    public TraceEvent End { get; }
+
+    /// <summary>The wrong state that a probe showed before the failure, or the wrong result of a client, or else the failure.</summary>
+    public TraceEvent Violation { get; }
+
+    /// <summary>The event of a node that caused the violation; null if there is none, as after a timeout or a budget.</summary>
+    public TraceEvent? Breach { get; }
+
+    /// <summary>The events to which the check has referred, the latest one first.</summary>
+    public IReadOnlyList<Citation> Citations { get; }
+
+    /// <summary>The operation whose result is wrong or missing; null if there is none.</summary>
+    public TracedOperation? Operation { get; }
+
+    /// <summary>The server's reply that led to the wrong result; null if there is none.</summary>
+    public TraceEvent? Reply { get; }
+
+    /// <summary>The event at which the nodes' fields matter most.</summary>
+    public TraceEvent Moment { get; }
+
+    /// <summary>The nodes that took part, the most important one first.</summary>
+    public IReadOnlyList<string> Nodes { get; }
+
+    /// <summary>The operation's key; null if there is none.</summary>
+    public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields);
+
+    /// <summary>The protocol's event that has created an unmet demand; null if there is none.</summary>
+    public TraceEvent? Demand => Index.Find(Chain?.Run.Expected?.Wait?.Event ?? 0);
+
+    /// <summary>Returns a node's fields at the failure's moment.</summary>
+    public NodeState StateOf(string node) => Fields.At(node, Moment);
+
+    /// <summary>Whether a node is running, and has fields, at the failure's moment.</summary>
+    public bool IsUp(string node)
+    {
+        var condition = Index.ConditionAt(node, Moment.Id);
+        int moment = StateOf(node).Moment;
+        bool isConstructed = moment >= 0 && Fields.Steps[moment].Incarnation >= (condition?.Start?.Incarnation ?? 0);
+        return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
+    }
+
+    /// <summary>Returns the operations with wrong results, or the one that a stalled scenario waited for.</summary>
+    public IEnumerable<TracedOperation> Suspects()
+    {
+        if (!IsStall)
+            return Index.Operations.Where(operation => operation.IsWrong);
+        return Operation is null ? OpenOperations() : [Operation];
+    }
+
+    private IEnumerable<Citation> FindCitations() =>
+        from note in Index.Events
+        where note.Variant == EventVariant.Citation && note.At == End.At && note.Id < End.Id
+        let cited = Index.CauseOf(note)
+        where cited is not null && cited.IsAtNode()
+        orderby cited.Id descending
+        select new Citation(cited, cited.Variant == EventVariant.Declared ? cited.Type : note.Value);
+
+    private TracedOperation? WrongOperation()
+    {
+        var mark = Index.Last(EventKind.Conflict) ?? Index.Last(EventKind.Returned);
+        if (mark is not null)
+            return OperationOf(mark);
+        if (Run.Failure?.Kind != FailureKind.Safety || Citations.Count > 0)
+            return null;
+        var cause = Index.CauseOf(End);
+        if (cause?.Event == EventKind.Return && cause.At == End.At)
+            return OperationOf(cause);
+        return cause?.Event == EventKind.Call ? null : UnrecordedOperation();
+    }
+
+    private TracedOperation? OperationOf(TraceEvent step) => Index.Operations.FirstOrDefault(operation => operation.Begin.Id == step.Call);
+
+    // The suite has recorded no return. A result is known to be the checked one only if it is the only one at this instant.
+    private TracedOperation? UnrecordedOperation()
+    {
+        var exits = Index.Events.Where(exit => exit.Event == EventKind.Exit && exit.At == End.At).ToList();
+        if (exits is not [{ Value: not null } only] || only.Cause != End.Cause)
+            return null;
+        var entries = Index.Events.Where(one => one.Event == EventKind.Enter && one.Activity == only.Activity);
+        var entry = entries.LastOrDefault(one => one.Type == only.Type);
+        return entry is null ? null : new TracedOperation(entry) { End = only };
+    }
+
+    private TraceEvent FindViolation()
+    {
+        if (Run.Failure?.Cause is not null && Index.Last(EventKind.Explanation) is { } wrongState)
+            return wrongState;
+        // The suite may check a client's result much later.
+        bool isWrongResult = End.Event == EventKind.Failure && Operation is { IsWrong: true, End.Event: EventKind.Return };
+        return isWrongResult ? Operation!.End! : End;
+    }
+
+    private TraceEvent? FindBreach()
+    {
+        if (Run.Failure is null || (Run.Failure.Kind == FailureKind.Budget && Violation == End))
+            return null;
+        if (Violation == End && Citations.Count > 0)
+            return Citations[0].Event;
+        // After a wait of the scenario, the earlier causes are a coincidence.
+        var causes = Index.CausesOf(Violation).Prepend(Violation).TakeWhile(cause => cause.At == Violation.At);
+        var sameTurn = Index.Events.Where(one => one.Iteration == Violation.Iteration && one.Id < Violation.Id);
+        var direct = causes.TakeWhile(cause => cause.Event != EventKind.Deviates);
+        return direct.FirstOrDefault(TracedEvents.IsAtNode) ?? sameTurn.LastOrDefault(TracedEvents.IsAtNode) ?? Operation?.End;
+    }
+
+    private IEnumerable<TracedOperation> OpenOperations() => Index.Operations.Where(operation => operation.End is null
+        && !Index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id));
+
+    private TracedOperation? AwaitedOperation()
+    {
+        var first = Chain?.Links.ElementAtOrDefault(0)?.Event;
+        var open = OpenOperations().ToList();
+        return open.Find(operation => operation.Begin == first)
+            ?? open.FindLast(operation => operation.Begin.Node == first?.Node || operation.Begin.Node == first?.Peer);
+    }
+
+    // The chain ends nearest to the cause.
+    private IEnumerable<string> StalledNodes()
+    {
+        var links = (Chain?.Links ?? []).Reverse().Select(link => link.Event).Where(TracedEvents.IsAtNode).ToList();
+        var late = Index.Last(EventKind.Expects)?.Wait?.Nodes ?? [];
+        return [.. late.Take(1), .. links.Select(link => link.Node), .. links.Select(link => link.Peer).OfType<string>(), .. late];
+    }
+}
+
+/// <summary>An event to which a failed check has referred, and the command or value that it is about, if there is one.</summary>
+internal sealed record Citation(TraceEvent Event, string? Value);

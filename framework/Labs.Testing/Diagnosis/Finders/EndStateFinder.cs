@@ -1,0 +1,68 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Finds how the servers differ at the end of a stalled run: in the state that the suite shows, and in their numbers.</summary>
+internal sealed class EndStateFinder(FailureScene scene)
+{
+    private const int DifferencesMax = 4;
+
+    private readonly FieldHistory _fields = scene.Fields;
+
+    public IEnumerable<Evidence> Find()
+    {
+        var summary = scene.Index.Events.LastOrDefault(note => note.Variant == EventVariant.Summary && note.At == scene.End.At);
+        var shown = scene.Chain?.State.Differences() ?? [];
+        bool isAboutServers = scene.Operation is null && scene.Chain?.Run.Expected is not null;
+        var relevance = isAboutServers || scene.Chain is not { Links.Count: > 0 } ? Relevance.Background : Relevance.Aside;
+        if (Difference() is { } difference)
+            yield return difference with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
+        if (summary is not null)
+            yield return new Evidence(scene.Words.In(summary.Text), summary) { Relevance = relevance };
+        if (shown.Count == 0)
+            yield break;
+        yield return new Evidence(shown[0], scene.End)
+        {
+            Details = [.. shown.Skip(1)],
+            Relevance = summary is null ? Relevance.Supporting : Relevance.Aside,
+        };
+    }
+
+    private Evidence? Difference()
+    {
+        if (!scene.IsStall || scene.Demand is not null || scene.Nodes.Where(scene.IsUp).ToList() is not [var late, var other, ..])
+            return null;
+        if (TracedEvents.GroupOf(late) != TracedEvents.GroupOf(other))
+            return null;
+
+        var own = scene.StateOf(late);
+        var theirs = scene.StateOf(other);
+        var paths = _fields.Fields.Where(_fields.IsOfTestedLab).SelectMany(Members)
+            .Where(path => IsVariable(path) && SizeOf(own, path) != SizeOf(theirs, path) && SizeOf(own, path) + SizeOf(theirs, path) >= 0)
+            .OrderByDescending(path => Math.Abs(SizeOf(own, path)!.Value - SizeOf(theirs, path)!.Value))
+            .Take(DifferencesMax)
+            .Order()
+            .ToList();
+        if (paths.Count == 0)
+            return null;
+        var values = paths.Select(path => $"{_fields.NameOf(path)} = {own.TextOf(path)}");
+        var otherValues = paths.Select(theirs.TextOf);
+        string text = $"ends with {string.Join(", ", values)} ({scene.Words.Name(other)}: {string.Join(", ", otherValues)})";
+        return new Evidence(text, scene.End) { Node = late, Paths = paths };
+    }
+
+    // An object is a part of the server, such as its log. Its fields count like those of the server.
+    private IEnumerable<int> Members(int field) => _fields.PartsOf(field).Where(part => !_fields.IsItem(part)).DefaultIfEmpty(field);
+
+    // Returns a number, or the length of a list or table that both servers use; null for other values.
+    private decimal? SizeOf(NodeState state, int path)
+    {
+        int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && state.TextOf(item) != FieldText.Member);
+        return items > 0 ? items : FieldChange.NumberIn(state, path);
+    }
+
+    // A field that only constructors set is a setting.
+    private bool IsVariable(int path) =>
+        !_fields.Paths[path].IsTime
+        && _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, path)).Any(at => !_fields.Steps[at].IsStart);
+}

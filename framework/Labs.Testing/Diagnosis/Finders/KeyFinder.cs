@@ -1,0 +1,230 @@
+using Labs.Checking;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Finds where the key of a wrong answer is held, and which events have last changed, removed or overwritten it.</summary>
+internal sealed class KeyFinder
+{
+    private const int HoldersMax = 3;
+    private const int EntriesMax = 2;
+    private const int ChangesMax = 200;
+    private const int LaterChangesMax = 3;
+    private const int ValueLength = 48;
+
+    private readonly FailureScene _scene;
+    private readonly FieldHistory _fields;
+    private readonly List<int> _entries;
+
+    public KeyFinder(FailureScene scene)
+    {
+        _scene = scene;
+        _fields = scene.Fields;
+        // In a collection that was cut, an entry comes and goes with the limit.
+        _entries =
+            [.. Enumerable.Range(0, _fields.Paths.Count).Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
+    }
+
+    public IEnumerable<Evidence> Find()
+    {
+        if (_scene.IsStall || !_scene.IsJudged || !_fields.IsWhole)
+            yield break;
+        var changes = Changes();
+        if (changes.Count == 0)
+            yield break;
+
+        var loss = SecondWrite(changes) ?? LostAppend(changes) ?? LastLoss(changes);
+        if (loss is not null)
+            yield return Describe(loss, changes) with { Relevance = Relevance.Key };
+        bool hasReachedAnswerer = changes.Exists(change => change.Node == _scene.Reply?.Node);
+        if (!hasReachedAnswerer && LostRequest(changes) is { } lost)
+            yield return lost;
+
+        // The result of a write is often wrong although all servers are right.
+        bool isWrite = _scene.Operation!.Begin.Operation?.Kind is nameof(OperationKind.Put) or nameof(OperationKind.Append);
+        var last = changes.FindLast(change => change.Node == _scene.Reply?.Node && !IsAtRestart(change));
+        last = OriginOf(last ?? loss ?? changes[^1], changes);
+        var holders = Holders(changes);
+        bool isOnlyClue = !isWrite && loss is null && holders is null;
+        if (loss is null || !IsSameCommand(loss, last))
+            yield return Describe(last, changes) with { Relevance = isOnlyClue ? Relevance.Key : Relevance.Background };
+        if (holders is not null)
+            yield return holders with { Relevance = isWrite ? Relevance.Aside : Relevance.Background };
+    }
+
+    private EntryChange? LastLoss(List<EntryChange> changes) =>
+        FirstInGroup(changes).FindLast(change => change.IsLoss && IsRecent(change, changes) && !IsUndone(change, changes));
+
+    // The last request of a server that held the key, if no request of that type has reached the server that answered.
+    private Evidence? LostRequest(List<EntryChange> changes)
+    {
+        var holders = changes.Select(change => change.Node).ToHashSet();
+        var lost = _scene.Index.Calls
+            .Where(call => call.Target == _scene.Reply?.Node && holders.Contains(call.Caller) && call.Send.Id < _scene.Moment.Id)
+            .GroupBy(call => (call.Caller, call.Send.Type))
+            .LastOrDefault(calls => calls.All(call => call.Receive is null));
+        if (lost?.Last() is not { } last)
+            return null;
+        var words = _scene.Words;
+        string text = $"sends {last.Send.Type} to {words.Name(last.Target)} {words.Times(lost.Count())}, but it never arrives";
+        return new Evidence(text, last.Send) { Relevance = Relevance.Key };
+    }
+
+    // The text of the append that the check has marked, as it stands in a field; null if there is none.
+    private string? AppendedText()
+    {
+        var write = AnswerFinder.EarlierWrite(_scene);
+        if (write is not { IsWrong: true, Begin.Operation: { Kind: nameof(OperationKind.Append), Value: [_, ..] text } })
+            return null;
+        return FieldText.Quote(text)[1..^1];
+    }
+
+    // The change that has appended that text for the second time. It may be long before the read.
+    private EntryChange? SecondWrite(List<EntryChange> changes)
+    {
+        if (AppendedText() is not { } text)
+            return null;
+        string node = _scene.Reply?.Node ?? changes[^1].Node;
+        var writes =
+            from entry in _entries
+            from moment in _fields.ChangesOf(node, entry)
+            where _fields.After(moment).TextOf(entry)?.EndsWith($"{text}\"", StringComparison.Ordinal) == true
+            select new EntryChange(node, entry, moment, IsLoss: false);
+        // A restart, a snapshot or a transfer can bring the same text again, without appending anything.
+        return writes.DistinctBy(write => _fields.After(write.Moment).TextOf(write.Entry)).ElementAtOrDefault(1);
+    }
+
+    // The last change that has overwritten that text. The middle of a long value is not recorded, so its loss can't be seen.
+    private EntryChange? LostAppend(List<EntryChange> changes)
+    {
+        if (AppendedText() is not { } text)
+            return null;
+        return changes.FindLast(change => HasText(_fields.Before(change.Moment), change.Entry)
+            && !HasText(_fields.After(change.Moment), change.Entry)
+            && _fields.After(change.Moment).TextOf(change.Entry)?.Length < FieldLimits.Characters * 3 / 4);
+
+        bool HasText(NodeState state, int entry) => state.TextOf(entry)?.Contains(text, StringComparison.Ordinal) == true;
+    }
+
+    // The latest changes of the key's entries on all nodes, up to the wrong answer.
+    private List<EntryChange> Changes()
+    {
+        List<EntryChange> changes = [];
+        foreach (string node in _fields.Nodes)
+        {
+            int end = _scene.StateOf(node).Moment;
+            foreach (int entry in _entries)
+                changes.AddRange(ChangesOf(node, entry, end));
+        }
+
+        return [.. changes.OrderBy(change => change.Moment)];
+    }
+
+    private IEnumerable<EntryChange> ChangesOf(string node, int entry, int end)
+    {
+        HashSet<(int Incarnation, string Value)> known = [];
+        foreach (int moment in _fields.ChangesOf(node, entry).Where(moment => moment <= end).TakeLast(ChangesMax))
+        {
+            var after = _fields.After(moment);
+            bool isNew = known.Add((_fields.Steps[moment].Incarnation, after.Describe(entry, int.MaxValue / 4)));
+            bool isLoss = !after.Has(entry) || (!isNew && _fields.Before(moment).Has(entry));
+            yield return new EntryChange(node, entry, moment, isLoss);
+        }
+    }
+
+    // A machine is empty after each restart, until it has got its snapshot and its log.
+    private bool IsAtRestart(EntryChange change) => _fields.MainObjectOf(change.Entry).IsMachine && _fields.Steps[change.Moment].IsStart;
+
+    private bool IsSameCommand(EntryChange one, EntryChange other) => one.Moment == other.Moment || CommandOf(one) == CommandOf(other);
+
+    // All replicas execute a command, and again after each restart. Without a log, each step stands for itself.
+    private (string Executor, int Number) CommandOf(EntryChange change)
+    {
+        int index = _fields.Steps[change.Moment].Applied;
+        return index > 0 ? (TracedEvents.GroupOf(change.Node), index) : (change.Node, change.Moment);
+    }
+
+    private List<EntryChange> FirstInGroup(List<EntryChange> changes) =>
+        [.. changes.Where(change => !IsAtRestart(change)).DistinctBy(change => (CommandOf(change), change.IsLoss))];
+
+    // A snapshot usually brings a value that a command has written earlier, and that command says more.
+    private EntryChange OriginOf(EntryChange change, List<EntryChange> changes)
+    {
+        var step = _fields.Steps[change.Moment];
+        if (change.IsLoss || step.Restored == 0 || step.Restored < step.Applied)
+            return change;
+        var restored = _fields.After(change.Moment);
+        return changes.First(other => other.Entry == change.Entry && IsInSameGroup(other.Node, change.Node)
+            && !restored.Differences(change.Entry, _fields.After(other.Moment)).Any());
+    }
+
+    // A loss that many other changes of the key have followed is history, such as a lock that was released.
+    private bool IsRecent(EntryChange loss, List<EntryChange> changes)
+    {
+        int later = changes.Count(other => other.Node == loss.Node && other.Moment > loss.Moment);
+        return later <= (loss.Node == _scene.Reply?.Node ? LaterChangesMax : 0);
+    }
+
+    // Whether the lost value has come back, or had moved to the server that answered.
+    private bool IsUndone(EntryChange loss, List<EntryChange> changes)
+    {
+        var lost = _fields.Before(loss.Moment);
+        string answerer = _scene.Reply?.Node ?? loss.Node;
+        var now = _scene.StateOf(answerer);
+        // A shard that has moved away and back has removed its keys in between.
+        bool hasReturned = IsInSameGroup(answerer, loss.Node) && _fields.Steps[loss.Moment].Applied > 0
+            && !_fields.After(loss.Moment).Has(loss.Entry) && now.Has(loss.Entry);
+        if (hasReturned || !lost.Differences(loss.Entry, now).Any())
+            return true;
+        return changes.Exists(other => other.Node == answerer && (other.Moment > loss.Moment || !IsInSameGroup(answerer, loss.Node))
+            && !lost.Differences(loss.Entry, _fields.After(other.Moment)).Any());
+    }
+
+    private static bool IsInSameGroup(string one, string other) => TracedEvents.GroupOf(one) == TracedEvents.GroupOf(other);
+
+    // Returns null if all servers hold the same.
+    private Evidence? Holders(List<EntryChange> changes)
+    {
+        string first = _scene.Reply?.Node ?? changes[^1].Node;
+        var groups = changes.Select(change => change.Node).Prepend(first).Select(TracedEvents.GroupOf).ToHashSet();
+        var nodes = _fields.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node)) && _scene.IsUp(node));
+        // A key may have entries in several tables, such as one for its value and one for its version.
+        var held = _entries.Where(entry => nodes.Any(node => _scene.StateOf(node).Has(entry)));
+        List<int> entries = [.. held.DefaultIfEmpty(changes[^1].Entry).Take(EntriesMax)];
+        // A machine that has just restarted is still catching up.
+        var settled = nodes.Where(node => node == first || changes.FindLast(one => one.Node == node) is not { } last || !IsAtRestart(last));
+        var holders = settled.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax).ToList();
+        if (holders.Count < 2)
+            return null;
+        var clauses = holders.Select(equal => $"{equal.Key} on {Names([.. equal])}");
+        string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "is" : "are")}";
+        return new Evidence($"{names} {string.Join("; ", clauses)}", _scene.Moment) { Node = "", Source = null, Paths = _entries };
+    }
+
+    private string Names(List<string> nodes)
+    {
+        if (_scene.Key?.Shard is null)
+            return _scene.Words.Names(nodes);
+        var names = nodes.Select(node => StandsForGroup(node) ? TracedEvents.GroupOf(node) : _scene.Words.Name(node));
+        return TraceText.List([.. names.Distinct()]);
+
+        bool StandsForGroup(string node) =>
+            _fields.Nodes.Where(other => IsInSameGroup(node, other) && _scene.IsUp(other)).All(nodes.Contains);
+    }
+
+    private string Values(string node, List<int> entries)
+    {
+        var state = _scene.StateOf(node);
+        return entries.Exists(state.Has) ? string.Join(" and ", entries.Select(entry => state.Describe(entry, ValueLength))) : "absent";
+    }
+
+    private Evidence Describe(EntryChange change, List<EntryChange> changes)
+    {
+        var together = changes.Where(other => other.Moment == change.Moment).DefaultIfEmpty(change).Take(EntriesMax);
+        var details = together.Select(one => new FieldChange(one.Entry, _fields.Before(one.Moment), _fields.After(one.Moment)));
+        return new TurnText(_scene).OfStep(change.Moment, details.Select(detail => detail.Describe(ValueLength)), [change.Entry]);
+    }
+
+    /// <summary>A change of one entry. It is a loss if it removes the entry, or sets it back to an earlier value.</summary>
+    private sealed record EntryChange(string Node, int Entry, int Moment, bool IsLoss);
+}

@@ -1,0 +1,89 @@
+using Labs.Simulation;
+using static Labs.Testing.Wording;
+
+namespace Labs.Testing;
+
+/// <summary>Describes a server's reply to a client: whom the server had asked before, and whether it had been replaced.</summary>
+internal sealed class ReplyText(FailureScene scene)
+{
+    private readonly RunIndex _index = scene.Index;
+
+    /// <summary>Describes the reply of a call that has one.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="request">The words for its request.</param>
+    public Evidence Of(TracedCall call, string request)
+    {
+        var reply = call.Reply!;
+        // A handler often only passes on the result of another method, whose line says more.
+        var exit = _index.StepsBetween(call.Receive!, reply).FindLast(step => step.Event == EventKind.Exit);
+        var origin = IsPassedOn(exit) ? exit : reply;
+        return new Evidence($"answers {request} with {Message(reply)}{Handling(call)}", reply)
+        {
+            Details = [.. Standing(reply)],
+            Source = origin.Source,
+            Caller = origin.Caller,
+        };
+    }
+
+    /// <summary>Tells whom the handler had asked before it replied; empty if that says nothing.</summary>
+    public string Handling(TracedCall call)
+    {
+        if (call is not { Receive: { } receive, Reply: { } reply })
+            return "";
+        var steps = _index.StepsBetween(receive, reply);
+        // If a method of a contract has done the asking, its messages say nothing.
+        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
+            return exit.Value == ValueText.Null ? $", when its {exit.Type} {Returns(exit)}" : "";
+        var asked = CallsOf(steps);
+        if (asked is not [.., var last])
+            return reply.At == receive.At && HasReplica(reply) ? ", without asking another server" : "";
+        // One call of a round says nothing about the others.
+        if (asked.Count(other => other.Send.At == last.Send.At) > 1)
+            return "";
+
+        string target = scene.Words.Name(last.Target);
+        if (last.Answer?.Id < reply.Id)
+            return $", after {Message(last.Answer)} from {target}";
+        if (last.Timeout?.Id < reply.Id)
+            return $", after its {last.Send.Type} to {target} got no reply";
+        return $", before {target} has answered its {last.Send.Type}";
+    }
+
+    /// <summary>Whether the server has waited for the others before it replied, if there are any.</summary>
+    public bool IsConfirmed(TracedCall call)
+    {
+        if (call.Reply!.At == call.Receive!.At)
+            return !HasReplica(call.Reply);
+        var steps = _index.StepsBetween(call.Receive, call.Reply);
+        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
+            return exit.Value != ValueText.Null;
+        return CallsOf(steps) is not [.., var last] || last.Answer?.Id < call.Reply.Id;
+    }
+
+    private List<TracedCall> CallsOf(List<TraceEvent> steps) =>
+        [.. steps.Where(step => step.Event == EventKind.Send).Select(_index.CallOf).OfType<TracedCall>()];
+
+    // A role is only the server's own belief, so a later term or view of another leader says most.
+    private IEnumerable<string> Standing(TraceEvent reply)
+    {
+        var own = _index.ConditionAfter(reply);
+        if (own?.Epoch is not { } epoch || own.RoleName is null)
+            return [];
+        string standing = $"it is {own.RoleName} in {epoch.Name} {epoch.Text}";
+        var leaders = PeersAt(reply).Where(other => other.Role == StateRole.Leads && other.EpochNumber > own.EpochNumber);
+        if (leaders.MaxBy(other => other.EpochNumber) is { } newer)
+            return [$"{standing}, but {scene.Words.Name(newer.Since.Node)} is {newer.RoleName} in {epoch.Name} {newer.Epoch!.Text}"];
+        return own.Role == StateRole.Leads ? [] : [standing];
+    }
+
+    // A primary without a backup has no server to wait for.
+    private bool HasReplica(TraceEvent reply) =>
+        PeersAt(reply).Any(other => other.RoleName is not null && other.EpochNumber >= _index.ConditionAfter(reply)?.EpochNumber);
+
+    // Returns the conditions of the other servers of the group that are up at an event.
+    private IEnumerable<NodeCondition> PeersAt(TraceEvent happened) => _index.Nodes
+        .Where(node => node != happened.Node && TracedEvents.GroupOf(node) == TracedEvents.GroupOf(happened.Node))
+        .Select(node => _index.ConditionAt(node, happened.Id))
+        .OfType<NodeCondition>()
+        .Where(condition => !condition.IsDown);
+}

@@ -1,0 +1,58 @@
+using System.Text;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Follows a command or a value through the fields of all nodes. It looks for the text, so it needs no names of fields.</summary>
+internal sealed class ValueTrail
+{
+    // A shorter number is found by chance, for example as the id of a server.
+    private const int DigitsMin = 3;
+    private const int ShownMax = 16;
+
+    private readonly FieldHistory _fields;
+    private readonly HashSet<string?> _forms;
+    private readonly List<int> _paths;
+
+    public ValueTrail(FieldHistory fields, string value)
+    {
+        _fields = fields;
+        _forms = [FieldText.Quote(value), FieldText.OfBytes(Encoding.Latin1.GetBytes(value))];
+        bool isNumber = value.All(char.IsAsciiDigit);
+        if (value.Length >= DigitsMin && (isNumber || value.StartsWith('"')))
+            _forms.Add(value);
+        string shown = value.Length <= ShownMax ? value : $"{value[..ShownMax]}...";
+        Name = _forms.Contains(value) ? shown : FieldText.Quote(shown);
+
+        var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _forms.Contains(change.Value));
+        var keys = Enumerable.Range(0, fields.Paths.Count).Where(IsKey);
+        _paths = [.. changes.Select(change => change.Key).Union(keys).Where(fields.IsOfTestedLab)];
+        // An item that was not read may still hold the value.
+        if (value.Length == 0 || !fields.IsWhole || !_paths.TrueForAll(fields.IsReadWhole))
+            _paths.Clear();
+    }
+
+    /// <summary>The value as a report writes it.</summary>
+    public string Name { get; }
+
+    /// <summary>Lists the items or fields of a node that hold the value.</summary>
+    public List<int> PlacesIn(NodeState state)
+    {
+        var holders = _paths.Where(path => _forms.Contains(state.TextOf(path)) || (IsKey(path) && state.Has(path)));
+        return [.. holders.Select(path => _fields.AncestryOf(path).FirstOrDefault(_fields.IsItem, defaultValue: path)).Distinct()];
+    }
+
+    public bool IsIn(NodeState state) => PlacesIn(state).Count > 0;
+
+    /// <summary>Whether a message shows the value as a text.</summary>
+    public bool IsIn(TraceEvent message) => Name is ['"', _, _, ..] && message.Value?.Contains(Name, StringComparison.Ordinal) == true;
+
+    /// <summary>Lists the moments, up to a state, at which the node has gained or lost the value.</summary>
+    public List<int> MovesUpTo(NodeState state)
+    {
+        var moments = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
+        return [.. moments.Where(moment => moment <= state.Moment && IsIn(_fields.Before(moment)) != IsIn(_fields.After(moment)))];
+    }
+
+    private bool IsKey(int path) => _fields.IsItem(path) && _forms.Contains(_fields.Paths[path].Name[1..^1]);
+}

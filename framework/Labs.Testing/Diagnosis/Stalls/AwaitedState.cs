@@ -1,0 +1,66 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>The servers' state at the end of a run, as far as it is about the key, index or instance of the failure.</summary>
+internal sealed class AwaitedState
+{
+    private const int CellMax = 60;
+    private const int EntriesMax = 3;
+    private const int RowsMax = 5;
+
+    private readonly Wording _words;
+    private readonly string[] _names;
+    private readonly string[] _nodes;
+    private readonly Dictionary<(string Node, string Name), (StateValue Value, TraceEvent Change)> _last = [];
+
+    /// <summary>Collects the values with these names.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="words">The names of its nodes.</param>
+    /// <param name="names">The names of the values.</param>
+    /// <param name="member">A server of the group to compare; null for the first group that shows one of the values.</param>
+    public AwaitedState(StalledRun run, Wording words, IReadOnlyList<string> names, string? member)
+    {
+        foreach (var happened in run.Events)
+        {
+            foreach (var value in (happened.State ?? []).Where(value => value.Role != StateRole.Own && names.Contains(value.Name)))
+                _last[(happened.Node, value.Name)] = (value, happened);
+        }
+
+        member ??= _last.Keys.Select(key => key.Node).FirstOrDefault();
+        _nodes = member is null ? [] : [.. run.GroupOf(member).Where(run.IsRunning)];
+        (_words, _names) = (words, [.. names.Where(name => _nodes.Any(node => _last.ContainsKey((node, name))))]);
+    }
+
+    /// <summary>Returns those of the nodes that don't have the newest values; all of them if they have the same.</summary>
+    public string[] Behind(IReadOnlyList<string> nodes) =>
+        nodes.GroupBy(node => string.Join('\n', Cells(node))).OrderBy(equal => equal.Min(LastChange))
+            .SkipLast(1).SelectMany(equal => equal).ToArray() is [_, ..] older ? older : [.. nodes];
+
+    /// <summary>Returns a line for each different state, with its servers; none if all servers have the same.</summary>
+    public IReadOnlyList<string> Differences()
+    {
+        var states = _nodes.GroupBy(node => string.Join(", ", _names.Zip(Cells(node), (name, value) => $"{name} {value}"))).ToList();
+        return states.Count < 2 ? [] : [.. states.Take(RowsMax).Select(equal => $"{_words.Names(equal)}: {equal.Key}")];
+    }
+
+    /// <summary>Formats a value, so that no text looks like a part of the sentence around it.</summary>
+    public static string Quoted(StateValue? value)
+    {
+        if (value is null or { Text: "" })
+            return "none";
+        string[] entries = value.Text.Split(' ');
+        string text = value.Role == StateRole.Log && entries.Length > EntriesMax
+            ? $"... {string.Join(' ', entries[^EntriesMax..])}"
+            : value.Text;
+        // A suite that combines several values quotes them itself.
+        bool isClear = text.Contains('"', StringComparison.Ordinal) || text.All(letter => char.IsDigit(letter) || letter == '-')
+            || value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads;
+        text = text.Length > CellMax ? $"{text[..(CellMax / 2)]} ... {text[^(CellMax / 3)..]}" : text;
+        return isClear ? text : $"\"{text}\"";
+    }
+
+    private int LastChange(string node) => _last.Where(one => one.Key.Node == node).Max(one => (int?)one.Value.Change.Id) ?? 0;
+
+    private IEnumerable<string> Cells(string node) => _names.Select(name => Quoted(_last.GetValueOrDefault((node, name)).Value));
+}

@@ -1,0 +1,78 @@
+using Labs.Simulation;
+using static Labs.Testing.Wording;
+
+namespace Labs.Testing;
+
+/// <summary>Finds what has gone wrong in the code of a node that should have ended a wait.</summary>
+internal sealed class NodeClues(StalledRun run, Wording words)
+{
+    private const int RoundsMin = 10;
+
+    // Correct code may catch other exceptions on purpose, but these mean a bug.
+    private static readonly string[] Bugs =
+    [
+        nameof(NullReferenceException), nameof(ArgumentNullException), nameof(IndexOutOfRangeException), nameof(KeyNotFoundException),
+        nameof(ArgumentOutOfRangeException), nameof(InvalidOperationException), nameof(InvalidCastException), nameof(FormatException),
+        nameof(DivideByZeroException), nameof(OverflowException), nameof(NotImplementedException), nameof(ObjectDisposedException),
+        nameof(ArgumentException), nameof(Framework.MessageException), nameof(System.Text.Json.JsonException),
+    ];
+
+    /// <summary>Describes the last exception among some events that means a bug; null if there is none.</summary>
+    public static Evidence[]? Thrown(IEnumerable<TraceEvent> events)
+    {
+        var thrown = ExceptionFinder.LastIn(events.Where(happened => Bugs.Contains(happened.Type)));
+        return thrown is null ? null : [ExceptionFinder.Describe(thrown)];
+    }
+
+    /// <summary>Describes how work was lost or held up between the activities of a node; null if nothing shows that.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="wait">The wait for that work, which is itself no finding.</param>
+    public Evidence[]? Obstacle(string node, TraceEvent wait)
+    {
+        var events = run.Events.Where(happened => happened.Node == node && run.IsCurrent(happened)).ToList();
+        var others = events.FindAll(happened => happened.Activity != wait.Activity);
+        var clue = LostItem(events, wait) ?? Blocked(others, wait) ?? Paced(others);
+        return clue is null ? null : [clue];
+    }
+
+    private Evidence? LostItem(List<TraceEvent> events, TraceEvent wait)
+    {
+        var reads = events.FindAll(note => note.Variant == EventVariant.SecondRead);
+        if ((reads.Find(note => note.Activity == wait.Activity) ?? reads.LastOrDefault()) is { } read)
+        {
+            const string Text = "reads from a channel while its earlier read is still waiting; "
+                + "the earlier read takes the next item, even if no code awaits it any more";
+            return new Evidence(Text, read);
+        }
+
+        var refused = events.Find(note => note.Variant == EventVariant.RefusedItem && (note.At >= run.Begin || note.At >= wait.At));
+        if (refused is null)
+            return null;
+        return new("TryWrite returns false: a channel is full or closed", refused);
+    }
+
+    // A healthy loop may wait for an item for any time, but not for room or for a lock.
+    private Evidence? Blocked(List<TraceEvent> others, TraceEvent wait)
+    {
+        var blocked = others.Find(other => other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
+            && other.Source != wait.Source && run.LengthOf(other) >= run.Long);
+        return blocked is null ? null : new Evidence($"in other code, {words.Waits(blocked)}", blocked);
+    }
+
+    // A loop that passes on exactly one item in each round, and never finds its queue empty, is the bottleneck.
+    private Evidence? Paced(List<TraceEvent> others)
+    {
+        foreach (var pause in others.Where(other => other is { Variant: EventVariant.ForDelay, Wait.Lasted: null }))
+        {
+            var calls = others.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity && run.IsRecent(other));
+            var gaps = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
+            if (calls.Count < RoundsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
+                continue;
+            string text = $"in a loop, makes one call every {Span(gap)}, ending with "
+                + $"{Message(calls[^1])}, and waits for {words.What(pause)} after each";
+            return new Evidence(text, pause);
+        }
+
+        return null;
+    }
+}

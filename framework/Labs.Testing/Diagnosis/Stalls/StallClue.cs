@@ -1,0 +1,23 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>One link of the chain that explains why a run made no progress.</summary>
+/// <param name="Text">A sentence without a full stop. It names no place in the code.</param>
+/// <param name="Event">The event that shows it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record StallClue(string Text, TraceEvent Event)
+{
+    /// <summary>The submission's line that did what the sentence says; null if none is known. The bug may be elsewhere.</summary>
+    public SourceLine? Source { get; init; } = Event.Source;
+
+    internal static StallClue Of(Evidence link, Wording words)
+    {
+        string where = link.Node.Length == 0 ? "" : $" on {words.Name(link.Node)}";
+        return new StallClue($"At {Wording.When(link.At)}{where}: {link.Text}", link.Event) { Source = link.Source };
+    }
+
+    /// <summary>Returns the whole sentence, with its place in the code.</summary>
+    internal string Sentence(Func<string, string> pathFor) =>
+        TraceText.Plain(Source is null ? $"{Text}." : $"{Text} ({pathFor(Source.File)}:{Source.Line}).");
+}

@@ -1,0 +1,78 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Finds the turn to which an event or a change of fields belongs.</summary>
+internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
+{
+    // An endless loop can have any number of events and steps at one instant.
+    private const int LookBackMax = 500;
+
+    private readonly Dictionary<int, TraceEvent?> _inputs = [];
+
+    private readonly ILookup<(string Node, TimeSpan At), int> _moments = Enumerable.Range(0, fields.Steps.Count)
+        .Where(moment => !fields.Steps[moment].IsSummary)
+        .ToLookup(moment => (fields.Steps[moment].Node, fields.Steps[moment].At));
+
+    /// <summary>Returns the turn in which a node's event has happened.</summary>
+    public Turn Of(TraceEvent happened) => Create(happened.Node, happened.At, InputOf(happened), happened);
+
+    /// <summary>Returns the turn of a step.</summary>
+    public Turn At(int moment)
+    {
+        var step = fields.Steps[moment];
+        return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
+    }
+
+    /// <summary>Lists a node's last turns that have changed a field before an event, the latest one first.</summary>
+    public IEnumerable<Turn> Before(string node, TraceEvent happened)
+    {
+        if (!fields.IsWhole)
+            return [];
+        var moments = fields.MomentsOf(node).Where(moment => fields.Steps[moment].Event < happened.Id);
+        return moments.Reverse().Take(LookBackMax).DistinctBy(moment => fields.Steps[moment].Event).Select(At);
+    }
+
+    private Turn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
+    {
+        var moments = _moments[(node, at)].Where(moment => InputOf(fields.Steps[moment])?.Id == input?.Id);
+        return new Turn(node, at, input, input ?? shown, [.. moments]);
+    }
+
+    private TraceEvent? InputOf(FieldStep step)
+    {
+        if (!step.IsOfEvent || index.Find(step.Event) is not { } happened)
+            return null;
+        if (!_inputs.ContainsKey(step.Event))
+            _inputs[step.Event] = InputOf(happened);
+        return _inputs[step.Event];
+    }
+
+    private TraceEvent? InputOf(TraceEvent happened)
+    {
+        if (IsInput(happened))
+            return happened;
+        var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
+        return OpenCallAt(happened) ?? causes.FirstOrDefault(IsInput);
+    }
+
+    private static bool IsInput(TraceEvent happened) =>
+        happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Timeout or EventKind.Start or EventKind.Enter;
+
+    // A call of the node's code is not among the causes of its events.
+    private TraceEvent? OpenCallAt(TraceEvent happened)
+    {
+        HashSet<string?> returned = [];
+        for (int number = happened.Id - 1; number > happened.Id - LookBackMax; number--)
+        {
+            if (index.Find(number) is not { } earlier || earlier.Iteration != happened.Iteration)
+                break;
+            if (earlier.Event == EventKind.Exit)
+                returned.Add(earlier.Type);
+            if (earlier.Event == EventKind.Enter && earlier.Node == happened.Node && !returned.Contains(earlier.Type))
+                return earlier;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,123 @@
+using Labs.Simulation;
+using static Labs.Testing.Wording;
+
+namespace Labs.Testing;
+
+/// <summary>Describes a turn as evidence: what made the code run, how old that message was, and what the code changed.</summary>
+internal sealed class TurnText(FailureScene scene)
+{
+    private static readonly TimeSpan JustBefore = TimeSpan.FromMilliseconds(60);
+
+    private readonly RunIndex _index = scene.Index;
+    private readonly FieldHistory _fields = scene.Fields;
+
+    /// <summary>Describes a turn with its changes. Times are left out, and so are flags if anything else has changed.</summary>
+    public Evidence Of(Turn turn)
+    {
+        var changes = FieldChange.In(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
+        if (changes.Exists(change => !change.IsFlag))
+            changes.RemoveAll(change => change.IsFlag);
+        return Of(turn, changes);
+    }
+
+    /// <summary>Describes a turn with some of its changes.</summary>
+    public Evidence Of(Turn turn, IReadOnlyList<FieldChange> changes) => new(Occasion(turn), turn.Event)
+    {
+        At = turn.At,
+        Node = turn.Node,
+        Details = changes.Count == 0 ? [] : [FieldChange.Describe(changes)],
+        Paths = [.. changes.Take(3).Select(change => change.Path)],
+        Source = LineOf(turn),
+        Caller = null,
+        IsOfTurn = true,
+    };
+
+    /// <summary>Describes one step of a turn. If the step has executed a command, that says more than the turn's message.</summary>
+    public Evidence OfStep(int moment, IEnumerable<string> details, IReadOnlyList<int> paths)
+    {
+        var step = _fields.Steps[moment];
+        var turn = Of(scene.Turns.At(moment), []) with { Details = [.. details], Paths = paths };
+        if (step.Method is null || step.Applied == 0)
+            return turn;
+
+        return turn with
+        {
+            Text = $"{Runs(step)} at index {step.Applied}",
+            Event = _index.Find(step.Event) ?? turn.Event,
+            Details = [.. turn.Details, .. LateRequestBefore(step)],
+            Source = step.Source,
+        };
+    }
+
+    /// <summary>Whether a turn has changed more than flags and times.</summary>
+    public bool HasChanges(Turn turn) => FieldChange.In(turn, _fields).Exists(change => !change.IsFlag);
+
+    private string Occasion(Turn turn) => turn.Input switch
+    {
+        null when CallIn(turn) is { } step => Runs(step),
+        null => HasOtherInput(turn) ? "continues after a wait" : "runs on a timer",
+        { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
+        { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
+        { Event: EventKind.Start } => "restarts",
+        { Event: EventKind.Enter } call => $"runs {Message(call)}",
+        { Event: EventKind.Timeout } call => $"gets no reply to {call.Type} from {scene.Words.Name(call.Peer!)}",
+        var message => $"{Standing(message)}gets {Message(message)} from {scene.Words.Name(message.Peer!)}{Age(message)}",
+    };
+
+    private static string Runs(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
+
+    // The suite's model of a lower lab passes commands on without any message.
+    private FieldStep? CallIn(Turn turn) =>
+        turn.Moments.Select(moment => _fields.Steps[moment]).LastOrDefault(step => step is { Method: not null, Applied: > 0 });
+
+    // Whether anything but a timer may have made the node's code run at that instant.
+    private bool HasOtherInput(Turn turn) => _index.Events
+        .Any(other => other.At == turn.At && other.Node == turn.Node && (other.Is(EventRoles.Input) || other.Event == EventKind.Enter));
+
+    // A message means something only together with the term or view of its receiver.
+    private string Standing(TraceEvent message)
+    {
+        var before = _index.ConditionAt(message.Node, message.Id - 1);
+        if (before?.Epoch is not { Text.Length: > 0 } epoch)
+            return "";
+        string role = before.Role == StateRole.Leads ? $"as {before.RoleName} " : "";
+        return $"{role}in {epoch.Name} {epoch.Text}, ";
+    }
+
+    private string Age(TraceEvent message)
+    {
+        if (_index.CallOf(message) is not { } call)
+            return "";
+        string age = Span(message.At - call.Send.At);
+        if (message.Event == EventKind.Receive)
+        {
+            string again = call.Receive!.Id < message.Id ? " again" : "";
+            return message.Variant == EventVariant.Delayed ? $"{again}, late: it was sent {age} earlier" : again;
+        }
+
+        var epochOfRequest = _index.ConditionAfter(call.Send)?.Epoch;
+        if (epochOfRequest is not null && epochOfRequest != _index.ConditionAt(message.Node, message.Id - 1)?.Epoch)
+            return $", for a request sent {age} earlier, in {epochOfRequest.Name} {epochOfRequest.Text}";
+        return message.Variant == EventVariant.Delayed ? $", for a request sent {age} earlier" : "";
+    }
+
+    private SourceLine? LineOf(Turn turn)
+    {
+        var call = turn.Input is null ? null : _index.CallOf(turn.Input);
+        var lines = turn.Moments.Select(moment => _fields.Steps[moment].Source).OfType<SourceLine>();
+        if (turn.Input?.Event != EventKind.Receive)
+            return lines.FirstOrDefault() ?? call?.Send.Source;
+        var reply = call?.Events.FirstOrDefault(step => step.Event == EventKind.Reply && step.Activity == turn.Input.Activity);
+        return reply?.At == turn.At ? reply.Source : lines.FirstOrDefault();
+    }
+
+    private IEnumerable<string> LateRequestBefore(FieldStep step)
+    {
+        if (!step.IsOfEvent || _index.Find(step.Event) is not { } happened)
+            yield break;
+        var recent = _index.CausesOf(happened).Prepend(happened).TakeWhile(cause => step.At - cause.At < JustBefore);
+        var arrival = recent.FirstOrDefault(cause => cause.Event == EventKind.Receive && cause.Node == step.Node);
+        if (arrival is not null && _index.CallOf(arrival) is { } late && step.At - late.Send.At > JustBefore)
+            yield return $"just after a request that {scene.Words.Name(late.Caller)} sent at {When(late.Send)}";
+    }
+}

@@ -1,0 +1,80 @@
+using System.Diagnostics.CodeAnalysis;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Writes the nodes, times, counts and messages in evidence.</summary>
+internal sealed class Wording(RunIndex index)
+{
+    private const int ResultMax = 60;
+
+    private readonly string? _onlyGroup = NodeNames.OnlyGroup(index);
+    private readonly bool _hasGaps = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
+
+    /// <summary>Orders the addresses of a group by their numbers.</summary>
+    public static IComparer<string> ByNumber { get; } = Comparer<string>.Create((one, other) =>
+        one.Length == other.Length ? string.CompareOrdinal(one, other) : one.Length - other.Length);
+
+    /// <summary>Formats a moment, to the millisecond.</summary>
+    public static string When(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.000} s");
+
+    public static string When(TraceEvent happened) => When(happened.At);
+
+    /// <summary>Formats a duration, to the millisecond.</summary>
+    public static string Span(TimeSpan time)
+    {
+        long milliseconds = (long)Math.Round(time.TotalMilliseconds);
+        return milliseconds == 0 ? "under 1 ms" : TraceText.Seconds(TimeSpan.FromMilliseconds(milliseconds));
+    }
+
+    /// <summary>Formats the message or the call of an event.</summary>
+    public static string Message(TraceEvent happened) => ShortText.Of(happened.Value ?? happened.Type ?? "");
+
+    /// <summary>Says what a method returns and how soon, such as <c>returns null after 500 ms</c>.</summary>
+    public static string Returns(TraceEvent exit)
+    {
+        string value = exit.Value is null ? "" : $" {Message(exit)}";
+        if (value.Length > ResultMax)
+            value = $"{value[..ResultMax]}...";
+        var time = exit.Wait?.Lasted ?? TimeSpan.Zero;
+        if (time == TimeSpan.Zero)
+            return $"returns{value} at once";
+        return time < TimeSpan.FromMilliseconds(1) ? $"returns{value}" : $"returns{value} after {Span(time)}";
+    }
+
+    /// <summary>Whether a method has only passed on the result of another one. The event then has the line of that other method.</summary>
+    public static bool IsPassedOn([NotNullWhen(true)] TraceEvent? exit) =>
+        exit is { Event: EventKind.Exit, Source: not null, Wait.What: [_, ..] };
+
+    /// <summary>Describes a wait of a node's code.</summary>
+    public string Waits(TraceEvent wait) => wait.Wait?.Lasted is { } time
+        ? $"waits {Span(time)} for {What(wait)}"
+        : $"waits from now on for {What(wait)}";
+
+    /// <summary>Gives the nodes and records in a text of the suite the same notation as in evidence.</summary>
+    public string In(string text)
+    {
+        bool hasRecord = text.Contains(" { ", StringComparison.Ordinal);
+        return NodeNames.In(hasRecord ? RecordText.Compact(text) : text, _onlyGroup);
+    }
+
+    /// <summary>Says what a wait of a node's code is for.</summary>
+    public string What(TraceEvent wait) => NodeNames.In(wait.Wait?.What ?? "a task", _onlyGroup);
+
+    /// <summary>Names a node, such as <c>server 0</c>.</summary>
+    public string Name(string node) => node == "tester" ? "the scenario" : NodeNames.In(node, _onlyGroup);
+
+    /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
+    public string Names(IEnumerable<string> nodes)
+    {
+        string[] names = [.. nodes.Distinct().Order(ByNumber).Select(Name)];
+        string[][] words = [.. names.Select(name => name.Split(' '))];
+        return names.Length > 1 && words.All(name => name.Length == 2 && name[0] == words[0][0])
+            ? $"{words[0][0]}s {TraceText.List([.. words.Select(name => name[1])])}"
+            : TraceText.List(names);
+    }
+
+    /// <summary>Formats a number of rounds.</summary>
+    public string Times(int rounds) => _hasGaps && rounds > 2 ? FormattableString.Invariant($"at least {rounds:N0} times")
+        : rounds switch { 1 => "once", 2 => "twice", _ => FormattableString.Invariant($"{rounds:N0} times") };
+}

@@ -1,0 +1,174 @@
+using Labs.Simulation;
+using static Labs.Testing.ReportLine;
+
+namespace Labs.Testing;
+
+/// <summary>Lays out a failure's report so that it fits a small terminal. All commands and <c>dotnet test</c> print these lines.</summary>
+internal sealed class ReportLayout(FailureReport report)
+{
+    private const int ScreenRows = 24;
+    private const int TimelineRowsMin = 12;
+    private const int DetailsMax = 8;
+    private const string NotWritten = "not written yet";
+
+    /// <summary>The words before the title, such as <c>Start here: </c>.</summary>
+    public string Prefix { get; init; } = "";
+
+    /// <summary>Whether to show all that is known, however long it is.</summary>
+    public bool IsVerbose { get; init; }
+
+    /// <summary>Returns the whole report.</summary>
+    public List<ReportLine> Lines()
+    {
+        List<ReportLine> head = [new("", $"{Prefix}{report.Title} (part {report.Part})", LineStyle.Title), .. Reason(), .. Count()];
+        return [.. head, .. Body(ScreenRows - RowsOf(head))];
+    }
+
+    /// <summary>Returns what follows the reason, for a command that has just printed the reason itself.</summary>
+    public List<ReportLine> Body(int rows = ScreenRows)
+    {
+        List<ReportLine> fixedLines = [.. Frames(), .. Notes()];
+        List<ReportLine> links = [.. Links()];
+        // A timeline explains a contradiction better than the list of operations in its details does.
+        bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Lead is not null;
+        var details = isReplaced ? [] : FirstDetails();
+        int room = rows - RowsOf([.. details, .. fixedLines, .. links]);
+        var timeline = Timeline(Math.Max(TimelineRowsMin - RowsOf(details), room));
+        room -= RowsOf(timeline);
+
+        var rule = IfItFits("rule", report.Violation.RuleText());
+        var shrink = IfItFits("shorter", report.ShrinkCommand ?? "", LineStyle.Command);
+        bool hasOutput = report is { HasPrinted: true, Picture: not null };
+        var console = IfItFits("console", hasOutput ? "what your code printed is in the picture" : "");
+        var probe = IfItFits("probe", MissingProbe() is { } name ? $"with the optional {name}, reports name the first wrong state" : "");
+        return [.. IsVerbose ? Details() : details, .. timeline, .. fixedLines, .. rule, .. links, .. shrink, .. console, .. probe];
+
+        ReportLine[] IfItFits(string label, string text, LineStyle style = LineStyle.Plain)
+        {
+            ReportLine[] lines = text.Length == 0 ? [] : [Labelled(label, text, style)];
+            if (RowsOf(lines) > room && !IsVerbose)
+                return [];
+            room -= RowsOf(lines);
+            return lines;
+        }
+    }
+
+    /// <summary>Returns the evidence.</summary>
+    public List<ReportLine> Timeline(int rows = ScreenRows)
+    {
+        if (report.Diagnosis is not { } diagnosis)
+            return [.. GivenClues()];
+        var timeline = new Timeline(diagnosis, new CodeQuote(report.PathFor, report.TextOf));
+        return IsVerbose ? timeline.All() : timeline.Within(rows);
+    }
+
+    /// <summary>Returns the line that threw or looped, its text, and the lines that have led there.</summary>
+    public IEnumerable<ReportLine> Frames()
+    {
+        if (CodePlace.In(report.Details) is not { } place)
+            yield break;
+        var innermost = Labelled("code", TraceText.Plain(report.Frames().First()), LineStyle.Code);
+        if (report.IsUnwritten)
+        {
+            // The reason usually names the method, so its name needn't make the line too long for a terminal.
+            yield return RowsOf([innermost]) == 1 ? innermost : innermost with { Text = $"{report.PathFor(place.File)}:{place.Line}" };
+            yield break;
+        }
+
+        yield return innermost;
+        if (report.TextOf(place) is { } text)
+            yield return Labelled("", $"| {TraceText.Plain(text.Trim())}", LineStyle.Code);
+        foreach (string caller in report.Frames().Skip(1))
+            yield return Labelled("", $"called from {TraceText.Plain(caller)}", LineStyle.Code);
+    }
+
+    /// <summary>Says what the evidence lacks.</summary>
+    public IEnumerable<ReportLine> Notes()
+    {
+        if (report.LacksEvents)
+            yield return Labelled("note", "there is no timeline: the run could not be repeated with its events");
+        else if (report.LacksFields)
+            yield return Labelled("note", "your fields are left out: reading them failed or took too long");
+        else if (report.Diagnosis?.Scene.Fields.Log.FullAt is { } time)
+            yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long");
+    }
+
+    // A program may set these two itself, without a run.
+    private IEnumerable<ReportLine> GivenClues()
+    {
+        if (report.Why is { } why)
+            yield return Labelled("why", why.Sentence(report.PathFor));
+        if (report.Thrown.Length > 0)
+            yield return Labelled("also", TraceText.Plain(report.Thrown));
+    }
+
+    private ReportLine[] Reason()
+    {
+        string reason = report.ReasonText;
+        if (!report.IsUnwritten)
+            return [new("  ", $"{report.Kind}: {report.Diagnosis?.Scene.Words.In(reason) ?? reason}", LineStyle.Reason)];
+
+        // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
+        if (report.Violation.Topic == ViolationTopic.MissingMethod && !reason.Contains(NotWritten, StringComparison.Ordinal))
+            reason = $"{NotWritten}: {reason}";
+        // A student's first report must fit a small terminal.
+        if (reason.Length + 2 > ScreenWidth && reason.Split("; ", 2) is [var what, var fix] && fix is [>= 'a' and <= 'z', ..])
+            return [new("  ", $"{what};"), new("  ", fix)];
+        return [new("  ", reason)];
+    }
+
+    private ReportLine[] Count()
+    {
+        string when = report.At is { } at ? $"at {Wording.When(at)} of virtual time" : "";
+        string text = string.Join(", ", new[] { report.Count, when }.Where(part => part.Length > 0));
+        return report.IsUnwritten || text.Length == 0 ? [] : [new("  ", text)];
+    }
+
+    private IEnumerable<ReportLine> Links()
+    {
+        if (Section() is [_, ..] section)
+            yield return Labelled("read", section);
+        if (report.Picture is { } picture)
+            yield return Labelled("picture", picture, LineStyle.Command);
+        foreach (string command in report.Commands)
+            yield return Labelled("run", command, LineStyle.Command);
+        if (report.ModelAdvice?.For(report) is [_, ..] advice)
+            yield return Labelled("model", advice, LineStyle.Command);
+    }
+
+    private string Section()
+    {
+        if (report.Violation.FirstSection() is { } section)
+            return section;
+        if (report.Handout.Length == 0 || report.IsUnwritten || report.Kind == FailureReport.Undecided)
+            return report.Handout;
+        return $"{report.Handout}#{(report.Kind == FailureReport.Word(FailureKind.Budget) ? "budget" : "what-failures-mean")}";
+    }
+
+    // Returns the optional interface that the submission lacks, if it could explain this kind of failure.
+    private string? MissingProbe()
+    {
+        if (report.Diagnosis?.Scene is not { IsJudged: true, Run.Failure.Cause: null } scene)
+            return null;
+        var state = scene.Index.Events.SelectMany(happened => happened.State ?? []);
+        return state.FirstOrDefault(value => value.Role == StateRole.MissingProbe)?.Name;
+    }
+
+    private List<ReportLine> FirstDetails()
+    {
+        var details = Details().FindAll(line => line.Text.TrimEnd(':') != report.ReasonText);
+        if (details.Count <= DetailsMax)
+            return details;
+        string where = report.Picture is null ? "" : " in the picture";
+        return [.. details.Take(DetailsMax - 1), new("  | ", $"... {details.Count - DetailsMax + 1} more lines{where}")];
+    }
+
+    // Details without a stack trace explain the suite's verdict.
+    private List<ReportLine> Details()
+    {
+        if (report.IsUnwritten || report.Details.Contains("\n   at ", StringComparison.Ordinal))
+            return [];
+        var lines = report.Details.Split('\n').Where(line => line.Trim() is not ("" or ['a', 't', ' ', ..]));
+        return [.. lines.Select(line => new ReportLine("  | ", TraceText.Plain(line.TrimEnd())))];
+    }
+}

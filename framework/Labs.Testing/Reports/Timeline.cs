@@ -1,0 +1,109 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Lays out a diagnosis as rows in the order of time. Each row has a time, a node and one fact.</summary>
+/// <param name="diagnosis">The diagnosis.</param>
+/// <param name="code">The submission's lines.</param>
+internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
+{
+    /// <summary>Returns all evidence, with its events, callers and code.</summary>
+    public List<ReportLine> All() => Lines([.. diagnosis.Evidence.Select(evidence => new Entry(evidence, Detail.Everything))]);
+
+    /// <summary>Returns the most relevant evidence that fits into some rows of a small terminal. The lead is always there.</summary>
+    public List<ReportLine> Within(int rowsMax)
+    {
+        if (diagnosis.Lead is not { } lead)
+            return [];
+        List<Entry> shown = [new(lead, Detail.Place)];
+        foreach (var wanted in Wishes(lead))
+        {
+            int known = shown.FindIndex(entry => entry.Evidence == wanted.Evidence);
+            // Only evidence that is shown gets its code.
+            if (known < 0 && wanted.Detail > Detail.Fact)
+                continue;
+            List<Entry> longer = [.. shown];
+            if (known < 0)
+                longer.Add(wanted);
+            else
+                longer[known] = wanted;
+            if (ReportLine.RowsOf(Lines(longer)) <= rowsMax)
+                shown = longer;
+        }
+
+        return Lines(shown);
+    }
+
+    // The order in which the rows are filled.
+    private IEnumerable<Entry> Wishes(Evidence lead)
+    {
+        var important = diagnosis.Evidence.Where(evidence => evidence != lead && evidence.Relevance <= Relevance.Supporting).ToList();
+        var background = diagnosis.Evidence.Where(evidence => evidence != lead && evidence.Relevance == Relevance.Background);
+        return
+        [
+            .. important.OrderBy(evidence => !evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Fact)),
+            new Entry(lead, Detail.Quote),
+            .. background.Select(evidence => new Entry(evidence, Detail.Fact)),
+            .. important.OrderBy(evidence => evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Place)),
+            .. important.Where(evidence => evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Quote)),
+        ];
+    }
+
+    private List<ReportLine> Lines(List<Entry> entries)
+    {
+        if (entries.Count == 0)
+            return [];
+        int timeWidth = entries.Max(entry => Wording.When(entry.Evidence.At).Length);
+        int nodeWidth = entries.Max(entry => NameOf(entry.Evidence).Length);
+        List<ReportLine> lines = [];
+        HashSet<SourceLine?> named = [diagnosis.Lead?.Source];
+        foreach (var evidence in Diagnosis.InOrderOfTime(entries.Select(entry => entry.Evidence)))
+        {
+            var detail = entries.Find(entry => entry.Evidence == evidence)!.Detail;
+            bool isLead = evidence == diagnosis.Lead;
+            if (!isLead && detail != Detail.Everything && named.Contains(evidence.Source))
+                detail = Detail.Fact;
+            if (detail >= Detail.Place)
+                named.Add(evidence.Source);
+
+            string head = $"{(isLead ? '>' : ' ')} {Wording.When(evidence.At).PadLeft(timeWidth)}  ";
+            if (evidence.Node.Length > 0)
+                head += $"{NameOf(evidence).PadRight(nodeWidth)}  ";
+            string number = detail == Detail.Everything ? $" (event {evidence.Event.Id})" : "";
+            lines.Add(new ReportLine(head, Safe(evidence.Text) + number, isLead ? LineStyle.Lead : LineStyle.Plain));
+
+            string indent = new(' ', head.Length);
+            lines.AddRange(evidence.Details.Select(text => new ReportLine(indent, Safe(text))));
+            lines.AddRange(CodeOf(evidence, detail).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
+        }
+
+        return lines;
+    }
+
+    private IEnumerable<string> CodeOf(Evidence evidence, Detail detail)
+    {
+        if (detail == Detail.Fact || code.LineOf(evidence) is not { } line)
+            yield break;
+        yield return code.Place(line);
+        // The line of a whole turn only shows which method has run.
+        bool isExact = !evidence.IsOfTurn || detail == Detail.Everything;
+        if (detail >= Detail.Quote && isExact && code.Quote(line) is { } quote)
+            yield return $"| {quote}";
+        if (detail == Detail.Everything && evidence.Caller is { } caller && caller != line)
+            yield return $"called from {code.Place(caller)}";
+    }
+
+    private static string Safe(string text) => TraceText.Plain(ShortText.WithShortNumbers(text));
+
+    private string NameOf(Evidence evidence) => diagnosis.Scene.Words.Name(evidence.Node);
+
+    private sealed record Entry(Evidence Evidence, Detail Detail);
+
+    private enum Detail
+    {
+        Fact,
+        Place,
+        Quote,
+        Everything,
+    }
+}

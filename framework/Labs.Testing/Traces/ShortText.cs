@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Labs.Testing;
+
+/// <summary>Shortens a student's messages and commands for a report. What says least is left out first.</summary>
+internal static partial class ShortText
+{
+    private const int LengthOfRow = 60;
+    private const int LengthMax = 115;
+    private const int ItemMin = 28;
+    private const int ValueMin = 12;
+    private const int TailLength = 35;
+
+    /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
+    public static string Of(string record)
+    {
+        string text = WithShortNumbers(RecordText.Compact(record));
+        text = InnerType().Replace(text, KeepQuoted);
+        text = JsonName().Replace(text, WithoutQuotes);
+        if (text.Length <= LengthOfRow)
+            return text;
+
+        text = EmptyMember().Replace(text, KeepQuoted);
+        if (text.Length > LengthMax)
+            text = MemberType().Replace(text, KeepQuoted);
+        var fields = RecordText.Fields(text);
+        string name = text.Split('(')[0];
+        for (int length = LengthMax; text.Length > LengthMax && fields.Count > 0 && length >= ValueMin; length--)
+        {
+            var cut = fields.Select(field => $"{field.Name}={Cut(field.Value, length)}");
+            text = $"{name}({string.Join(", ", cut)})";
+        }
+
+        // A record keeps the names of all its fields, unless there are very many.
+        int limit = fields.Count > 0 ? 2 * LengthMax : LengthMax;
+        return text.Length <= limit ? text : $"{text[..(limit - TailLength)]}...{text[^TailLength..]}";
+    }
+
+    /// <summary>Leaves out the middle of numbers that can only be ids.</summary>
+    public static string WithShortNumbers(string text) =>
+        LongNumber().Replace(text, match => match.Groups["quoted"].Success ? match.Value : $"{match.Value[..3]}..{match.Value[^3..]}");
+
+    private static string KeepQuoted(Match match) => match.Groups["quoted"].Value;
+
+    private static string WithoutQuotes(Match match)
+    {
+        if (match.Groups["quoted"].Success)
+            return match.Value;
+        return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
+    }
+
+    private static string Cut(string value, int length)
+    {
+        if (value.Length <= length)
+            return value;
+        if (value.StartsWith('[') && value.EndsWith(']'))
+            return CutList(RecordText.Items(value), length);
+        if (value.EndsWith(" bytes", StringComparison.Ordinal))
+            return string.Join(' ', value.Split(' ').TakeLast(2));
+        int tail = length / 3;
+        return $"{value[..(length - tail - 3)]}...{value[^tail..]}";
+    }
+
+    private static string CutList(IReadOnlyList<string> items, int length)
+    {
+        int count = items.Sum(CountOf);
+        if (count == 1)
+            return $"[{Cut(items[0], Math.Max(ItemMin, length - 2))}]";
+        string withFirst = $"[{items.ElementAtOrDefault(0)}, ... {count - 1} more]";
+        return withFirst.Length <= length ? withFirst : $"[{count} items]";
+    }
+
+    private static int CountOf(string item)
+    {
+        var gap = Gap().Match(item);
+        return gap.Success ? int.Parse(gap.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
+    }
+
+    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<![\w.])[0-9]{14,}\b""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex LongNumber();
+
+    // JSON gets the notation of records, which has spaces to wrap at.
+    [GeneratedRegex("""[{,]"(?<name>[$\w]+)":|(?<quoted>"(?:[^"\\]|\\.)*")""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex JsonName();
+
+    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<==)[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex MemberType();
+
+    // Matches the type of a record in a list, where all records usually have the same one.
+    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex InnerType();
+
+    [GeneratedRegex("""
+        , \w+=(?:null|""|\{\})(?=[,)}])|(?<quoted>"(?:[^"\\]|\\.)*")
+        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex EmptyMember();
+
+    [GeneratedRegex(@"\A\.\.\. (?<count>[0-9]{1,8}) more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Gap();
+}

@@ -1,0 +1,61 @@
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.Reports;
+
+/// <summary>Checks how reports shorten and wrap a student's values.</summary>
+public sealed class ReportTextTests
+{
+    private static readonly string[] Pieces =
+        ["(", ")", "[", "]", "{", "}", "\"", "\\", ", ", " ", " = ", "=", "Put", "Key", "null", "1234567", "... 3 more", " bytes", "::error"];
+
+    [Test]
+    public void Ids_and_empty_members_are_shortened_before_the_value() => Assert.That(
+        ShortText.Of("PutRequest { Clerk = 1234567890123456789, Hint = null, Note = \"\", Value = \"1234567890123456789\" }"),
+        Is.EqualTo("PutRequest(Clerk=123..789, Value=\"1234567890123456789\")"));
+
+    [Test]
+    public void Any_text_becomes_short()
+    {
+        foreach (string text in RandomTexts())
+        {
+            Assert.That(ShortText.Of(text), Has.Length.LessThan(240), text);
+            Assert.That(ShortText.Of($"Put {{ Items = [{text}] }}"), Has.Length.LessThan(240), text);
+        }
+    }
+
+    [Test]
+    public void Any_list_is_split_into_its_items()
+    {
+        string[] forms = ["1", "\"a, b]\"", "\"\\\"[\"", "Entry(Term=1, Keys=[2, 3])", "[4, [5]]", "{a=1, b=2}"];
+        var random = new Random(1);
+        for (int round = 0; round < 500; round++)
+        {
+            string[] items = random.GetItems(forms, random.Next(1, 8));
+
+            Assert.That(RecordText.Items($"[{string.Join(", ", items)}]"), Is.EqualTo(items));
+        }
+    }
+
+    [Test]
+    public void Wrapping_keeps_all_words_and_begins_no_row_with_a_workflow_command()
+    {
+        foreach (string text in RandomTexts())
+        {
+            var line = ReportLine.Labelled("note", text);
+
+            var rows = line.Wrap(40);
+
+            Assert.That(rows.SelectMany(WordsOf), Is.EqualTo(WordsOf(line.ToString())));
+            Assert.That(rows, Has.None.Match("^ *::"));
+        }
+    }
+
+    private static string[] WordsOf(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static IEnumerable<string> RandomTexts()
+    {
+        var random = new Random(1);
+        for (int round = 0; round < 500; round++)
+            yield return string.Concat(random.GetItems(Pieces, random.Next(120)));
+    }
+}

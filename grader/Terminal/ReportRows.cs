@@ -1,0 +1,34 @@
+using Labs.Testing;
+using Spectre.Console;
+
+namespace Labs.Grader.Terminal;
+
+/// <summary>Fits the lines of a failure's report to a terminal, with a little bold and colour. A pipe gets them as they are.</summary>
+internal static class ReportRows
+{
+    /// <summary>Returns the rows to print.</summary>
+    public static IEnumerable<string> Rows(this IAnsiConsole console, IEnumerable<ReportLine> lines)
+    {
+        if (!console.Profile.Out.IsTerminal) return lines.Select(line => line.ToString());
+        // With NO_COLOR, the console has no colours.
+        bool hasStyles = console.Profile.Capabilities is { Ansi: true, ColorSystem: not ColorSystem.NoColors };
+        return lines.SelectMany(line => Wrap(console, line), (line, row) => hasStyles ? Styled(row, line.Style) : row);
+    }
+
+    /// <summary>Prints the lines.</summary>
+    public static void Print(this IAnsiConsole console, IEnumerable<ReportLine> lines)
+    {
+        foreach (string row in console.Rows(lines)) console.Print(row);
+    }
+
+    private static List<string> Wrap(IAnsiConsole console, ReportLine line) =>
+        line.Style == LineStyle.Command ? [console.Fit(line.ToString())] : line.Wrap(console.Profile.Width);
+
+    private static string Styled(string row, LineStyle style) => style switch
+    {
+        LineStyle.Title or LineStyle.Lead => $"\e[1m{row}\e[0m",
+        LineStyle.Reason => $"\e[31m{row}\e[0m",
+        LineStyle.Code => $"\e[36m{row}\e[0m",
+        _ => row,
+    };
+}
