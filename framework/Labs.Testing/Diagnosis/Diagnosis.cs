@@ -68,9 +68,11 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         var first = alike.First();
         var relevant = alike.Where(evidence => evidence == first || evidence.Relevance <= Relevance.Supporting).ToList();
         var details = relevant.SelectMany(evidence => evidence.Details).Distinct().ToList();
+        var answering = alike.FirstOrDefault(evidence => evidence.ReplyFlags.Length > 0);
         return first with
         {
-            Details = details.FindAll(text => !details.Exists(other => other != text && other.EndsWith(text, StringComparison.Ordinal))),
+            Text = answering is null ? first.Text : $"{first.Text}; answers {answering.ReplyFlags}",
+            Details = details.FindAll(text => !details.Exists(other => other != text && other.Contains(text, StringComparison.Ordinal))),
             Paths = [.. relevant.SelectMany(evidence => evidence.Paths).Distinct()],
         };
     }

@@ -16,6 +16,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>More about the same moment, such as the changes of fields. Each text begins a new line.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
+    /// <summary>The flags of the turn's reply, which the diagnosis adds to the text; empty if they don't matter.</summary>
+    public string ReplyFlags { get; init; } = "";
+
     /// <summary>A line of the submission that ran; null if none is known.</summary>
     public SourceLine? Source { get; init; } = Event.Source;
 

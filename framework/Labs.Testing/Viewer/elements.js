@@ -60,6 +60,7 @@
  * @property {(node: number, event: number) => Map<string, StatePart>} stateOf
  * @property {(node: number, event: number) => { up: boolean, role: number }} stretchAt
  * @property {(node: number, event: number) => string} labelOf
+ * @property {(event: number) => string} sideOf
  *
  * @typedef {object} ShownPage The part of page.js that the other scripts use.
  * @property {ShownRun} run

@@ -72,6 +72,12 @@ class Run {
     return `${this.texts[node]}${!up ? ' (down)' : paused ? ' (paused)' : ''}`;
   }
 
+  // If an event's result has a row of its own, the state and the fields change only in that row.
+  sideOf(i) {
+    const isResult = at => this.causeOf[at] === i && this.node[at] === this.node[i] && this.seconds[at] === this.seconds[i];
+    return !this.changes.has(i) && [...this.changes.keys()].some(isResult) ? 'before' : 'after';
+  }
+
   get hasFailed() { return this.verdict !== 'passed' && this.verdict !== 'inconclusive'; }
 
   // Returns a node's state after an event: the value of each part, the event that set it, and the previous value.

@@ -29,7 +29,8 @@ function statePart(page) {
   const { run, selected } = page;
   const node = run.node[run.stretches.has(run.node[selected]) ? selected : run.breaking];
   const state = [...run.stateOf(node, selected).values()].filter(value => value.role !== Role.log && (value.text || value.since === selected));
-  return tablePart(`${run.labelOf(node, selected)} after this event`, ['state', 'now', 'before', 'since'], state.map(value =>
+  const title = `${run.labelOf(node, selected)} ${run.sideOf(selected)} this event`;
+  return tablePart(title, ['state', 'now', 'before', 'since'], state.map(value =>
     element('tr', { class: value.since === selected && 'new' },
       element('td', {}, value.name), element('td', {}, value.text || 'none'), element('td', { class: 'old' }, value.before || '–'),
       element('td', {}, element('button', { click: () => page.select(value.since) }, String(run.idOf(value.since)))))));

@@ -68,7 +68,7 @@ class FieldTree {
     const isStale = fullAt !== null && run.seconds[selected] >= fullAt && selected < run.count - 1;
     this.title.textContent = isStale
       ? `Your fields at ${fullAt.toFixed(3)} s. Later changes were too many to record, but the last event has the final values.`
-      : `Your fields after event ${run.idOf(selected)}. Click a value to list its changes.`;
+      : `Your fields ${run.sideOf(selected)} event ${run.idOf(selected)}. Click a value to list its changes.`;
     const nodes = this.group();
     const heads = nodes.map(node => element('th', { scope: 'col', class: node === this.node && 'own' }, run.labelOf(node, selected)));
     const opened = this.openedPaths(nodes);

@@ -109,7 +109,6 @@ internal sealed class RoundFinder(FailureScene scene)
     private Evidence Handling(TracedCall call)
     {
         var turn = _text.Of(scene.Turns.Of(call.Receive!));
-        string flags = RecordText.Flags(call.Reply!.Value ?? "");
-        return flags.Length == 0 ? turn : turn with { Text = $"{turn.Text}; answers {flags}" };
+        return turn with { ReplyFlags = RecordText.Flags(call.Reply!.Value ?? "") };
     }
 }

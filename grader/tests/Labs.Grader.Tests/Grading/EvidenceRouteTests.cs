@@ -51,6 +51,22 @@ public sealed class EvidenceRouteTests
     }
 
     [Test]
+    public void A_turn_that_several_finders_name_has_one_row_and_leads_to_its_new_state()
+    {
+        using var folder = new ScratchFolder();
+        Run(folder, "mutants", "raft", "--mutant", "vote-not-saved", "--write", "class");
+        string[] trial = ["--scenario", "A_server_that_crashes_around_its_vote_votes_once", "--seed", "0x7875a7e878890c4b"];
+
+        string report = Run(folder, ["shrink", "raft", .. trial, "--submission", "class/vote-not-saved", "--html", "run.html"]);
+
+        Assert.That(report.Split("_votedFor: 0 -> null"), Has.Length.EqualTo(2), report);
+        Assert.That(report.Split("_votedFor: null -> 2"), Has.Length.EqualTo(2), report);
+        var picture = PictureIn(folder);
+        int restart = (int)picture["evidence"]!.AsArray().Single(row => (bool)row!["isLead"]!)!["event"]!;
+        Assert.That($"{picture["texts"]![(int)picture["kind"]![restart]!]}", Is.EqualTo("state"));
+    }
+
+    [Test]
     public void A_value_stays_text_and_a_secret_seed_stays_secret()
     {
         using var folder = ServerWith("""_entries[request.Key] = ("##[error]\u202e\n::error::x", version + 1);""");
