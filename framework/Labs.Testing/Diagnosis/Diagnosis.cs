@@ -30,6 +30,9 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         LateMessageFinder.Find,
     ];
 
+    /// <summary>The type of the exception that a finder has thrown; null if all finders have ended.</summary>
+    public string? Error { get; private init; }
+
     /// <summary>The evidence to read first; null if there is none.</summary>
     public Evidence? Lead => Evidence.FirstOrDefault(evidence => evidence.Relevance != Relevance.Aside);
 
@@ -57,9 +60,23 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         if (run.Failure is null || run.Failure.Violation.IsUnwritten())
             return new Diagnosis(scene, []);
 
-        var found = Finders.SelectMany(find => find(scene)).OrderBy(evidence => evidence.Relevance);
-        var rows = found.GroupBy(evidence => (evidence.Event.Id, evidence.At, evidence.Node, evidence.Text));
-        return new Diagnosis(scene, [.. rows.Select(Merge)]);
+        List<Evidence> found = [];
+        string? failed = null;
+        foreach (var find in Finders)
+        {
+            try
+            {
+                found.AddRange(find(scene));
+            }
+            catch (SystemException error)
+            {
+                // A bug in a finder must not cost a student the grade. The report says that evidence is missing.
+                failed = error.GetType().Name;
+            }
+        }
+
+        var rows = found.OrderBy(one => one.Relevance).GroupBy(one => (one.Event.Id, one.At, one.Node, one.Text));
+        return new Diagnosis(scene, [.. rows.Select(Merge)]) { Error = failed };
     }
 
     // Several finders may be interested in the same turn, each because of other fields.

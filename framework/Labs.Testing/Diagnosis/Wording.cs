@@ -9,7 +9,12 @@ internal sealed class Wording(RunIndex index)
     private const int ResultMax = 60;
 
     private readonly string? _onlyGroup = NodeNames.OnlyGroup(index);
-    private readonly bool _hasGaps = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
+
+    /// <summary>Whether the trace has dropped some events.</summary>
+    public bool HasGaps { get; } = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
+
+    /// <summary>The words that limit a claim that something never happens; empty if the trace is whole.</summary>
+    public string AsFarAsKept => HasGaps ? " in the events that were kept" : "";
 
     /// <summary>Orders the addresses of a group by their numbers.</summary>
     public static IComparer<string> ByNumber { get; } = Comparer<string>.Create((one, other) =>
@@ -75,6 +80,6 @@ internal sealed class Wording(RunIndex index)
     }
 
     /// <summary>Formats a number of rounds.</summary>
-    public string Times(int rounds) => _hasGaps && rounds > 2 ? FormattableString.Invariant($"at least {rounds:N0} times")
+    public string Times(int rounds) => HasGaps && rounds > 2 ? FormattableString.Invariant($"at least {rounds:N0} times")
         : rounds switch { 1 => "once", 2 => "twice", _ => FormattableString.Invariant($"{rounds:N0} times") };
 }

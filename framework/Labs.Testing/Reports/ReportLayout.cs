@@ -85,6 +85,8 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Says what the evidence lacks.</summary>
     public IEnumerable<ReportLine> Notes()
     {
+        if (report.Diagnosis?.Error is { } error)
+            yield return Labelled("note", $"the timeline is incomplete because of a bug in Labs ({error}); your points are not affected");
         if (report.LacksEvents)
             yield return Labelled("note", "there is no timeline: the run could not be repeated with its events");
         else if (report.LacksFields)

@@ -50,7 +50,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         if (last is null)
             return [result];
 
-        int sent = CallsOf(steps).Count(call => call.Send.Type == last.Send.Type);
+        int sent = 1 + CallsOf(steps).Count(call => call.Send.Type == last.Send.Type && call.Send.At < last.Send.At);
         var reply = _replies.Of(last, sent == 1 ? $"{last.Send.Type}" : $"a resent {last.Send.Type}");
         // A clerk only passes on the value that it reads.
         if (IsRead(operation))

@@ -63,12 +63,13 @@ internal static class DeliveryFinder
 
         // The value may be encoded, in another field, or in a part of the trace or of a message that was left out.
         var sent = scene.Index.Calls.Where(call => Mentions(call.Send, inMessages)).ToList();
-        bool hasGaps = scene.Index.Events.Any(happened => happened.Variant == EventVariant.Gap);
         bool mayHaveArrived = arrivals.Exists(arrival => Mentions(arrival, value) || RecordText.IsShortened(arrival.Value ?? ""));
-        if (sent.Count == 0 || hasGaps || mayHaveArrived)
+        if (sent.Count == 0 || scene.Words.HasGaps || mayHaveArrived)
             return null;
         if (node == scene.Demand!.Node)
             return Unreached(scene, sent.FindAll(call => call.Caller == node));
+        if (scene.Index.Calls.Any(call => call.Target == node && RecordText.IsShortened(call.Send.Value ?? "")))
+            return null;
         var attempts = sent.FindAll(call => call.Target == node);
         if (attempts is not [.., var last])
             return new Evidence($"no request with {value} was ever sent to {name}", scene.End);

@@ -154,8 +154,8 @@ internal sealed class KeyFinder
         if (change.IsLoss || step.Restored == 0 || step.Restored < step.Applied)
             return change;
         var restored = _fields.After(change.Moment);
-        return changes.First(other => other.Entry == change.Entry && IsInSameGroup(other.Node, change.Node)
-            && !restored.Differences(change.Entry, _fields.After(other.Moment)).Any());
+        return changes.Find(other => other.Entry == change.Entry && IsInSameGroup(other.Node, change.Node)
+            && !restored.Differences(change.Entry, _fields.After(other.Moment)).Any()) ?? change;
     }
 
     // A loss that many other changes of the key have followed is history, such as a lock that was released.

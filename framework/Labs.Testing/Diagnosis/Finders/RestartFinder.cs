@@ -29,7 +29,7 @@ internal sealed class RestartFinder(FailureScene scene)
     {
         var now = scene.StateOf(node);
         int restart = _fields.MomentsOf(node).LastOrDefault(moment => moment <= now.Moment && _fields.Steps[moment].IsStart, -1);
-        if (restart < 0 || _fields.Steps[restart].Incarnation == 1)
+        if (restart < 0 || restart == _fields.MomentsOf(node).First())
             return null;
         var turn = scene.Turns.At(restart);
         if (turn.Input?.Variant == EventVariant.WithEmptyDisk && scene.Moment.At - turn.At >= EmptyStartAge)

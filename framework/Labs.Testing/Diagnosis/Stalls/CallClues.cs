@@ -60,11 +60,14 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     {
         if (calls.Length < RoundsMin || (calls[0].IsWithinGroup && run.LeaderOf(calls[0].Caller) is not null))
             return "";
-        var (caller, recent) = (calls[0].Caller, calls[(calls.Length / 2)..].Select(call => call.Target).ToHashSet());
+        string caller = calls[0].Caller;
+        var first = calls[0].Send;
+        var sent = run.Calls.Where(call => call.Caller == caller && call.Send.Type == first.Type && call.Send.Id >= first.Id).ToList();
+        var recent = sent.Where(call => call.Send.Id >= calls[calls.Length / 2].Send.Id).Select(call => call.Target).ToHashSet();
         string[] others = [.. run.GroupOf(calls[^1].Target).Except([caller, .. recent]).Where(other => run.AreConnected(caller, other))];
-        string never = calls.Any(call => others.Contains(call.Target)) ? "no longer" : "never";
+        string never = sent.Exists(call => others.Contains(call.Target)) ? "no longer" : "never";
         if (run.LeaderOf(calls[^1].Target, caller) is { } leader && others.Contains(leader))
-            return $", but {never} to {AsLeader(leader)}";
+            return $", but {(sent.Exists(call => call.Target == leader) ? "no longer" : "never")} to {AsLeader(leader)}";
         bool isNeglect = calls[0].IsWithinGroup
             ? calls.Length >= 2 * OvertakenMin
             : !recent.Any(target => run.AreConnected(caller, target));
@@ -138,7 +141,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             _ when cut.Length > 1 => $"{words.Names(cut)} can't be reached",
             { IsDown: true } => $"{words.Name(last.Target)} is down",
             { IsPaused: true } => $"{words.Name(last.Target)} is paused",
-            _ when cut.Length > 0 => $"{words.Name(last.Target)} can't be reached",
+            _ when cut.Contains(last.Target) => $"{words.Name(last.Target)} can't be reached",
             _ when last.Events.Any(happened => happened.Event == EventKind.Lost) =>
                 $"its {last.Send.Type} to {words.Name(last.Target)} is lost",
             _ => $"its {last.Send.Type} to {words.Name(last.Target)} is still on its way",

@@ -76,7 +76,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
         var sent = run.Calls.Where(call => call.Caller == leader && call.Target == change.Node && call.Send.Id < change.Id).ToList();
         if (sent is not [.., var last])
         {
-            yield return new Evidence($"has never sent a request to {follower}", change) { Node = leader, Source = null };
+            yield return new Evidence($"has never sent a request to {follower}{words.AsFarAsKept}", change) { Node = leader, Source = null };
             yield break;
         }
 
@@ -88,9 +88,10 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
             yield return new Evidence(text, heard.Receive!) { Source = heard.Reply?.Source };
         }
 
-        if (last != heard)
+        if (last.Receive is null || last.Receive.Id > change.Id)
         {
-            string fate = last.Events.Any(step => step.Event == EventKind.Lost) ? "which is lost" : "which is delayed";
+            bool isLost = last.Receive is null && last.Events.Any(step => step.Event == EventKind.Lost);
+            string fate = isLost ? "which is lost" : "which is delayed";
             yield return new Evidence($"sends its last {last.Send.Type} to {follower} before the election, {fate}", last.Send);
         }
 

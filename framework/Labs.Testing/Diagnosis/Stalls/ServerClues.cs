@@ -75,7 +75,11 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         }
 
         if (Array.FindLast(calls, call => silent.Contains(call.Target)) is not { } last)
-            return [new($"{prefix}never sends anything to {words.Names(silent)}", run.AtEnd(node)!.Since) { Source = null }];
+        {
+            string never = $"{prefix}never sends anything to {words.Names(silent)}{words.AsFarAsKept}";
+            return [new(never, run.AtEnd(node)!.Since) { Source = null }];
+        }
+
         string text = $"sends {Message(last.Send)}, and then nothing more to {words.Names(silent)}";
         var relevance = last.Answer is null ? Relevance.Supporting : Relevance.Background;
         var outcome = _calls.Outcome([last]).Select(clue => clue with { Relevance = relevance });
@@ -120,7 +124,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         if (calls is not [.., var last])
         {
             var thrown = NodeClues.Thrown(run.Events.Where(happened => late.Contains(happened.Node) && run.IsCurrent(happened))) ?? [];
-            var none = new Evidence($"no request is ever sent{others}", run.Expected!);
+            var none = new Evidence($"no request is ever sent{words.AsFarAsKept}{others}", run.Expected!);
             // A single server has no peer to call, and only a model has a leader without any call.
             return run.Index.Nodes.Count == 1 || late.SelectMany(run.GroupOf).Any(run.Leads) ? thrown : [none, .. thrown];
         }

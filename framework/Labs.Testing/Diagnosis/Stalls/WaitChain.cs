@@ -108,7 +108,7 @@ internal sealed class WaitChain
         var last = Run.Calls.LastOrDefault(call => call.Caller == demand.Node && call.Target == late);
         // In gossip, most servers never call each other. The picture then opens at the demand, and not at the server's start.
         if (last is null)
-            return [made with { Text = $"{made.Text}, and never sends a request to {_words.Name(late)}" }];
+            return [made with { Text = $"{made.Text}, and never sends a request to {_words.Name(late)}{_words.AsFarAsKept}" }];
         return last.Answer is null ? [made, .. _servers.Link("", demand.Node, [late])] : [made];
     }
 }

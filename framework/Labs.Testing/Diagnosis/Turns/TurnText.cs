@@ -55,6 +55,9 @@ internal sealed class TurnText(FailureScene scene)
     private string Occasion(Turn turn) => turn.Input switch
     {
         null when CallIn(turn) is { } step => Runs(step),
+        // The trace may have dropped the event that began the turn.
+        null when turn.Moments.Any(moment => _fields.Steps[moment] is { IsStart: true, Incarnation: > 1 }) => "restarts",
+        null when scene.Words.HasGaps => "runs",
         null => HasOtherInput(turn) ? "continues after a wait" : "runs on a timer",
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
         { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
