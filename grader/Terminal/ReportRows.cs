@@ -21,8 +21,17 @@ internal static class ReportRows
         foreach (string row in console.Rows(lines)) console.Print(row);
     }
 
-    private static List<string> Wrap(IAnsiConsole console, ReportLine line) =>
-        line.Style == LineStyle.Command ? [console.Fit(line.ToString())] : line.Wrap(console.Profile.Width);
+    private static List<string> Wrap(IAnsiConsole console, ReportLine line)
+    {
+        int width = console.Profile.Width;
+        if (line.Style != LineStyle.Command || width <= 0) return line.Wrap(width);
+
+        // The report has no row to spare for keeping the words of a command whole.
+        string plain = line.ToString();
+        string fitted = console.Fit(plain);
+        bool needsAnotherRow = (fitted.Length - 1) / width > (plain.Length - 1) / width;
+        return [needsAnotherRow ? plain : fitted];
+    }
 
     private static string Styled(string row, LineStyle style) => style switch
     {

@@ -47,7 +47,7 @@ class FieldTree {
     this.node = node;
     this.chooser.value = String(node);
     this.draw();
-    const wanted = ['.found', this.isAtFact() ? '.pointed' : '.changed', '.changed'].map(kind => this.body.querySelector(kind)).find(Boolean)?.closest('tr');
+    const wanted = ['.found', this.isAtFact() ? '.foremost' : '.changed', '.changed'].map(kind => this.body.querySelector(kind)).find(Boolean)?.closest('tr');
     if (wanted) this.body.scrollTop = wanted.offsetTop - this.body.clientHeight / 2;
   }
 
@@ -141,6 +141,7 @@ class FieldTree {
     head.style.paddingLeft = `${14 + 14 * this.history.ancestryOf(path).length}px`;
     head.classList.toggle('found', this.found.has(path));
     head.classList.toggle('pointed', this.pointed.includes(path));
+    head.classList.toggle('foremost', this.pointed[0] === path);
     return element('tr', {}, head, ...nodes.map(node => this.cellElement(node, path, isOpen)));
   }
 

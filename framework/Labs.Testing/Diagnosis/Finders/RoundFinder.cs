@@ -56,7 +56,8 @@ internal sealed class RoundFinder(FailureScene scene)
         var trail = new ValueTrail(_fields, value);
         var call = round.Find(call => trail.IsIn(_fields.At(call.Target, call.Reply!)))
             ?? round.Find(call => trail.MovesUpTo(_fields.At(call.Target, call.Reply!)).Count > 0);
-        if (call is null)
+        // If the caller held the value, too, then its peer knew no better.
+        if (call is null || trail.IsIn(_fields.At(call.Caller, call.Send)))
             yield break;
         var state = _fields.At(call.Target, call.Reply!);
         var handling = Handling(call);
