@@ -80,6 +80,11 @@ internal sealed class Wording(RunIndex index)
     }
 
     /// <summary>Formats a number of rounds.</summary>
-    public string Times(int rounds) => HasGaps && rounds > 2 ? FormattableString.Invariant($"at least {rounds:N0} times")
-        : rounds switch { 1 => "once", 2 => "twice", _ => FormattableString.Invariant($"{rounds:N0} times") };
+    public string Times(int rounds) => rounds switch
+    {
+        1 => "once",
+        2 => "twice",
+        > 2 when HasGaps => FormattableString.Invariant($"at least {rounds:N0} times"),
+        _ => FormattableString.Invariant($"{rounds:N0} times"),
+    };
 }

@@ -29,7 +29,8 @@ function headElement(page) {
 /** @param {ShownPage} page */
 function storyElement(page) {
   const sentences = page.run.story.map(([event, seconds, text]) => element('li', {},
-    element('button', { click: () => page.select(event, true), title: text }, element('small', {}, `${(Math.round(seconds * 1000) / 1000).toFixed(3)} `), text)));
+    element('button', { click: () => page.select(event, true), title: text },
+      element('small', {}, `${(Math.round(seconds * 1000) / 1000).toFixed(3)} `), text)));
   return element('ol', { class: 'story', 'aria-label': 'What happened', tabindex: 0 }, ...sentences);
 }
 

@@ -47,7 +47,8 @@ class FieldTree {
     this.node = node;
     this.chooser.value = String(node);
     this.draw();
-    const wanted = ['.found', this.isAtFact() ? '.foremost' : '.changed', '.changed'].map(kind => this.body.querySelector(kind)).find(Boolean)?.closest('tr');
+    const wanted = ['.found', this.isAtFact() ? '.foremost' : '.changed', '.changed']
+      .map(kind => this.body.querySelector(kind)).find(Boolean)?.closest('tr');
     if (wanted) this.body.scrollTop = wanted.offsetTop - this.body.clientHeight / 2;
   }
 

@@ -76,7 +76,8 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
         var sent = run.Calls.Where(call => call.Caller == leader && call.Target == change.Node && call.Send.Id < change.Id).ToList();
         if (sent is not [.., var last])
         {
-            yield return new Evidence($"has never sent a request to {follower}{words.AsFarAsKept}", change) { Node = leader, Source = null };
+            string never = $"has never sent a request to {follower}{words.AsFarAsKept}";
+            yield return new Evidence(never, change) { Node = leader, Source = null };
             yield break;
         }
 
