@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 /// and only then unwinds its stack, which frees the run's memory.</remarks>
 internal sealed class ParkedThread
 {
-    // An exception in a handler begins on top of the previous one, so many nested handlers could overflow the stack.
+    // An exception that is thrown in a handler uses more of the stack, so many nested handlers could overflow it.
     private const int HandlersMax = 100;
 
     // Code that still runs after this many steps or exceptions is parked forever.
