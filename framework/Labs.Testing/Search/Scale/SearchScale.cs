@@ -75,15 +75,15 @@ public sealed class SearchScale
     /// moment at which that is likely to show a bug.</summary>
     public void DrawNow() => _trial?.EnlargeAgain();
 
-    /// <summary>Draws how often the last step is repeated, with new keys or by new clients. Any trial may have it, and becomes large by
-    /// it.</summary>
+    /// <summary>Draws how often the last step is repeated, with new keys or by new clients. The trial becomes large by it. In a trial
+    /// with long texts, nothing is repeated.</summary>
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
     public void DrawRepetitions(int most) => DrawCrowd(most, steps: 1);
 
     /// <summary>Repeats the last step with new keys and values, so that the faults that follow meet more data than fits into a usual
-    /// chunk or batch. Any trial may have it, and becomes large by it.</summary>
+    /// chunk or batch. The trial becomes large by it. In a trial with long texts, nothing is repeated.</summary>
     /// <param name="most">The largest number of repetitions, from 2 to 3,000. The smallest is half of it.</param>
-    public void DrawFill(int most) => Steps.Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
+    public void DrawFill(int most) => Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
@@ -102,7 +102,7 @@ public sealed class SearchScale
 
     /// <summary>Draws how often the last one, two or three steps are repeated, with new keys or by new clients.</summary>
     internal void DrawCrowd(int most, int steps) =>
-        Steps.Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
+        Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
     /// <summary>Draws the lab's plan, with the large steps in between.</summary>
     internal void Draw(Action draw)
@@ -123,6 +123,13 @@ public sealed class SearchScale
     }
 
     internal void DrawAt(SearchPoint point) => _trial?.At(point);
+
+    // Hundreds of long texts would bring a right solution to the host's limits, if it copies its state a few times.
+    private void Repeat(int steps, int times, LargeSteps.Change change)
+    {
+        if (Drawn != Dimensions.Lengths)
+            Steps.Repeat(steps, times, change);
+    }
 
     private void DoIfRoom(StepCall call, Action perform)
     {

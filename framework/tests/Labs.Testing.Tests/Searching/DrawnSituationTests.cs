@@ -23,13 +23,17 @@ public sealed class DrawnSituationTests
     public void A_fill_has_at_least_half_of_its_largest_size() =>
         Assert.That(Run(Harm.None, fill: 100).Answers, Has.Count.InRange(51, 101));
 
-    private static AskingSearch Run(Harm harms, ulong seed = 1, int fill = 0)
+    [Test]
+    public void A_trial_with_long_texts_is_not_filled() =>
+        Assert.That(Run(Harm.None, fill: 100, large: Dimensions.Lengths).Answers, Has.Count.EqualTo(1));
+
+    private static AskingSearch Run(Harm harms, ulong seed = 1, int fill = 0, Dimensions large = Dimensions.None)
     {
         var world = new World(new WorldOptions { Seed = seed });
         AskingSearch? search = null;
         var result = world.Run(() =>
         {
-            search = new AskingSearch(new Empty(new Trial(world, Toy, 1)), harms, fill);
+            search = new AskingSearch(new Empty(new Trial(world, Toy, 1)), harms, fill, large);
             return search.RunAsync();
         });
         Assert.That(result.Failure, Is.Null);
@@ -46,7 +50,7 @@ public sealed class DrawnSituationTests
         private readonly int _fill;
         private List<DateTimeOffset> _timesAtStart = [];
 
-        public AskingSearch(Cluster cluster, Harm harms, int fill)
+        public AskingSearch(Cluster cluster, Harm harms, int fill, Dimensions large)
             : base(cluster)
         {
             _fill = fill;
@@ -54,7 +58,7 @@ public sealed class DrawnSituationTests
             var client = new Client(World.AddClients("client", 1, (node, _) => node)[0]);
             Faults.Allow(harms, World.Nodes);
             _ask = Steps.Define("ask", () => Operate(client, () => client.Node.InvokeAsync((INode node) => AskAsync(node))));
-            Scale.Allow(Dimensions.All, percent: 0);
+            Scale.Allow(large, percent: 100);
         }
 
         public List<int> Answers { get; } = [];
