@@ -87,8 +87,14 @@ public sealed partial class Service
     /// <summary>Gets the current view from the view service.</summary>
     public Task<View> ViewAsync() => _observer.InvokeAsync((ObserverProgram program) => program.AskAsync(ViewService.Address));
 
-    /// <summary>Returns a server's node.</summary>
-    public SimulatedNode Node(ServerId? server) => _servers.Single(node => node.Address == server?.Address);
+    /// <summary>Returns the node of a server that a view must have.</summary>
+    public SimulatedNode Node(ServerId? server)
+    {
+        if (server is null)
+            throw Rules.Pings.Broken("the view lacks a primary or a backup, although the servers are up and reach the view service");
+        return _servers.Find(node => node.Address == server.Address)
+            ?? throw Rules.PrimaryHasData.Fail(World, $"a view contains {server.Address}, which is not the address of a server");
+    }
 
     /// <summary>Waits for a view that meets a condition.</summary>
     /// <param name="what">A description of what the scenario waits for.</param>
