@@ -98,7 +98,7 @@ public sealed class CrashScenarios
         var (starts, least) = (cluster.Watch.Maps[slow], isRestarted ? 3 : 2);
         if (starts < least)
         {
-            string seen = $"a map that takes longer than ten seconds began only {starts} times, instead of {least}";
+            string seen = $"a map that takes longer than ten seconds had only {starts} of the {least} attempts that were due";
             throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
