@@ -180,8 +180,9 @@ public sealed class AgreementFaultScenarios
 
     /// <summary>Two slow followers of four don't delay commits (5.3: 'a single round of RPCs to a majority; a minority of slow servers need
     /// not impact overall system performance').</summary>
-    /// <remarks>Usual bug: the leader waits for all replies of a round before it counts them, or before it starts the next round.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    /// <remarks>Usual bugs: the leader waits for all replies of a round before it counts them, or before it starts the next round; a
+    /// follower resets its election timer only if a heartbeat matches its log.</remarks>
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.7.0")]
     public async Task A_slow_minority_does_not_slow_commits_down(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -208,6 +209,7 @@ public sealed class AgreementFaultScenarios
             await cluster.PassAsync(4.Seconds());
         }
 
+        await RefuseHeartbeatsAsync(cluster);
         await cluster.ConvergeAsync();
     }
 
@@ -300,5 +302,25 @@ public sealed class AgreementFaultScenarios
         for (var end = cluster.World.Now + 150.Milliseconds(); follower.Node.PersistedSize == before && cluster.World.Now < end;)
             await cluster.PassAsync(TimeSpan.FromMicroseconds(500));
         cluster.Isolate(leader, follower);
+    }
+
+    // A slow follower lacks a command, and refuses the heartbeats of a new leader until the leader has received the first reply.
+    private static async Task RefuseHeartbeatsAsync(RaftCluster cluster)
+    {
+        var old = await cluster.LeaderAsync(Rules.Election);
+        var slow = cluster.Except(old)[0];
+        var others = cluster.Except(old, slow);
+        cluster.Network.Cut(old.Node, slow.Node);
+        foreach (var other in cluster.Except(slow))
+            cluster.Network.SetLatency(slow.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());
+        // Without this command, the slow server can't win an election.
+        var missed = await cluster.ProposeAsync(old);
+        await cluster.CommittedAsync(missed, Rules.Commit, [old], "a command while a minority is slow");
+        cluster.Isolate(old);
+        var leader = await cluster.LeaderAsync(Rules.LongElection, others);
+        await cluster.PassAsync(Waits.FirstHeartbeat);
+        // The slow server may have timed out before it heard the new leader. Then it may depose that leader.
+        if (leader.Leads && cluster.Except(old).All(server => server.Term == leader.Term))
+            await cluster.KeepsLeadingAsync(leader, 2.Seconds(), others);
     }
 }

@@ -114,8 +114,9 @@ public sealed class ElectionScenarios
 
     /// <summary>Three of five servers elect and keep a leader while the other two are down and calls to them don't return (5.1,
     /// 5.2).</summary>
-    /// <remarks>Usual bug: a leader calls one peer after the other, so a dead one delays the heartbeats to all that follow.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    /// <remarks>Usual bugs: a leader calls one peer after the other, so a dead one delays the heartbeats to all that follow; a leader gives
+    /// up on a server that was down for long, which then deposes it.</remarks>
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.7.0")]
     public async Task Two_dead_servers_do_not_delay_the_other_three(RaftCluster cluster)
     {
         for (var round = 0; round < 3; round++)
@@ -128,6 +129,8 @@ public sealed class ElectionScenarios
             cluster.RestartAll();
             await cluster.LeaderAsync(Rules.Election);
         }
+
+        await ReturnAfterLongAsync(cluster);
     }
 
     /// <summary>Servers need few messages for an election, and few without faults, however many leaders they had before.</summary>
@@ -174,5 +177,16 @@ public sealed class ElectionScenarios
     {
         cluster.Network.SetLatency(one.Node, other.Node, 60.Milliseconds(), 120.Milliseconds());
         cluster.Network.SetLatency(other.Node, one.Node, 60.Milliseconds(), 120.Milliseconds());
+    }
+
+    // However many calls have failed, a server that returns must hear its leader before it times out.
+    private static async Task ReturnAfterLongAsync(RaftCluster cluster)
+    {
+        var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
+        follower.Crash();
+        await cluster.PassAsync(30.Seconds());
+        var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(follower));
+        follower.Restart();
+        await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(follower));
     }
 }

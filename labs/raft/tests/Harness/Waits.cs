@@ -7,6 +7,9 @@ internal static class Waits
     /// take at most half a millisecond each.</summary>
     public static readonly TimeSpan InFlight = 50.Milliseconds();
 
+    /// <summary>The time in which a new leader sends its first heartbeats, even if it waits for its next round.</summary>
+    public static readonly TimeSpan FirstHeartbeat = 300.Milliseconds();
+
     /// <summary>The time after the end of all faults in which messages sent before can still arrive.</summary>
     public static readonly TimeSpan LateMessages = 3.Seconds();
 
