@@ -23,6 +23,7 @@ public sealed class SearchScale
     private readonly Dice _dice;
     private LargeSteps? _steps;
     private LargeTrial? _trial;
+    private TransferFaults? _transferFaults;
 
     internal SearchScale(SearchParts search)
     {
@@ -80,10 +81,23 @@ public sealed class SearchScale
     /// <param name="most">The largest number, from 100 to 3,000. The smallest is a hundredth of it.</param>
     public void DrawRepetitions(int most) => DrawCrowd(most, steps: 1);
 
-    /// <summary>Repeats the last step with new keys and values, so that the faults that follow meet more data than fits into a usual
-    /// chunk or batch. The trial becomes large by it. In a trial with long texts, nothing is repeated.</summary>
+    /// <summary>Repeats the last step with new keys and values, until there is more data than fits into a usual chunk or batch. The trial
+    /// becomes large by it. In a trial with long texts, nothing is repeated.</summary>
+    /// <remarks>It also calls <see cref="DrawTransferFaults"/>.</remarks>
     /// <param name="most">The largest number of repetitions, from 2 to 3,000. The smallest is half of it.</param>
-    public void DrawFill(int most) => Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
+    public void DrawFill(int most)
+    {
+        Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
+        DrawTransferFaults();
+    }
+
+    /// <summary>Aims faults at the calls that carry much data, for the rest of the plan and as far as the fault model allows.</summary>
+    /// <remarks>It does nothing if <see cref="Drawn"/> names a dimension, because repeating a transfer could then cost too much.</remarks>
+    public void DrawTransferFaults()
+    {
+        if (Drawn == Dimensions.None)
+            _transferFaults ??= new TransferFaults(_search, _dice);
+    }
 
     /// <summary>Draws a time for which some nodes sleep, to find state that expires. Any trial may have it, and it costs next to nothing if
     /// no other node runs.</summary>
@@ -120,9 +134,14 @@ public sealed class SearchScale
         }
 
         _trial = null;
+        _transferFaults = null;
     }
 
-    internal void DrawAt(SearchPoint point) => _trial?.At(point);
+    internal void DrawAt(SearchPoint point)
+    {
+        _trial?.At(point);
+        _transferFaults?.At(point);
+    }
 
     // Hundreds of long texts would bring a right solution to the host's limits, if it copies its state a few times.
     private void Repeat(int steps, int times, LargeSteps.Change change)

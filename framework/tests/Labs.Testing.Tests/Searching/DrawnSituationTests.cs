@@ -30,10 +30,11 @@ public sealed class DrawnSituationTests
     private static AskingSearch Run(Harm harms, ulong seed = 1, int fill = 0, Dimensions large = Dimensions.None)
     {
         var world = new World(new WorldOptions { Seed = seed });
+        var trial = new Trial(world, Toy, 1);
         AskingSearch? search = null;
         var result = world.Run(() =>
         {
-            search = new AskingSearch(new Empty(new Trial(world, Toy, 1)), harms, fill, large);
+            search = new AskingSearch(new Empty(trial), harms, fill, large);
             return search.RunAsync();
         });
         Assert.That(result.Failure, Is.Null);

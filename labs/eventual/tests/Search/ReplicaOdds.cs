@@ -25,7 +25,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     public const int SleepInSplitPercent = 60;
 
     /// <summary>That a server misses very many changes during the split. Additions to the set cost least.</summary>
-    public const int CrowdPercent = 3, CrowdOfElementsPercent = 12;
+    public const int CrowdPercent = 3, CrowdOfElementsPercent = 30;
 
     /// <summary>That a fault is an old message which arrives again.</summary>
     public const int OldMessagePercent = 20;

@@ -103,19 +103,17 @@ internal abstract class ReplicaSearch : PlanSearch
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
         DrawGrowth(Dice.Pick(_servers));
-        if (Dice.Chance(CrowdPercent))
-        {
+        bool isFilled = Dice.Chance(CrowdPercent);
+        if (isFilled)
             Scale.DrawFill(ReplicaOdds.CrowdMax);
-            // The earlier faults may be used up, but the exchange of all these changes should meet some.
-            RandomFaults.DrawStyle();
-        }
         else
-        {
             Scale.DrawNow();
-        }
 
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         Faults.Recover(apart);
+        // The servers must exchange all these changes before the faults end.
+        if (isFilled)
+            Time.Wait(RandomFaults.Timeout);
     }
 
     private void DrawOperations(int count)

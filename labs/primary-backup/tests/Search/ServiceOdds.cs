@@ -25,10 +25,11 @@ internal static class ServiceOdds
     // Transfers in chunks, of which one is lost, late or repeated.
     public const int ManyKeys = 4;
     public const int ManyKeysMax = 300;
-    public const int TransfersOfManyKeys = 4;
-    public const int HarmedPartsMax = 12;
-    public const int PartIsHarmed = 60;
-    public const int WriteAtHarmedPart = 30;
+    public const int TransfersOfManyKeys = 6;
+
+    // A backup that returns, and gets only the latest changes.
+    public const int LongAbsence = 25;
+    public static readonly TimeSpan AbsenceMax = 600.Seconds();
 
     // In the other cases, clients ask before there is a view.
     public const int WaitAtStart = 93;

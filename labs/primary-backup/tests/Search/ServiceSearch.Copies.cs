@@ -79,32 +79,29 @@ internal sealed partial class ServiceSearch
         AwaitSuccessor();
         DrawOperation(AnyReady(), isWrite: true);
         Scale.DrawFill(ServiceOdds.ManyKeysMax);
-        for (var left = ServiceOdds.TransfersOfManyKeys; left > 0 && (Primary, Backup) is ({ } primary, { } backup); left--)
+        if (Backup is { } backup)
+            ReplaceBackup(backup);
+        for (var left = ServiceOdds.TransfersOfManyKeys; left > 0; left--)
         {
-            AtCopies(primary, (_, number) => HarmPart(number), () =>
-            {
-                ReplaceBackup(backup);
-                AwaitSuccessor();
-            });
-            FailOver();
-            AwaitSuccessor();
+            // The write may fall between two chunks. In part B, its answer also shows that the backup has all data.
+            Time.Wait(Pace.Ping);
+            DrawOperation(AnyReady(), isWrite: true, Pace.Death);
+            Time.Wait(ServiceOdds.Reaction);
+            Crash(Primary ?? Pick(), TimeSpan.Zero);
+            AwaitView();
         }
-    }
-
-    private void HarmPart(int number)
-    {
-        if (number > ServiceOdds.HarmedPartsMax || !Dice.Chance(ServiceOdds.PartIsHarmed))
-            return;
-        var delay = Dice.Pick(ServiceOdds.SlowPartMilliseconds).Milliseconds();
-        Dice.OneOf(Messages.Lose, Messages.Lose, () => Messages.Hold(delay), () => Messages.Duplicate(delay))();
-        if (Dice.Chance(ServiceOdds.WriteAtHarmedPart))
-            DrawOperation(AnyReady(), isWrite: true);
     }
 
     private void ReplaceBackup(SimulatedNode backup)
     {
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
         AwaitView();
+        if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsence))
+        {
+            DrawOperation(AnyReady(), isWrite: true, ServiceOdds.Reaction);
+            Scale.DrawSleep(World.Nodes, ServiceOdds.AbsenceMax);
+        }
+
         DrawRecovery(100);
         for (var left = Dice.Pick(ServiceOdds.WritesDuringTransfer); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
