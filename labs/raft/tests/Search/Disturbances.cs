@@ -91,7 +91,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         switch (disturbance)
         {
             case Disturbance.OldMessage when Drawing.RandomFaults.OldMessage(server.Node, among) is { } old:
-                Messages.Deliver(old);
+                Deliver(old);
                 break;
             case Disturbance.Backlog when HeldOfOneType(server, among) is [_, ..] backlog:
                 DeliverBacklog(server, backlog);
@@ -124,6 +124,18 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         }
     }
 
+    /// <summary>Delivers an earlier message. A request may arrive twice, and its caller then gets the reply to the copy.</summary>
+    public void Deliver(SearchMessage message)
+    {
+        Messages.Deliver(message);
+        if (message.IsReply || !message.IsAwaited || !Dice.Chance(Style.Twice / 2))
+            return;
+        int first = Messages.All.Count;
+        Messages.Deliver(message);
+        if (Messages.All.Skip(first).FirstOrDefault(reply => reply.IsReply && reply.To == message.From) is { } toCopy)
+            Messages.Deliver(toCopy);
+    }
+
     /// <summary>Delivers held requests to a server: all in their order, or some in any order.</summary>
     public void DeliverBacklog(RaftServer server, List<SearchMessage> backlog)
     {
@@ -133,9 +145,9 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         foreach (var request in requests)
         {
             if (_crash.Node is null)
-                MaybeCrashDuring(server, () => Messages.Deliver(request));
+                MaybeCrashDuring(server, () => Deliver(request));
             else
-                Messages.Deliver(request);
+                Deliver(request);
         }
 
         if (Dice.Chance(Odds.Disturbing.BacklogIsAnswered))

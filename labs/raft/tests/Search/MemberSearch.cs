@@ -100,7 +100,7 @@ file static class MemberOdds
 {
     public const int Healthy = 4;
     public const int CommandReachesAll = 50;
-    public const int UncommittedCommandFirst = 30;
+    public const int UncommittedCommandFirst = 75;
     public const int ChangeReachesNobody = 50;
     public const int Transfer = 15;
     public const int TransferReachesNobody = 50;

@@ -11,15 +11,19 @@ internal static class Odds
 
         // A few trials aim a long time or long commands at the witness. They look for state that expires, and requests with a
         // limited size.
-        public const int WithLongTimes = 6, LongTimeInSuchATrial = 40, WithLongCommands = 2, LongCommandsInSuchATrial = 60;
+        public const int WithLongTimes = 6, WithLongTimesInPartA = 14, LongTimeInSuchATrial = 40;
+        public const int WithLongCommands = 2, LongCommandsInSuchATrial = 60;
 
         // Commands that a solution may split, trim or decode wrongly when it saves them.
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
         // Entries that fill several batches, and are then sent, replaced or committed under the usual faults.
-        public const int WithLongLog = 3, LongLogNow = 50, LongLogMax = 200;
+        public const int LongLogNow = 35, LongLogMax = 200;
 
         public static readonly int[] Rounds = [1, 3, 4, 5];
+
+        // Part B has the fewest trials, and part D the most.
+        public static int WithLongLog(RaftSteps steps) => steps switch { { HasSnapshots: true } => 2, { HasCrashes: true } => 3, _ => 6 };
 
         // A large trial costs as much as twenty others. Part A has little that can grow, and part D has many trials.
         public static int Large(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
@@ -42,8 +46,16 @@ internal static class Odds
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
 
         // Only a group of more than three has a minority of two servers, in which one can confirm the other's entries.
-        public const int Rivals = 4, RivalsInALargeGroup = 30;
+        public const int Rivals = 4, RivalsInALargeGroup = 40;
         public const int Comeback = 45;
+
+        // Parts A and B are about votes and logs. In the later parts, the other rounds find more.
+        public static int OpenElections(RaftSteps steps, int servers)
+        {
+            if (steps.HasCommands && steps.HasCrashes)
+                return 3;
+            return servers > 3 ? 30 : 10;
+        }
     }
 
     /// <summary>The values from which each round draws its <see cref="RoundStyle"/>. Many are 0, so that the other faults of a
@@ -71,12 +83,20 @@ internal static class Odds
     public static class Election
     {
         public const int FirstOfTheSideRuns = 85;
-        public const int OtherSideRunsToo = 30, OtherSideReachesNobody = 50, HeartbeatBeforeTheVote = 50;
         public const int OldLeaderLearnsTheTerm = 85, OldRepliesFirst = 20, OldRepliesFirstInPartA = 50, OneVoterAnswersOften = 15;
         public const int WitnessMayCrash = 85;
 
         // Only among five or more servers can the loser get a vote besides its own.
         public const int Contested = 10, ContestedInALargeGroup = 50;
+    }
+
+    /// <summary>Finds voters and candidates that confuse two rivals, or the loser with the winner.</summary>
+    public static class OpenElection
+    {
+        public const int Interleaved = 35, RequestStaysHeld = 10, RepliesArriveEarly = 15;
+        public const int LogsConflict = 35, CommandFirst = 80, WinnerIsHeard = 70, CommandBeforeHeartbeats = 50, WinnerGoesOn = 30;
+
+        public static readonly int[] Elections = [3, 4];
     }
 
     /// <summary>Finds copies that are counted twice, too early, or in the wrong term.</summary>
@@ -130,7 +150,7 @@ internal static class Odds
     {
         public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
         public const int Command = 85, Heartbeat = 35, Restart = 25, Compact = 15;
-        public const int Backlog = 8, BacklogMin = 12, BacklogMax = 200, WitnessMissesCommand = 85;
+        public const int LongLogIsCommitted = 40, ChallengeAfterLongLog = 30, WitnessMissesCommand = 85;
         public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
 
@@ -138,6 +158,7 @@ internal static class Odds
         public const int LongSilence = 15, SilenceSecondsMax = 60;
 
         public static readonly int[] Moves = [0, 1, 1, 2];
+        public static readonly int[] HeartbeatsAfterLongLog = [1, 2, 4];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];
         public static readonly int[] MissedSnapshots = [0, 1, 1, 1, 2];
     }
@@ -146,7 +167,7 @@ internal static class Odds
     public static class Comeback
     {
         public const int CommandFirst = 70, HasAlly = 70, AllyHearsHeartbeat = 50, AllyGetsRequest = 60;
-        public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50;
+        public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50, FirstRequestsArriveLate = 25;
         public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, Compact = 60;
 
         public static readonly int[] LostCommands = [1, 2, 2, 3, 4, 7, 12, 12];

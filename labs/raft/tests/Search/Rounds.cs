@@ -9,17 +9,21 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
     public void Draw()
     {
+        int withLongTimes = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
         Drawing.Rare = (
-            Dice.Chance(Odds.Trial.WithLongTimes) ? Odds.Trial.LongTimeInSuchATrial : 0,
+            Dice.Chance(withLongTimes) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
-        _wantsLongLog = Drawing.Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Trial.WithLongLog);
+        _wantsLongLog = Drawing.Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Trial.WithLongLog(Steps));
         for (int left = Dice.Pick(Odds.Trial.Rounds); left > 0; left--)
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
-            if (left == 1 && Steps.HasCommands && Drawing.Scale.Drawn == Dimensions.Repetitions && Dice.Chance(Odds.Round.LargeLag))
+            bool wantsLag = _wantsLongLog || Drawing.Scale.Drawn == Dimensions.Repetitions;
+            if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.LargeLag))
                 LaggingWitness(isLast: true);
+            else if (All.Count > 2 && Dice.Chance(Odds.Round.OpenElections(Steps, All.Count)))
+                new OpenElections(Drawing, disturbances, _turns).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 Ballots();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
@@ -88,10 +92,16 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     // One leader keeps its term. The witness falls behind, and then gets what it has missed, one type of request after the other.
     private void LaggingWitness(bool isLast)
     {
-        if (AnyLeader(Drawing.Leader ?? Sides.Active[0]) is not { } leader)
+        if (_turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]) is not { } leader)
             return;
         Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
         Drawing.Style = Style with { Minority = Odds.Lagging.Minority };
+        if (isLast && _wantsLongLog)
+        {
+            CatchUpOnLongLog(leader);
+            return;
+        }
+
         var missed = Dice.Shuffled(LeaveBehind(leader, isLast).GroupBy(request => request.Type, (_, requests) => requests.ToList()));
         if (missed.Length > 1 && Dice.Chance(Time.HasShortWaits ? Odds.Lagging.AllTypesAtOnceIfItWaits : Odds.Lagging.AllTypesAtOnce))
         {
@@ -115,13 +125,20 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Challenge(leader, Odds.Lagging.Compact);
     }
 
+    // The witness needs several batches, which meet faults. Then its answers alone decide about a commit.
+    private void CatchUpOnLongLog(RaftServer leader)
+    {
+        LengthenLog(leader, Dice.Chance(Odds.Lagging.LongLogIsCommitted) ? Cluster.Except(leader, Witness) : []);
+        for (int left = Dice.Pick(Odds.Lagging.HeartbeatsAfterLongLog); left > 0 && leader.Leads; left--)
+            Steps.TimeOut(leader, Sides.Quorum(leader));
+        if (Dice.Chance(Odds.Lagging.ChallengeAfterLongLog))
+            Challenge(leader, Odds.Lagging.Compact);
+    }
+
     // Returns the requests that the witness has missed: first entries, and then snapshots, which may be older or newer.
     private List<SearchMessage> LeaveBehind(RaftServer leader, bool isLast)
     {
         var (first, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
-        // The backlog may be too long for one request.
-        if (isLast && Drawing.AllowsBulk && Dice.Chance(Odds.Lagging.Backlog))
-            ProposeToNobody(leader, Dice.Magnitude(Odds.Lagging.BacklogMin, Odds.Lagging.BacklogMax));
         // A leader that gives up on a silent follower shows that only if it is still in office at the end.
         if (isLast && Drawing.Scale.Drawn == Dimensions.Repetitions)
         {
@@ -132,7 +149,6 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Drawing.Scale.DrawNow();
         }
 
-        MaybeLengthenLog(leader, others);
         for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
         {
             _turns.ProposeSome(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.Quorum(leader));
@@ -174,6 +190,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
             ProposeToNobody(leader, Dice.Chance(Odds.Comeback.AsManyAsWereLost) ? lost : 1);
+        if (Dice.Chance(Odds.Comeback.FirstRequestsArriveLate))
+            disturbances.Disturb(former, Disturbance.Backlog);
         disturbances.MaybeCrashDuring(
             former, () => Steps.TimeOut(leader, Dice.Chance(Odds.Comeback.SuccessorReachesAll) ? Cluster.Except(leader) : [former]));
         if (Dice.Chance(All.Count > 4 ? Odds.Comeback.StaysFollowerInALargeGroup : Odds.Comeback.StaysFollower))
@@ -237,7 +255,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
         (Drawing.Style, Drawing.RandomFaults.PerMille) = (RoundStyle.Calm, 0);
-        var leader = AnyLeader(Sides.Waiting[0]);
+        var leader = _turns.AnyLeader(Sides.Waiting[0]);
         if (leader is not null)
         {
             var others = Cluster.Except(leader, without ?? leader);
@@ -250,10 +268,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return leader;
     }
 
-    private void MaybeLengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
+    private void LengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
     {
-        if (!_wantsLongLog || !Dice.Chance(Odds.Trial.LongLogNow))
-            return;
         _wantsLongLog = false;
         Propose(leader, reached);
         Drawing.Scale.DrawFill(Odds.Trial.LongLogMax);
@@ -261,13 +277,11 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
     private void ProposeToNobody(RaftServer leader, int commands)
     {
-        MaybeLengthenLog(leader, []);
+        if (_wantsLongLog && Dice.Chance(Odds.Trial.LongLogNow))
+            LengthenLog(leader, []);
         if (Drawing.AllowsBulk)
             Drawing.ProposeMany(commands, leader);
         for (int left = Drawing.AllowsBulk ? 0 : commands; left > 0; left--)
             Propose(leader, []);
     }
-
-    private RaftServer? AnyLeader(RaftServer first) =>
-        Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => _turns.Win(server, Cluster.Except(server)));
 }

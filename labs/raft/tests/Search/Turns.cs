@@ -32,20 +32,12 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         _contests.CatchUp(candidate, term - 1);
         if (!candidate.Leads && candidate.Term == term && term > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.Quorum(candidate)));
-        // The other side may have begun to ask already, or the witness may know the next term before it votes in it.
-        if (Sides.Waiting[0] is var other && other != candidate && Dice.Chance(Odds.Election.OtherSideRunsToo))
-        {
-            if (candidate.Term < term)
-                Steps.TimeOut(candidate, Sides.Quorum(candidate));
-            if (other.Leads && Steps.HasCrashes)
-                Restart(other);
-            Steps.Stand(other, Dice.Chance(Odds.Election.OtherSideReachesNobody) ? [] : Sides.Quorum(other));
-            if (Dice.Chance(Odds.Election.HeartbeatBeforeTheVote))
-                disturbances.Disturb(Witness, Disturbance.Heartbeat);
-        }
-
         return Win(candidate);
     }
+
+    /// <summary>Lets one server after the other run for election, until one leads; returns null if none can win.</summary>
+    public RaftServer? AnyLeader(RaftServer first) =>
+        Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => Win(server, Cluster.Except(server)));
 
     public bool Win(RaftServer candidate) => Win(candidate, Sides.Quorum(candidate));
 
