@@ -5,7 +5,7 @@ public sealed class ServiceFaultScenarios
 {
     /// <summary>Clients that can reach only a minority of the servers get no answer until the servers are connected again.</summary>
     /// <remarks>2015: TestPartition. Usual bug: a server answers a get from its own copy.</remarks>
-    [Scenario(Part = "C", Servers = 5)]
+    [Scenario(Part = "C", Servers = 5, ChangedIn = "1.7.0")]
     public async Task A_minority_completes_no_operation(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
@@ -31,7 +31,7 @@ public sealed class ServiceFaultScenarios
         clients[0].ReachOnly();
         clients[1].ReachOnly();
         // The time varies, because a pause that is much too long could end just then.
-        await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, Durations.LongFault));
+        await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, 3 * Durations.LongFault));
         Rules.Minority.Check(
             (!get.IsCompleted && !put.IsCompleted) || cluster.World.IsFaultSuppressed,
             $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}");

@@ -21,6 +21,17 @@ internal sealed class PaxosOdds
     public const int Large = 6;
     public const int ManyInstancesMin = 6;
 
+    // Servers that catch up in batches.
+    public const int MiddlingSequence = 1;
+    public const int MiddlingInstancesMin = 60;
+    public const int MiddlingInstancesMax = 110;
+    public const int AbsentServerReturns = 70;
+
+    // Servers that take their own vote for the decided value.
+    public const int LosersHearTheWinner = 15;
+    public const int MissedRequestsMax = 4;
+    public const int MissedRequestArrives = 65;
+
     // Votes that are counted for another instance.
     public const int TwoInstancesAtOnce = 15;
     public const int OldestMessageFirst = 50;
@@ -43,6 +54,10 @@ internal sealed class PaxosOdds
     public const int RivalFirst = 25;
     public const int TriesOfRival = 3;
     public const int OldMessagesBeforeRivalMax = 3;
+
+    // Servers that treat a peer differently after a long silence.
+    public const int SleepBeforeRival = 8;
+    public static readonly TimeSpan SleepMax = 3600.Seconds();
 
     // Servers that forget too early, or that take part in a forgotten instance.
     public const int DoneWithLatest = 75;

@@ -21,7 +21,9 @@ internal sealed partial class PaxosSearch
         if (_sequence is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
             _lengthenValues();
         if (_sequence is not null && Scale.Drawn == Dimensions.Repetitions)
-            DrawManyInstances();
+            DrawManyInstances(Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
+        else if (_sequence is not null && Scale.Drawn == Dimensions.None && !_hasLongValues && Dice.Chance(PaxosOdds.MiddlingSequence))
+            DrawManyInstances(Dice.Between(PaxosOdds.MiddlingInstancesMin, PaxosOdds.MiddlingInstancesMax));
         for (var rounds = _sequence is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
         {
             DrawStyle();
@@ -132,18 +134,37 @@ internal sealed partial class PaxosSearch
         else if (!isFirstPhase && !isFew && Dice.Chance(_odds.LateReplies))
             count = waiting.Count;
         if (count > 0)
-            (isHeard ? _ask : _tell)(server, [.. waiting.Take(count)]);
+            (isHeard ? DrawAnswers : _tell)(server, [.. waiting.Take(count)]);
         return isHeard && !isFew && !(isOutlived && Dice.Chance(PaxosOdds.StopAfterLatePromises));
     }
 
-    // A majority decides many instances, and the other servers miss them all.
-    private void DrawManyInstances()
+    // The step of a whole phase has no points, so a reply to a copy needs its own steps.
+    private void DrawAnswers(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
-        var (order, count) = (Dice.Shuffled(_all), Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
+        if (!Dice.Chance(_odds.ReplyToCopy))
+        {
+            _ask(server, others);
+            return;
+        }
+
+        List<SearchMessage> requests = [.. others.Select(other => LatestRequest(server, other)).OfType<SearchMessage>()];
+        _tell(server, others);
+        var first = Messages.All.Count;
+        requests.ForEach(Messages.Deliver);
+        DeliverRepliesSince(first, server);
+    }
+
+    // A majority decides many instances, and the other servers miss them all.
+    private void DrawManyInstances(int count)
+    {
+        var order = Dice.Shuffled(_all);
         (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
         _odds.ReplyToCopy = 0;
         _proposeMany(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
+        Scale.DrawTransferFaults();
+        if (Dice.Chance(PaxosOdds.AbsentServerReturns))
+            Messages.DeliverAmong(Nodes(order[0], [order[^1]]));
     }
 
     // One server proposes in two instances at once, and their messages arrive in any order.
@@ -198,6 +219,10 @@ internal sealed partial class PaxosSearch
         // A vote that has expired by now lets the rival choose another value.
         if (Scale.Drawn == Dimensions.Durations)
             Scale.DrawNow();
+        else if (Dice.Chance(PaxosOdds.SleepBeforeRival))
+            Scale.DrawSleep(World.Nodes, PaxosOdds.SleepMax);
+        if (Dice.Chance(PaxosOdds.LosersHearTheWinner))
+            Undecided.ForEach(DeliverSomeMissedRequests);
         foreach (var server in Undecided)
         {
             for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessage); left--)
@@ -216,6 +241,17 @@ internal sealed partial class PaxosSearch
             RunRival();
     }
 
+    // A server that has voted for a loser gets some phases of the winner's ballot, and misses others.
+    private void DeliverSomeMissedRequests(PaxosServer server)
+    {
+        var missed = Messages.Held.Where(held => !held.IsReply && held.To == server.Node).TakeLast(PaxosOdds.MissedRequestsMax);
+        foreach (var request in missed.ToList())
+        {
+            if (Dice.Chance(PaxosOdds.MissedRequestArrives))
+                Messages.Deliver(request);
+        }
+    }
+
     private void Resume(PaxosServer server)
     {
         var isPatient = Dice.Chance(_odds.LateReplies);
@@ -226,7 +262,7 @@ internal sealed partial class PaxosSearch
             var count = !DeliverOutdatedReplies(server) && isPatient ? _all.Count : _cluster.Majority - 1;
             List<PaxosServer> others = [.. Outsiders().Where(other => LatestRequest(server, other) is { IsAwaited: true }).Take(count)];
             if (others.Count > 0)
-                _ask(server, others);
+                DrawAnswers(server, others);
         }
     }
 

@@ -111,8 +111,11 @@ internal sealed partial class PaxosSearch : PlanSearch
     {
         var first = Messages.All.Count;
         Tell(server, others);
-        Messages.All.Skip(first).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
+        DeliverRepliesSince(first, server);
     }
+
+    private void DeliverRepliesSince(int first, PaxosServer server) =>
+        Messages.All.Skip(first).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
 
     private void TimeOut(PaxosServer server) => Time.TimeOut(server.Node, Rules.DecisionAfterFaults.Limit);
 

@@ -255,7 +255,7 @@ internal static class ServiceOdds
 
     // Servers that catch up in batches, of which one is lost, late or repeated.
     public const int ManyKeys = 1;
-    public const int ManyKeysMax = 150;
+    public const int ManyKeysMax = 110;
 
     // Snapshots that lack something. A wait lets the servers take one first.
     public const int RestartAfterRound = 30;
