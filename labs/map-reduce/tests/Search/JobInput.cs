@@ -11,6 +11,8 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     private const int ValuesMax = 20_000;
     private const int LettersMax = 100_000;
     private const int MapSecondsMax = 200;
+    private const int MiddlingKeysMin = 150;
+    private const int MiddlingKeysMax = 300;
 
     // With two digits in both numbers, a file name such as "map-111" can mean two different pairs of tasks.
     private const int BothMin = 12;
@@ -40,6 +42,10 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
         new("one key and one value are long", (dice, job) => WithFirstFile(
             job, [new("key", new string('v', Size(dice, LettersMax))), new(new string('k', Size(dice, LettersMax)), "value")])),
     ];
+
+    /// <summary>The input that needs several batches or chunks, but is cheap enough to meet the usual faults often.</summary>
+    public static JobInput Middling { get; } = new("the input has hundreds of keys", (dice, job) => WithFirstFile(
+        job, Enumerable.Range(0, dice.Between(MiddlingKeysMin, MiddlingKeysMax)).Select(number => new Pair($"key{number}", "1"))));
 
     /// <summary>The input whose first map takes up to some minutes, so that it is given out again and again.</summary>
     public static JobInput LongMap { get; } = new("one map takes a long time", (dice, job) =>

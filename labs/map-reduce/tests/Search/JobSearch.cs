@@ -18,7 +18,9 @@ internal sealed class JobSearch : PlanSearch
     private int _pointsUntilReturn;
     private int _failuresLeft;
     private Action? _chooseInput;
+    private bool _failsAtWrite;
     private bool _isBusy;
+    private bool _isMiddling;
 
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
@@ -76,11 +78,15 @@ internal sealed class JobSearch : PlanSearch
     // A worker that seemed dead often comes back while another one repeats its task.
     protected override void DrawAt(SearchPoint point)
     {
+        bool isTask = point.What is "map" or "reduce";
+        // Each key has a point. Hundreds of them would use up the faults before the task writes anything.
+        if (isTask && _isMiddling && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
+            return;
         base.DrawAt(point);
         if (point.IsIdle)
             return;
-        bool isTask = point.What is "map" or "reduce";
-        if (isTask && _failuresLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
+        bool mayFail = _failsAtWrite ? point.What == "write" : isTask;
+        if (mayFail && _failuresLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
             FailAttempt(point.Node);
         else if (isTask && _attempts.IsRepeating(point.Node))
             _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
@@ -168,6 +174,7 @@ internal sealed class JobSearch : PlanSearch
     private void DrawFailingAttempts()
     {
         _failuresLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
+        _failsAtWrite = Dice.Chance(Odds.AttemptsFailAtWrite);
         RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesFailedAttempts);
         _run(_failuresLeft * Odds.DownTime.Max);
     }
@@ -197,13 +204,12 @@ internal sealed class JobSearch : PlanSearch
     // The coordinator gets its job before the first step, so these steps only say which input it has got.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
-        var (dice, busy) = (new Dice(World.RandomFor("kind of input")), BusyJob.Input(_cluster.Size));
+        var busy = BusyJob.Input(_cluster.Size);
         // In part A, no task takes longer than its timeout.
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
-        var drawn = Scale.Drawn == Dimensions.Lengths ? dice.Pick(large)
-            : dice.Chance(Odds.UnusualInput) ? JobInput.Unusual
-            : Scale.Drawn == Dimensions.None && dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaults : Odds.BusyWithFaults) ? busy
-            : null;
+        var drawn = DrawInput(large, busy, harms);
+        _isMiddling = drawn == JobInput.Middling;
+        large.Add(JobInput.Middling);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))
         {
@@ -218,6 +224,21 @@ internal sealed class JobSearch : PlanSearch
         }
 
         return job;
+    }
+
+    private JobInput? DrawInput(IReadOnlyList<JobInput> large, JobInput busy, Harm harms)
+    {
+        var dice = new Dice(World.RandomFor("kind of input"));
+        if (Scale.Drawn == Dimensions.Lengths)
+            return dice.Pick(large);
+        if (dice.Chance(Odds.UnusualInput))
+            return JobInput.Unusual;
+        if (Scale.Drawn != Dimensions.None)
+            return null;
+        if (dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaults : Odds.BusyWithFaults))
+            return busy;
+        int middling = harms switch { Harm.None => 0, Harm.Crash => Odds.MiddlingWithCrashes, _ => Odds.MiddlingWithAllFaults };
+        return dice.Chance(middling) ? JobInput.Middling : null;
     }
 
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)

@@ -32,6 +32,11 @@ internal static class Odds
     public const int UnusualInput = 15;
     public const int EmptyFile = 15;
 
+    // Hundreds of keys find a task that is saved in batches, and resumed wrongly.
+    public const int MiddlingWithCrashes = 20;
+    public const int MiddlingWithAllFaults = 3;
+    public const int FaultsAtOneOfManyKeys = 2;
+
     // Large trials find limits on the numbers of tasks, keys, values and lost messages.
     public const int LargeWithoutFaults = 30;
     public const int LargeWithCrashes = 3;
@@ -54,10 +59,13 @@ internal static class Odds
     public const int StopMillisecondsMax = 12_000;
 
     // Several attempts in a row fail, so the coordinator may blame a task or a worker.
-    public const int FailingAttempts = 8;
+    public const int FailingAttempts = 20;
     public const int FirstAttemptFails = 60;
-    public const int ManyFailedAttempts = 5;
+    public const int ManyFailedAttempts = 3;
     public const int FailedAttemptsMax = 40;
+
+    // Attempts that fail while they write leave files behind, which a later attempt may trust.
+    public const int AttemptsFailAtWrite = 60;
 
     // A fault at any time also hits idle workers. A jump of the coordinator's clock finds timeouts by the time of day.
     public const int FaultAtAnyTime = 25;
