@@ -245,7 +245,7 @@ internal abstract class GroupSearch : PlanSearch
             DrawQuestion();
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
-        for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
+        for (int left = Dice.Between(1, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
 
         (_percent, RandomFaults.PerMille) = style;

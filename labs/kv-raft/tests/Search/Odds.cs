@@ -79,7 +79,9 @@ internal static class Odds
     public const int ReplyToCopy = 40;
 
     // Many clients or a long time between a put and its resend find a table that forgets clerks.
-    public const int LateResend = 5;
+    public const int LateResend = 9;
+    public const int SleepBeforeResend = 35;
+    public const int SleepSecondsBeforeResendMax = 3600;
     public const int LateResendInLargeTrial = 50;
     public const int PutsBeforeResendMax = 300;
 
@@ -91,7 +93,7 @@ internal static class Odds
 
     // At a point, new work may begin, or the leader may lose its majority. That finds callers that are registered late or mixed up.
     public static readonly int[] Races = [0, 1, 4];
-    public static readonly int[] Depositions = [0, 0, 1, 3];
+    public static readonly int[] Depositions = [0, 1, 2, 3];
 
     // Questions to an old leader, after its successor has changed the state, find answers from its own copy.
     public static readonly int[] AskOldLeader = [0, 50, 90];

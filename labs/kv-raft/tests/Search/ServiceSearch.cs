@@ -118,12 +118,17 @@ internal sealed class ServiceSearch : GroupSearch
         if (!Dice.Chance(isLarge ? Odds.LateResendInLargeTrial : Odds.LateResend) || Leaders is not [var leader])
             return;
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
+        // A clerk that still looks for the leader would fall asleep before its put arrives.
+        _clerks.Get(sleeper, "resent");
+        WaitForAnswersUpTo(Rules.Rerouted.Limit);
         Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
         _clerks.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
         _clerks.Put(other, "other", "x");
         if (isLarge)
             Scale.DrawNow();
+        else if (Dice.Chance(Odds.SleepBeforeResend))
+            Scale.DrawSleep(World.Nodes, Odds.SleepSecondsBeforeResendMax.Seconds());
         else
             Scale.DrawRepetitions(Odds.PutsBeforeResendMax);
         Faults.Recover(leader.Node);

@@ -71,6 +71,9 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int UsualFirstMove = 80;
     public const int ResumeInterrupted = 70;
 
+    // A rival writes the keys that the interrupted transaction checks, and checks those that it writes. Only one of them may commit.
+    public const int MirroredRival = 60;
+
     // Reads find a transaction or a move that is only half done.
     public const int ReadMeanwhile = 60;
 
@@ -96,7 +99,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int OutageNow = 15;
     public const int ChangeInOutage = 70;
 
-    public const int LeaveWithoutShards = 50;
+    public const int LeaveWithoutShards = 80;
     public const int TurnsMax = 10;
 
     public static readonly int[] Groups = [2, 2, 3];
@@ -143,13 +146,13 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Operations meet only if there are few keys.
     public int[] Keys => hasTransactions ? [1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4] : [1, 1, 2, 2, 3];
 
-    // A shard that moves in chunks, of which one is lost, late or repeated. Part D has many trials.
-    public int FullShard => hasTransactions ? 1 : 5;
+    // A shard that moves in chunks, of which one is lost, late or repeated. Moves belong to part A, and part D has many trials.
+    public int FullShard => (hasTransactions, hasRecovery) switch { (true, _) => 1, (_, true) => 3, _ => 9 };
 
     public int Interleaving => hasRivals ? 50 : 15;
 
     // A group without shards finds a leave that is skipped because nothing has to move.
-    public int GroupWithoutShards => hasTransactions ? 0 : 4;
+    public int GroupWithoutShards => hasTransactions || hasRecovery ? 1 : 10;
 
     public int Outage => hasTransactions ? 1 : 4;
 

@@ -143,13 +143,23 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
             return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
+        var mirrored = _interrupted.FirstOrDefault(other => other.Puts.Any(put => put.Value is null));
+        if (mirrored is not null && Dice.Chance(Odds.MirroredRival))
+            return BeginTransaction(mirrored.Puts.Select(put => DrawPut(put.Key, isCheck: put.Value is not null)));
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
         int checks = !Dice.Chance(_percent.Check) ? 0
             : Dice.Chance(Odds.OnlyChecks) ? keys.Length
             : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
-        var puts = Dice.Shuffled(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
-        return Begin(Clients, (2 * puts.Length) + 1, client => PutAllStep(client, puts));
+        return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
+    }
+
+    private Drawn? BeginTransaction(IEnumerable<PlannedPut> unordered)
+    {
+        var puts = Dice.Shuffled(unordered);
+        var transaction = Begin(Clients, (2 * puts.Length) + 1, client => PutAllStep(client, puts));
+        transaction?.Puts = puts;
+        return transaction;
     }
 
     private PlannedPut DrawPut(string key, bool isCheck) => new(
@@ -275,7 +285,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     // A group gives away all of its shards, one by one, and may then leave.
     private void GiveAwayAllShards()
     {
-        var groups = Dice.Shuffled(_used);
+        var groups = Dice.Shuffled(_used.Where(Changes.IsMember));
+        if (groups.Length < 2)
+            return;
         foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.Known.Owners[shard] == groups[0].Id))
         {
             if (Changes.IsMember(groups[1]))
@@ -464,6 +476,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         /// <summary>Its requests to groups, without repetitions.</summary>
         public List<SearchMessage> Requests { get; } = [];
+
+        /// <summary>Its puts, if it is a transaction.</summary>
+        public IReadOnlyList<PlannedPut> Puts { get; set; } = [];
 
         /// <summary>The number of its requests, or replies, until it is interrupted.</summary>
         public int Countdown { get; set; }
