@@ -104,7 +104,7 @@ internal sealed class TransactionLog
         }
 
         // No fault excuses this failure, so it is valid even in a shrunk run.
-        var told = anomaly.Tell(transaction => $"client {transaction.Client}: ", time => TraceText.Time(TimeSpan.FromTicks(time)));
+        var told = anomaly.Tell(time: time => TraceText.Time(TimeSpan.FromTicks(time)));
         throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', told));
     }
 
