@@ -37,24 +37,10 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     public Evidence? Lead => Evidence.FirstOrDefault(evidence => evidence.Relevance != Relevance.Aside);
 
     /// <summary>Explains a run. Returns null if it has kept no events.</summary>
-    public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Known.GetValue(run, Create);
+    public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Known.GetValue(run, static run => Create(run, Finders));
 
-    /// <summary>Puts evidence in the order of the run.</summary>
-    public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
-        [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
-
-    /// <summary>Returns the diagnosis without the evidence about the lines and the messages of other code, such as a reference.</summary>
-    public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn) =>
-        this with { Evidence = [.. Evidence.Where(evidence => LinesBehind(evidence).All(isOwn))] };
-
-    private IEnumerable<SourceLine> LinesBehind(Evidence evidence)
-    {
-        var call = Scene.Index.CallOf(evidence.Event);
-        SourceLine?[] lines = [evidence.Source, evidence.Event.Source, call?.Send.Source, call?.Reply?.Source];
-        return lines.OfType<SourceLine>();
-    }
-
-    private static Diagnosis Create(RunResult run)
+    /// <summary>Explains a run that has kept its events, with the given finders.</summary>
+    public static Diagnosis Create(RunResult run, IEnumerable<Func<FailureScene, IEnumerable<Evidence>>> finders)
     {
         var scene = new FailureScene(run);
         if (run.Failure is null || run.Failure.Violation.IsUnwritten())
@@ -62,7 +48,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
 
         List<Evidence> found = [];
         string? failed = null;
-        foreach (var find in Finders)
+        foreach (var find in finders)
         {
             try
             {
@@ -77,6 +63,21 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
 
         var rows = found.OrderBy(one => one.Relevance).GroupBy(one => (one.Event.Id, one.At, one.Node, one.Text));
         return new Diagnosis(scene, [.. rows.Select(Merge)]) { Error = failed };
+    }
+
+    /// <summary>Puts evidence in the order of the run.</summary>
+    public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
+        [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
+
+    /// <summary>Returns the diagnosis without the evidence about the lines and the messages of other code, such as a reference.</summary>
+    public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn) =>
+        this with { Evidence = [.. Evidence.Where(evidence => LinesBehind(evidence).All(isOwn))] };
+
+    private IEnumerable<SourceLine> LinesBehind(Evidence evidence)
+    {
+        var call = Scene.Index.CallOf(evidence.Event);
+        SourceLine?[] lines = [evidence.Source, evidence.Event.Source, call?.Send.Source, call?.Reply?.Source];
+        return lines.OfType<SourceLine>();
     }
 
     // Several finders may be interested in the same turn, each because of other fields.

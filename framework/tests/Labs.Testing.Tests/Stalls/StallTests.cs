@@ -137,6 +137,42 @@ public sealed class StallTests
         Assert.That(report.WithEventsOf(traced.WithoutCode()).ToString(), Does.Contain("client 0  sends").And.Not.Contain(".cs"));
     }
 
+    [Test]
+    public void A_finder_that_throws_costs_only_its_own_evidence_and_the_report_says_so()
+    {
+        var diagnosis = Diagnosis.Create(Run("declines"), [_ => throw new InvalidOperationException(), scene => scene.Chain!.Links]);
+
+        var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
+
+        Assert.That(report.ToString(), Does.Contain("client 0  begins its operation")
+            .And.Contain("incomplete because of a bug in Labs (InvalidOperationException)"));
+    }
+
+    [TestCase(100_000, "has never sent a request to server 1")]
+    [TestCase(1000, "has never sent a request to server 1 in the events that were kept")]
+    public void A_trace_with_a_gap_cannot_show_that_something_never_happens(int traceLimit, string claim)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true, TraceLimit = traceLimit });
+        StateRole[] roles = [StateRole.Leads, StateRole.Follows];
+        world.ShowState(node => [new("role", $"{roles[node.Id]}", roles[node.Id])]);
+        world.AddGroup("toy", 2, (node, _) =>
+        {
+            node.Handle((Rumor rumor) => new Heard(rumor.Number));
+            if (node.Id == 1)
+                node.Every(5.Milliseconds(), () => node.Start(() => node.Others[0].CallAsync(new Rumor(1))));
+            node.Every(3.Seconds(), () => { roles[node.Id] = node.Id == 0 ? StateRole.Leads : StateRole.Stands; });
+            return node;
+        });
+
+        var run = world.Run(async () =>
+        {
+            await world.Tester.Delay(3010.Milliseconds());
+            throw new FailureException(FailureKind.Liveness, "the leader was replaced");
+        });
+
+        Assert.That(Stall.In(run)!.Clues.Select(clue => clue.Text), Has.Some.EndsWith(claim));
+    }
+
     private static SourceLine LineOf(string comment) => SourceLines.Of(Source, comment);
 
     private sealed record Rumor(int Number) : IRequest<Heard>;
