@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 /// and only then unwinds its stack, which frees the run's memory.</remarks>
 internal sealed class ParkedThread
 {
-    // An exception that is thrown in a handler uses more of the stack, so many nested handlers could overflow it.
+    // If a handler throws, the stack grows. Too many nested handlers could overflow it.
     private const int HandlersMax = 100;
 
     // Code that still runs after this many steps or exceptions is parked forever.

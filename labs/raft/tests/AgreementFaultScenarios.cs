@@ -313,7 +313,7 @@ public sealed class AgreementFaultScenarios
         cluster.Network.Cut(old.Node, slow.Node);
         foreach (var other in cluster.Except(slow))
             cluster.Network.SetLatency(slow.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());
-        // Without this command, the slow server can't win an election.
+        // The slow server misses this command, so it can't win an election.
         var missed = await cluster.ProposeAsync(old);
         await cluster.CommittedAsync(missed, Rules.Commit, [old], "a command while a minority is slow");
         cluster.Isolate(old);

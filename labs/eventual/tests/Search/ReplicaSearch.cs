@@ -111,7 +111,7 @@ internal abstract class ReplicaSearch : PlanSearch
 
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         Faults.Recover(apart);
-        // The servers must exchange all these changes before the faults end.
+        // The exchange of these changes meets faults only if it begins before the plan ends.
         if (isFilled)
             Time.Wait(RandomFaults.Timeout);
     }

@@ -91,7 +91,7 @@ public sealed partial class Service
     public SimulatedNode Node(ServerId? server)
     {
         if (server is null)
-            throw Rules.Pings.Broken("the view lacks a primary or a backup, although the servers are up and reach the view service");
+            throw Rules.Pings.Broken("the view lacks a primary or a backup; check that each server keeps pinging the view service");
         return _servers.Find(node => node.Address == server.Address)
             ?? throw Rules.PrimaryHasData.Fail(World, $"a view contains {server.Address}, which is not the address of a server");
     }

@@ -92,7 +92,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     // One leader keeps its term. The witness falls behind, and then gets what it has missed, one type of request after the other.
     private void LaggingWitness(bool isLast)
     {
-        if (_turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]) is not { } leader)
+        var leader = _turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]);
+        if (leader is null)
             return;
         Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
         Drawing.Style = Style with { Minority = Odds.Lagging.Minority };
@@ -125,7 +126,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Challenge(leader, Odds.Lagging.Compact);
     }
 
-    // The witness needs several batches, which meet faults. Then its answers alone decide about a commit.
+    // The witness needs several batches, which meet faults. The leader reaches a majority only with the witness.
     private void CatchUpOnLongLog(RaftServer leader)
     {
         LengthenLog(leader, Dice.Chance(Odds.Lagging.LongLogIsCommitted) ? Cluster.Except(leader, Witness) : []);
