@@ -29,6 +29,13 @@ internal static class BusyJob
         var (watch, workers, repaired) = (cluster.Watch, cluster.Workers, cluster.World.Now);
         // A worker may still wait for a lost reply, or pause after one. And it may take two tasks at a time.
         await cluster.PassUntilAsync(Rules.Job.Limit, () => watch.HasReduced || workers.All(IsBack));
+        if (watch.Maps.Count < job.Inputs.Count && workers.FirstOrDefault(worker => !IsBack(worker)) is { } idle)
+        {
+            string time = TraceText.Seconds(cluster.World.Now - repaired);
+            throw Rules.TwelveMaps.Broken($"{idle} has not gone back to work {time} after the end of all faults, although maps are left");
+        }
+
+        // A worker may have found no map left, or the rest may be too few to keep all workers busy.
         int due = watch.Maps.Count + (CheckedMapsPerWorker * workers.Count);
         if (!workers.All(IsBack) || 2 * due > job.Inputs.Count + watch.Maps.Count)
             return;
