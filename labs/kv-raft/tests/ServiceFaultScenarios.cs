@@ -213,33 +213,37 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A clerk that has found the leader asks only the leader, as long as it answers.</summary>
-    /// <remarks>Usual bug: each operation begins with the first server, or with a random one.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    /// <summary>A clerk that has found the leader asks only the leader, whatever the results of its operations are.</summary>
+    /// <remarks>Usual bugs: each operation begins with the first server, or with a random one; the clerk remembers the server only if the
+    /// operation succeeds.</remarks>
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_clerk_remembers_the_leader(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
-        for (var round = 0; round < 2; round++)
-        {
-            var found = await client.GetAsync("k");
-            var before = client.Node.Calls;
-            for (var i = 0; i < 25; i++)
-            {
-                await client.PutsAsync("k", $"{round}.{i}", found.Version + i, PutResult.Ok);
-                await client.GetAsync("k");
-            }
+        await CountAsync("puts with the right version", i => client.PutAsync("k", $"{i}", i));
+        await CountAsync("gets", _ => client.GetAsync("k"));
+        await CountAsync("puts with an old version", _ => client.PutAsync("k", "too late", 0));
+        await CountAsync("gets of a missing key", _ => client.GetAsync("missing"));
+        await CountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", 1));
+        await cluster.ConcludeAsync();
 
-            Rules.RequestsToLeader.Check(cluster.World, client.Node.Calls - before, "requests from one clerk for 50 operations");
-            // The next round has another leader.
-            cluster.PatienceRule = Rules.AfterFaults;
-            (await cluster.LeaderAsync()).Crash();
-            await client.GetAsync("k");
+        // The first operation finds a new leader, and doesn't count. It is of the same kind, because another kind could hide a bug.
+        async Task CountAsync(string operations, Func<int, Task> operation)
+        {
+            var old = await cluster.LeaderAsync();
+            old.Crash();
+            await cluster.LeaderAsync(cluster.Except(old));
             cluster.RestartAll();
             await cluster.LeaderAsync();
-            cluster.PatienceRule = Rules.Operation;
-        }
+            cluster.PatienceRule = Rules.AfterFaults;
+            await operation(0);
 
-        await cluster.ConcludeAsync();
+            cluster.PatienceRule = Rules.Operation;
+            var before = client.Node.Calls;
+            for (var i = 1; i <= 50; i++)
+                await operation(i);
+            Rules.RequestsToLeader.Check(cluster.World, client.Node.Calls - before, $"requests from one clerk for 50 {operations}");
+        }
     }
 
     /// <summary>Operations stay fast although two followers of four reply seconds late (5.3).</summary>
