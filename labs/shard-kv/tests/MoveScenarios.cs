@@ -8,24 +8,20 @@ namespace Labs.ShardKvLab.Tests;
 public sealed class MoveScenarios
 {
     /// <summary>The first group that joins serves all shards, also after its leader has crashed.</summary>
-    /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bug: the group's first shards exist only in the leader's
-    /// memory.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.5.0")]
+    /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bugs: the group's first shards exist only in the leader's
+    /// memory; the clerk remembers the leader only after some results.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task The_first_group_serves_all_shards(ShardCluster cluster)
     {
         var controller = cluster.AddController();
+        cluster.Asked = [];
         cluster.AddClients(2);
         await cluster.JoinAsync(controller, cluster.AddGroup());
         cluster.PatienceRule = Rules.FirstOperation;
         foreach (var key in ShardCluster.Keys)
             await cluster.Clients[0].PutsAsync(key, "first", 0);
-        // The clerk knows the leader now, so it sends each of these puts once, and can't return Maybe.
-        await cluster.Clients[0].PutsAsync("missing", "too early", 1, PutResult.NoKey);
-        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "again", 0);
-        await cluster.Clients[0].MismatchesAsync(ShardCluster.Keys[0], "ahead", 2);
-        await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "second", 1, PutResult.Ok);
-        await cluster.Clients[0].GetsAsync(ShardCluster.Keys[0], "second", 2);
         await cluster.GetAllAsync();
+        await LeaderMemory.CheckAfterEachResultAsync(cluster);
         await cluster.ConcludeAsync();
     }
 

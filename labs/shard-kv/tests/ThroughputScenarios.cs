@@ -8,11 +8,12 @@ public sealed class ThroughputScenarios
     /// <summary>The service does more operations with 2, 4 and 8 groups than with one, if each group can execute only 100 commands a
     /// second.</summary>
     /// <remarks>Usual bugs: one group forwards requests to the others; the clerk tries one group after the other; it remembers one leader
-    /// for all groups; after a refusal by the old owner, it treats its next request as a resend.</remarks>
-    [Scenario(Part = "A")]
+    /// for all groups; after a refusal by the old owner, it treats its next request as a resend, or forgets who leads.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task More_groups_execute_more_operations(ShardCluster cluster)
     {
         cluster.CommandTime = 10.Milliseconds();
+        cluster.Asked = [];
         var controller = await cluster.StartAsync(1, 24);
         cluster.Patience = null;
         int first = 0, last = 0;
@@ -26,28 +27,8 @@ public sealed class ThroughputScenarios
         }
 
         Rules.Speedup.Times(Math.Max(1, first)).Check(cluster.World, last, "operations by 8 groups in 1 s");
-        await cluster.FinishAsync("one client", cluster.RunAsync(() => PutOldVersionsAsync(cluster, controller)));
+        await LeaderMemory.CheckAmongGroupsAsync(cluster, controller);
         await cluster.ConcludeAsync();
-    }
-
-    /// <summary>Puts keys with old versions. No message is lost, so the clerk knows that these puts were not executed.</summary>
-    private static async Task PutOldVersionsAsync(ShardCluster cluster, Controller controller)
-    {
-        var client = cluster.Clients[0];
-        // A clerk may forget the leaders when it reads a new configuration. After two rounds, it knows them all.
-        foreach (string key in ShardCluster.Keys.Concat(ShardCluster.Keys))
-            await client.LookAsync(key);
-        foreach (string key in ShardCluster.Keys)
-            await client.MismatchesAsync(key, "too late", 0);
-
-        // Now the old owner refuses the put, too. If the clerk has forgotten the leaders, it asks the first server of the new owner.
-        if (cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) is not { } target)
-            return;
-        var owners = (await controller.QueryAsync()).Owners;
-        string moved = ShardCluster.Keys.First(key => owners[Shards.Of(key)] != target.Id);
-        await cluster.MoveAsync(controller, Shards.Of(moved), target);
-        // The clerk asks the old owner, the store, and the new owner.
-        await client.MismatchesAsync(moved, "too late again", 0, requests: 3);
     }
 
     private static async Task<int> CountAsync(ShardCluster cluster, IReadOnlyList<int> owners)

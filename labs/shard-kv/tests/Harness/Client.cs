@@ -23,23 +23,21 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
 
     /// <summary>Puts a value with a wrong version, without faults, after the clerk has got an answer from the key's group.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="version">The wrong version.</param>
-    /// <param name="requests">The number of requests that a clerk needs if it asks no follower.</param>
-    internal async Task MismatchesAsync(string key, string value, long version, int requests = 1)
+    internal async Task MismatchesAsync(string key, string value, long version)
     {
-        long before = Node.Calls;
+        var asked = _cluster.Asked ?? throw new InvalidOperationException("set ShardCluster.Asked before the clients start");
+        asked.Clear();
         var result = await PutAsync(key, value, version);
-        long sent = Node.Calls - before;
         // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
         if (result == PutResult.VersionMismatch || (result == PutResult.Maybe && _cluster.IsReal))
             return;
 
         string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
         Rules.RightAnswer.Check(result == PutResult.Maybe, told);
-        throw sent > requests
-            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests to the store and the groups, although the leader has not changed")
+        var follower = _cluster.Groups.SelectMany(group => group.Servers)
+            .FirstOrDefault(server => !server.Leads && asked.Contains(server.Node.Address));
+        throw follower is not null
+            ? Rules.RememberLeader.Broken($"{told}; its clerk asked the follower {follower}, although the leader had answered it before")
             : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
     }
 

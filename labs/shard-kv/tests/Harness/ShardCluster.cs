@@ -1,3 +1,5 @@
+using Labs.KvRaftLab.Tests;
+
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>The sharded service of a trial: groups, controllers, clients, and the configuration store.</summary>
@@ -49,6 +51,10 @@ public sealed class ShardCluster : Cluster
 
     internal VersionedHistory History { get; }
 
+    /// <summary>The list in which clerks that start from now on note the address of each request to a group; <see langword="null"/> if
+    /// they don't.</summary>
+    internal List<string>? Asked { get; set; }
+
     /// <summary>The number of servers that the seed has drawn for each group of a search.</summary>
     internal int DrawnGroupSize => _trial.Servers;
 
@@ -74,8 +80,8 @@ public sealed class ShardCluster : Cluster
     /// <summary>Starts clients.</summary>
     public void AddClients(int count)
     {
-        var nodes = World.AddClients("client", count, (node, _) =>
-            Subject.Create<IShardClerk>(node, new StoreClerk(node, Store.Address, isReadOnly: true)));
+        var nodes = World.AddClients("client", count, (node, _) => Subject.Create<IShardClerk>(
+            Asked is null ? node : new WatchedNode(node, Asked), new StoreClerk(node, Store.Address, isReadOnly: true)));
         _clients.AddRange(nodes.Select(node => new Client(node, this)));
     }
 
