@@ -9,12 +9,16 @@ public sealed class ViewFaultScenarios
     /// <summary>A primary that can't hear the view service stays in office as long as its pings arrive, and no view follows one that it
     /// can't acknowledge.</summary>
     /// <remarks>Usual bugs: a ping with the number of an older view counts as an acknowledgement; the service changes the view because time
-    /// has passed; it plans the next view while it waits for an acknowledgement, and doesn't look again when that arrives.</remarks>
+    /// has passed; it plans the next view while it waits for an acknowledgement, and doesn't look again when that arrives; it takes a late
+    /// ping with view 0 for a restart.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task A_primary_stays_while_its_pings_arrive(ViewCluster cluster)
     {
         var (primary, backup, idle) = (cluster.Servers[0], cluster.Servers[1], cluster.Servers[2]);
-        await cluster.StartAsync(primary);
+        await DeliverFirstPingsLateAsync(cluster, primary, backup);
+        backup.IsPinging = false;
+        await cluster.BecomesAsync(primary, null);
+        await cluster.AcknowledgedAsync();
         for (var round = 0; round < 3; round++)
         {
             cluster.Network.Cut(cluster.ViewService, primary.Node);
@@ -151,6 +155,24 @@ public sealed class ViewFaultScenarios
         cluster.Servers.Single(server => server.Id == last.Primary).Node.Crash();
         await cluster.UntilAsync(
             Rules.NextView, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == last.Backup);
+    }
+
+    // The first pings of both servers, with view 0, arrive when the servers are in an acknowledged view.
+    private static async Task DeliverFirstPingsLateAsync(ViewCluster cluster, Pinger primary, Pinger backup)
+    {
+        var delay = (2 * Rules.NextView.Limit) + Pace.Death;
+        cluster.Network.SetLatency(primary.Node, cluster.ViewService, delay, delay);
+        cluster.Network.SetLatency(backup.Node, cluster.ViewService, delay, delay);
+        primary.IsPinging = backup.IsPinging = true;
+        await cluster.PassAsync(2 * Pace.Ping);
+        var arrived = cluster.World.Now + delay;
+        backup.IsPinging = false;
+        cluster.Network.Heal();
+        var before = await cluster.StartAsync(primary, backup);
+        await cluster.PassAsync(arrived + Rules.NextView.Limit - cluster.World.Now);
+        var after = await cluster.ViewAsync();
+        Rules.Reason.Check(
+            after == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(after)}, although only the first pings were late");
     }
 
     private static bool IsAlive(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }
