@@ -13,6 +13,9 @@ internal sealed class AsynchronousWatch(Service service)
     // count.
     private TimeSpan? _calmSince = -Rules.Settled.Limit;
 
+    /// <summary>The check that clients don't wait for the backup.</summary>
+    public AnswerWatch Answers { get; } = new(service);
+
     /// <summary>Whether the first primary has not been replaced, as far as the observer knows.</summary>
     public bool HasOnePrimary => _tenures.Count == 1;
 
@@ -40,6 +43,8 @@ internal sealed class AsynchronousWatch(Service service)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
             tenure.CopiedUntil = asked - Durations.Lag;
+        if (tenure.From is { } from && view.Primary is not null)
+            Answers.Check(service.Node(view.Primary), from, asked);
     }
 
     /// <summary>Checks all answers so far.</summary>

@@ -30,8 +30,9 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.Allow(Harm.Pause | Harm.Cut | Harm.Jump, service.ViewService);
             _asynchronous = new AsynchronousWatch(service);
             World.AtAnyEnd(_asynchronous.Check);
-            Faults.Changed = (_, node, _) =>
+            Faults.Changed = (harm, node, _) =>
             {
+                _asynchronous.Answers.NoteFault(harm, node);
                 if (!IsClient(node))
                     _asynchronous.NoteFaults(Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
             };

@@ -1,0 +1,58 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <summary>Checks that an asynchronous primary answers in time, whatever happens to the other servers and to the view service.</summary>
+/// <remarks>It judges only a client that certainly knows the primary: that primary has answered the client's previous operation, and no
+/// fault has come between the two nodes since that operation began.</remarks>
+internal sealed class AnswerWatch(Service service)
+{
+    private readonly Dictionary<NodeHandle, (ClientOperation? Previous, ClientOperation? Latest)> _operations = [];
+    private readonly Dictionary<(SimulatedNode Client, SimulatedNode Server), TimeSpan> _lastFaults = [];
+    private int _operationsSeen;
+
+    private World World => service.Cluster.World;
+
+    /// <summary>Records that a fault of a node has begun or ended.</summary>
+    public void NoteFault(Harm harm, SimulatedNode node)
+    {
+        foreach (var client in service.Clients)
+        {
+            foreach (var server in service.Servers)
+            {
+                var isHit = node == client.Node || (node == server && harm == Harm.Crash);
+                if (isHit || !CanReach(client.Node, server))
+                    _lastFaults[(client.Node, server)] = World.Now;
+            }
+        }
+    }
+
+    /// <summary>Checks the operations under way.</summary>
+    /// <param name="primary">The primary.</param>
+    /// <param name="from">The time from which no other server can have answered a client.</param>
+    /// <param name="to">The last time at which the primary certainly had its role.</param>
+    public void Check(SimulatedNode primary, TimeSpan from, TimeSpan to)
+    {
+        foreach (var operation in service.History.Operations.Skip(_operationsSeen))
+            _operations[operation.Client] = (_operations.GetValueOrDefault(operation.Client).Latest, operation);
+        _operationsSeen = service.History.Operations.Count;
+
+        var limit = Rules.Operation.Limit + service.Cluster.Grace;
+        foreach (var (previous, latest) in _operations.Values)
+        {
+            var isLate = latest is { Returned: null } && to - latest.Called > limit;
+            if (isLate && previous?.Returned >= from && IsUndisturbedSince(previous, primary))
+            {
+                var time = TraceText.Seconds(limit);
+                throw Rules.Operation.Fail(
+                    World, $"{latest} and has no answer after {time}, although it can reach the primary {primary.Address}");
+            }
+        }
+    }
+
+    private bool IsUndisturbedSince(ClientOperation operation, SimulatedNode server)
+    {
+        var client = operation.Client.Node;
+        return CanReach(client, server) && _lastFaults.GetValueOrDefault((client, server), TimeSpan.MinValue) < operation.Called;
+    }
+
+    private bool CanReach(SimulatedNode client, SimulatedNode server) => server.IsUp && World.Network.IsConnected(client, server);
+}
