@@ -2,7 +2,8 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The last steps of scenarios that a server could pass by leaving their subject out.</summary>
 /// <remarks>A server that never shortens its log, for example, never gets a snapshot wrong. So if a scenario has not seen its subject, it
-/// goes on to a situation in which the rules leave no choice. Call these methods after all servers have agreed.</remarks>
+/// goes on to a situation in which the rules leave no choice. Call these methods after all servers have agreed. The demands of
+/// snapshots add nothing to the ending of a search, because a saved plan must keep its run.</remarks>
 internal static class Demand
 {
     /// <summary>A number of commands whose entries don't fit into the limit of the saved state.</summary>
@@ -35,14 +36,16 @@ internal static class Demand
     /// <summary>Demands that snapshots shorten the saved logs.</summary>
     public static async Task CompactionAsync(RaftCluster cluster)
     {
-        if (!cluster.Snapshots.HasShortenedLog)
-            await OverfillAsync(cluster, cluster.Servers);
+        if (cluster.RunsPlan || cluster.Snapshots.HasShortenedLog)
+            return;
+
+        await OverfillAsync(cluster, cluster.Servers);
     }
 
     /// <summary>Demands that servers restart from a snapshot.</summary>
     public static async Task RestoreAsync(RaftCluster cluster)
     {
-        if (cluster.Snapshots is { HasShortenedLog: true, WasRestored: true })
+        if (cluster.RunsPlan || cluster.Snapshots is { HasShortenedLog: true, WasRestored: true })
             return;
 
         await OverfillAsync(cluster, cluster.Servers);
@@ -52,7 +55,7 @@ internal static class Demand
     /// <summary>Demands that a follower catches up by the leader's snapshot.</summary>
     public static async Task InstallAsync(RaftCluster cluster)
     {
-        if (cluster.Snapshots is { HasShortenedLog: true, WasInstalled: true })
+        if (cluster.RunsPlan || cluster.Snapshots is { HasShortenedLog: true, WasInstalled: true })
             return;
 
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.LongElection))[0];

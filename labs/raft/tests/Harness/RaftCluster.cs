@@ -26,6 +26,9 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     /// <summary>Whether more than one server has led so far.</summary>
     internal bool HasChangedLeader => _elections.HasChangedLeader;
 
+    /// <summary>Whether this is a trial of a search, whose ending may run a staged scenario.</summary>
+    internal bool RunsPlan { get; set; }
+
     /// <summary>What the servers have done with snapshots so far.</summary>
     internal SnapshotWatch Snapshots { get; }
 

@@ -12,6 +12,7 @@ internal abstract class StoppedClockSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _all) = (cluster, cluster.Servers);
+        cluster.RunsPlan = true;
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
         Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;
