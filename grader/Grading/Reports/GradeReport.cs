@@ -159,6 +159,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {test.Failures[0].Reason}");
         if (Overview(result) is not { } overview) return;
         console.Print(LinesOfFirst(TestOf(overview.First, result), replay));
+        if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
         Print("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
         else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
@@ -184,9 +185,14 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             bool hasEvidence = index + 1 < FailureGroup.ExplainedMax;
             var shown = Show(Report(TestOf(alike.First(), result)), hasEvidence ? replay : null);
             console.Print(shown.Lines("Then: ", IsVerbose));
-            if (alike.Count() > 1) Print($"  the same in {Quantity.Count(alike.Count() - 1, "other scenario")}");
+            PrintAlike(alike.Count() - 1);
             Print("");
         }
+    }
+
+    private void PrintAlike(int others)
+    {
+        if (others > 0) Print($"  the same in {Quantity.Count(others, "other scenario")}");
     }
 
     private ShownFailure Show(FailureReport graded, Func<TrialOrder, TrialResult>? replay)
