@@ -261,9 +261,9 @@ public sealed partial class RaftCluster
     private static string WhoHasApplied(IReadOnlyList<RaftServer> among, int index)
     {
         var done = among.Where(server => server.LastApplied >= index).ToList();
-        return done.Count == 0
-            ? $"none of them has applied index {index}"
-            : $"servers that have applied index {index}: {RaftServer.Numbers(done)}; that have not: {RaftServer.Numbers([.. among.Except(done)])}";
+        if (done.Count == 0)
+            return among.Count == 1 ? $"it has not applied index {index}" : $"none of them has applied index {index}";
+        return $"servers that have applied index {index}: {RaftServer.Numbers(done)}; that have not: {RaftServer.Numbers([.. among.Except(done)])}";
     }
 
     private FailureException NotTaken(RaftServer leader) =>
