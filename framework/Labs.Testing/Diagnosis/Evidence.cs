@@ -47,6 +47,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether it is about a whole turn, so that <see cref="Source"/> is only one of the lines that ran.</summary>
     public bool IsOfTurn { get; init; }
 
+    /// <summary>Whether it only says that the node's code has run.</summary>
+    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, Step: null, Lines.Count: 0 };
+
     /// <summary>The arrival, call or start that the text tells of; null if it tells of something else.</summary>
     public TraceEvent? Input { get; init; }
 

@@ -41,8 +41,8 @@ internal static class Ranking
     {
         // A link of a chain without a line is about the suite's own nodes and faults.
         bool isSuiteLink = fact is { Kind: Wait, Source: null };
-        bool isBlankTurn = fact is { IsOfTurn: true, Input: null, Step: null, Source: null, Lines.Count: 0 };
-        return fact.Relevance == Relevance.Supporting && !isSuiteLink && !isBlankTurn;
+        bool saysNothing = fact is { IsBlankTurn: true, Source: null };
+        return fact.Relevance == Relevance.Supporting && !isSuiteLink && !saysNothing;
     }
 
     private static IEnumerable<Evidence> MostTelling(FactKind kind, List<Evidence> facts)

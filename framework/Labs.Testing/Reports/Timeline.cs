@@ -34,6 +34,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
                 shown = longer;
         }
 
+        shown.RemoveAll(entry => entry.Evidence != first && entry.IsBlank);
         return Lines(shown);
     }
 
@@ -106,6 +107,8 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
     private sealed record Entry(Evidence Evidence, Detail Detail, bool HasReads = false)
     {
+        public bool IsBlank => Detail == Detail.Fact && (HasReads ? Evidence : Evidence with { Reads = null }).IsBlankTurn;
+
         public Entry With(Entry wanted) => new(Evidence, wanted.Detail > Detail ? wanted.Detail : Detail, HasReads || wanted.HasReads);
     }
 

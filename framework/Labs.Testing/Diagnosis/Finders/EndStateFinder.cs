@@ -46,8 +46,9 @@ internal sealed class EndStateFinder(FailureScene scene)
         if (reached is not null)
             clauses.Add($"{scene.Words.Names(late)} {(late.Count == 1 ? "lags" : "lag")} behind {scene.Words.Names(reached)}");
         var group = run.GroupOf(first).ToList();
+        string way = group.Exists(node => run.HasCrossedCut(node, first)) ? " in at least one direction" : "";
         // The clause about a cut ends with a node, so no other node may follow it.
-        var missing = group.OrderBy(run.IsRunning).GroupBy(node => WhyMissing(run, node, first)).Where(nodes => nodes.Key is not null)
+        var missing = group.OrderBy(run.IsRunning).GroupBy(node => WhyMissing(run, node, first, way)).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
         if (missing.Count > 0)
@@ -55,11 +56,11 @@ internal sealed class EndStateFinder(FailureScene scene)
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.End) { IsCited = reached is not null };
     }
 
-    private string? WhyMissing(StalledRun run, string node, string late) => run.AtEnd(node) switch
+    private string? WhyMissing(StalledRun run, string node, string late, string way) => run.AtEnd(node) switch
     {
         { IsDown: true } => "down",
         { IsPaused: true } => "paused",
-        { } condition when condition.CutOff.Contains(late) => $"cut off from {scene.Words.Name(late)}",
+        { } condition when condition.CutOff.Contains(late) => $"cut off from {scene.Words.Name(late)}{way}",
         _ => null,
     };
 

@@ -37,7 +37,9 @@ internal sealed class KeyFinder
         if (loss is not null)
             yield return Describe(loss, changes) with { Kind = FactKind.Loss };
         bool hasReachedAnswerer = changes.Exists(change => change.Node == _scene.Reply?.Node);
-        if (!hasReachedAnswerer && LostRequest(changes) is { } lost)
+        // A state machine gets its keys from a log, which makes up for lost requests.
+        bool isInMachine = _fields.MainObjectOf(changes[0].Entry).IsMachine;
+        if (!hasReachedAnswerer && !isInMachine && LostRequest(changes) is { } lost)
             yield return lost;
 
         // The result of a write is often wrong although all servers are right.

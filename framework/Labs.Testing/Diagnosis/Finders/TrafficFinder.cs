@@ -21,9 +21,11 @@ internal static class TrafficFinder
             Kind = FactKind.Traffic,
         };
 
+        // Only a budget of bytes counts replies.
+        bool countsBytes = traffic.Rows.Any(row => row.IsReply);
         foreach (var row in traffic.Rows.Take(SendersMax).Skip(1))
         {
-            bool isSmall = row.IsReply && 4 * row.Bytes < largest.Bytes;
+            bool isSmall = countsBytes && 4 * row.Bytes < largest.Bytes;
             yield return Describe(scene, traffic, row) with { Relevance = isSmall ? Relevance.Aside : Relevance.Supporting };
         }
     }

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last messages that have changed the nodes of a stall.</summary>
+/// <summary>Finds the last messages that the nodes of a stall have handled.</summary>
 internal sealed class TurnFinder(FailureScene scene)
 {
     private readonly TurnText _text = new(scene);
@@ -28,7 +28,7 @@ internal sealed class TurnFinder(FailureScene scene)
         var reply = links.LastOrDefault(link => link.Event.Event == EventKind.Reply)?.Event;
         var call = reply is null ? null : scene.Index.CallOf(reply);
         if (call is not { IsWithinGroup: true, Receive: not null })
-            return scene.Nodes.Take(1).SelectMany(node => LastChange(node, scene.End));
+            return scene.Nodes.Take(1).SelectMany(node => LastRequest(node, scene.Chain.Run).Concat(LastChange(node, scene.End)));
 
         List<Evidence> found = [];
         if (call.Answer is { } answer && _text.HasChanges(scene.Turns.Of(answer)))
@@ -38,6 +38,18 @@ internal sealed class TurnFinder(FailureScene scene)
         found.AddRange(earlier.Take(1).Select(_text.Of));
         found.AddRange(LastChange(call.Target, reply!));
         return found;
+    }
+
+    // A server that ignores its peers changes no field, so no other row shows that their requests arrive.
+    private IEnumerable<Evidence> LastRequest(string node, StalledRun run)
+    {
+        var answered = run.Calls.Where(call => call.IsWithinGroup && call.Target == node && call.Reply is not null);
+        if (answered.MaxBy(call => call.Receive?.Id) is not { Receive: { } arrival, Reply: { } reply } || !run.IsRecent(arrival))
+            return [];
+        var turn = scene.Turns.Of(arrival);
+        if (_text.HasChanges(turn))
+            return [];
+        return [_text.Of(turn) with { Sequel = $", and answers {Wording.Message(reply)}", Relevance = Relevance.Background }];
     }
 
     private IEnumerable<Evidence> LastChange(string node, TraceEvent before)

@@ -76,6 +76,16 @@ internal sealed class StalledRun
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
     public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
 
+    /// <summary>Whether there is a cut between two nodes at the end, but a request has got through it in one direction.</summary>
+    public bool HasCrossedCut(string one, string other)
+    {
+        var cut = Events.LastOrDefault(happened => happened.Node == one && happened.CutOff is not null);
+        if (cut?.CutOff?.Contains(other) != true)
+            return false;
+        var between = Calls.Where(call => (call.Caller, call.Target) == (one, other) || (call.Caller, call.Target) == (other, one));
+        return between.Any(call => call.Send.Id > cut.Id && call.Receive is not null);
+    }
+
     /// <summary>Returns the nodes of a node's group, including that node.</summary>
     public IEnumerable<string> GroupOf(string node) =>
         Index.Nodes.Where(other => TracedEvents.GroupOf(other) == TracedEvents.GroupOf(node)).Order(Wording.ByNumber);

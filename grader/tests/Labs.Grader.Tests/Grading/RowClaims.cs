@@ -27,11 +27,17 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         ("unreached", $"no \\w+ with (?<value>.+) (?:has reached|was ever sent to) {Nodes}", (run, _, words) => run.Lacks(words)),
         ("down", $"{Nodes} (?:is|are) down", (run, _, words) => run.NodesIn(words).TrueForAll(node => run.AtEnd(node).IsDown)),
         ("cut", $"{Nodes} can't be reached", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
+        ("parted", $"{Nodes} (?:is|are) cut off from (?<other>{Node})$", (run, _, words) => !run.Passes(words)),
+        ("one way", $"{Nodes} (?:is|are) cut off from (?<other>{Node}) in at least one", (run, _, words) => run.Passes(words)),
+        ("answer", @", and answers (?<type>\w+)", (run, row, words) => run.Answers(row.Event, words.Groups["type"].Value)),
+        ("caught", "^throws ", (run, row, _) => row.Event.Event == EventKind.Throw && row.Event.Id < run.End.Id),
         ("lost", "which is lost|it never arrives", (run, row, _) => run._index.CallOf(row.Event)!.Receive is null),
         ("delayed", "which is delayed", (run, row, _) => run.IsDelayed(row.Event)),
     ];
 
     private readonly RunIndex _index = diagnosis.Scene.Index;
+
+    private TraceEvent End => diagnosis.Scene.End;
 
     private bool HasGaps => _index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
@@ -99,6 +105,21 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private bool IsOutOfReach(string node, string from) =>
         AtEnd(node).IsDown || AtEnd(node).IsPaused || AtEnd(node).CutOff.Contains(from) || AtEnd(from).IsDown || AtEnd(from).IsPaused;
 
+    // Whether a request gets from one side of the last cut to the other.
+    private bool Passes(Match words)
+    {
+        string other = NodeNamed(words.Groups["other"].Value);
+        return NodesIn(words).Exists(node =>
+        {
+            var cut = _index.Events.Last(happened => happened.Node == node && happened.CutOff is not null);
+            var arrivals = _index.Events.Where(happened => happened.Event == EventKind.Receive && happened.Cause > cut.Id);
+            return arrivals.Any(arrival => (arrival.Node, arrival.Peer) == (node, other) || (arrival.Node, arrival.Peer) == (other, node));
+        });
+    }
+
+    private bool Answers(TraceEvent arrival, string type) =>
+        _index.CallOf(arrival)?.Reply?.Value?.StartsWith(type, StringComparison.Ordinal) == true;
+
     private bool IsDelayed(TraceEvent send)
     {
         var call = _index.CallOf(send)!;
@@ -116,6 +137,8 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         string noun = parts[0].Split(' ')[0];
         bool isPlural = parts.Length > 1 && parts[1].All(char.IsAsciiDigit);
         var names = parts.Select(part => isPlural ? $"{noun[..^1]} {part.Split(' ')[^1]}" : part);
-        return [.. names.Select(name => _index.Nodes.Single(node => diagnosis.Scene.Words.Name(node) == name))];
+        return [.. names.Select(NodeNamed)];
     }
+
+    private string NodeNamed(string name) => _index.Nodes.Single(node => diagnosis.Scene.Words.Name(node) == name);
 }

@@ -39,12 +39,31 @@ public sealed class TimelineTruthTests
     // If a row is reworded, its claim would otherwise go unchecked.
     [TestCase("raft", "truncates-on-every-append-with-entries", "late")]
     [TestCase("raft", "log-not-saved", "restart")]
+    [TestCase("raft", "timer-reset-by-heartbeats-of-an-old-leader", "one way")]
+    [TestCase("raft", "leader-ignores-its-successor", "answer")]
+    [TestCase("raft", "no-heartbeats-while-commands-arrive", "lost")]
     [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "count")]
-    public void A_known_claim_is_found_and_true(string lab, string name, string claim)
-    {
-        var mutant = MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(one => one.Name == name);
+    public void A_known_claim_is_found_and_true(string lab, string name, string claim) =>
+        Assert.That(Check(FailureOf(lab, name)), Has.Member(claim));
 
-        Assert.That(Check(FailureOf(lab, mutant)!), Has.Member(claim));
+    [Test]
+    public void An_exception_after_the_failure_has_no_row() =>
+        Assert.That(Check(FailureOf("raft", "proposal-applied-at-once")), Has.No.Member("caught"));
+
+    [Test]
+    public void A_budget_of_bytes_leaves_out_the_small_messages()
+    {
+        var rows = Diagnosis.Of(FailureOf("raft", "snapshot-after-every-refusal"))!.Shown.Select(row => row.Text);
+
+        Assert.That(rows, Has.Some.StartsWith("sends InstallSnapshot").And.None.StartsWith("sends RequestVote"));
+    }
+
+    [Test]
+    public void A_stale_read_is_not_blamed_on_a_lost_request_of_the_log()
+    {
+        var lead = Diagnosis.Of(FailureOf("kv-raft", "get-without-an-index-reads-the-copy"))!.Lead;
+
+        Assert.That(lead?.Source?.File, Does.EndWith("KeyValueServer.Reads.cs"));
     }
 
     // Returns the kinds of the claims that it has checked.
@@ -65,6 +84,9 @@ public sealed class TimelineTruthTests
         Assert.That(diagnosis.Lead?.Kind, Is.Not.AnyOf(FactKind.Other, FactKind.Circumstance, FactKind.CaughtException), reason);
         return claims.ConvertAll(claim => claim.Name);
     }
+
+    private static RunResult FailureOf(string lab, string name) =>
+        FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(one => one.Name == name))!;
 
     // Few students write the optional probe, so the mutant has none.
     private static RunResult? FailureOf(string lab, Mutant mutant)
