@@ -51,7 +51,11 @@ internal sealed class OrderGraph
                 return $"it reads {name} without the {after.Appended.First(value => key.Position(value) >= from.Foreign)} that {second} appended";
             default:
                 long later = after.Appended[^1];
-                return $"its {from.Appended.Last(value => key.Position(value) < key.Position(later))} is in {name} before the {later} of {second}";
+                long earlier = from.Appended.Last(value => key.Position(value) < key.Position(later));
+                bool wasRead = key.Position(later) < key.Longest.Count;
+                return wasRead
+                    ? $"its {earlier} is in {name} before the {later} of {second}"
+                    : $"its {earlier} is in {name}, but no read shows the {later} of {second} there";
         }
     }
 

@@ -93,6 +93,21 @@ public sealed class ListAppendTests
         ]));
     }
 
+    [Test]
+    public void A_lost_append_gets_no_place_in_the_list()
+    {
+        Transaction[] lost =
+        [
+            new(1, [ListStep.Append("x", 1)], 10, 20),
+            new(2, [ListStep.Append("x", 2)], 21, 40),
+            new(3, [ListStep.Read("x", [2])], 5, 50),
+        ];
+
+        Assert.That(
+            ListAppendChecker.Check(lost)?.Reasons,
+            Has.Member("T2 comes before T1: its 2 is in \"x\", but no read shows the 1 of T1 there."));
+    }
+
     [TestCase("T1 reads 1 in \"x\", which T2 appended, although T2 was aborted", "1 10..20 a1 aborted", "2 11..30 r1")]
     [TestCase("T1 reads only a part of what T2 appended to \"x\": 1 without 2", "1 10..20 a1 a2", "2 11..30 r1")]
     [TestCase("T1 reads 3 in \"x\", which no transaction appended", "1 10..20 r3")]
