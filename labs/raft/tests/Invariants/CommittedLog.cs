@@ -56,6 +56,7 @@ internal sealed class CommittedLog
         }
 
         var (index, term) = promise;
+        Rules.Proposals.Check(index >= 1, $"Propose of {server} returned index {index}, but the first index is 1");
         Rules.Proposals.Check(
             status == new RaftStatus(term, IsLeader: true),
             $"Propose of {server} returned index {index} of term {term}, but its status was {status}");
