@@ -13,16 +13,18 @@ internal sealed class FrameStream(Stream stream, byte[] key, JsonSerializerConte
     /// <summary>The length of a key, in bytes.</summary>
     public const int KeyLength = 16;
 
+    private const int HeadLength = KeyLength + sizeof(int);
     private const int BytesMax = 256 * 1024 * 1024;
 
     /// <summary>Writes and flushes a message.</summary>
     public void Write<T>(T message)
     {
-        byte[] content = JsonSerializer.SerializeToUtf8Bytes(message, json.Options);
-        byte[] frame = new byte[KeyLength + sizeof(int) + content.Length];
-        key.CopyTo(frame, 0);
-        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(KeyLength), content.Length);
-        content.CopyTo(frame, KeyLength + sizeof(int));
+        // The events of a long run take a large part of a worker's memory, so their text is never copied.
+        using var buffer = new MemoryStream { Position = HeadLength };
+        JsonSerializer.Serialize(buffer, message, json.Options);
+        var frame = buffer.GetBuffer().AsSpan(0, (int)buffer.Length);
+        key.CopyTo(frame);
+        BinaryPrimitives.WriteInt32LittleEndian(frame[KeyLength..], frame.Length - HeadLength);
         stream.Write(frame);
         stream.Flush();
     }
@@ -33,7 +35,7 @@ internal sealed class FrameStream(Stream stream, byte[] key, JsonSerializerConte
     public T? Read<T>()
         where T : class
     {
-        byte[] head = new byte[KeyLength + sizeof(int)];
+        byte[] head = new byte[HeadLength];
         if (stream.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) < head.Length) return null;
         int length = BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(KeyLength));
         if (!CryptographicOperations.FixedTimeEquals(head.AsSpan(0, KeyLength), key) || length is < 0 or > BytesMax)
