@@ -69,6 +69,23 @@ internal sealed class Wording(RunIndex index)
     /// <summary>Names a node, such as <c>server 0</c>.</summary>
     public string Name(string node) => node == "tester" ? "the scenario" : NodeNames.In(node, _onlyGroup);
 
+    /// <summary>Names the other nodes of a group that have an equal event at the same instant; empty if there are none.</summary>
+    /// <returns>A clause such as <c>; so do servers 1 and 2</c>.</returns>
+    public string AlsoAtOthers(TraceEvent happened)
+    {
+        var alike = index.Events.Where(other => (other.At, other.Event, other.Variant) == (happened.At, happened.Event, happened.Variant));
+        var inGroup = alike.Select(other => other.Node).Where(node => TracedEvents.GroupOf(node) == TracedEvents.GroupOf(happened.Node));
+        return SoDo([.. inGroup.Except([happened.Node])]);
+    }
+
+    /// <summary>Returns a clause such as <c>; so do servers 1 and 2</c>; empty without any node.</summary>
+    public string SoDo(IReadOnlyList<string> nodes) => nodes.Count switch
+    {
+        0 => "",
+        1 => $"; so does {Names(nodes)}",
+        _ => $"; so do {Names(nodes)}",
+    };
+
     /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
     public string Names(IEnumerable<string> nodes)
     {

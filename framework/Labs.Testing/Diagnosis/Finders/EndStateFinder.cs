@@ -60,9 +60,12 @@ internal sealed class EndStateFinder(FailureScene scene)
     {
         { IsDown: true } => "down",
         { IsPaused: true } => "paused",
-        { } condition when condition.CutOff.Contains(late) => $"cut off from {scene.Words.Name(late)}{way}",
+        { } condition when condition.CutOff.Contains(late) => $"cut off from {OtherSide(run, condition, late)}{way}",
         _ => null,
     };
+
+    private string OtherSide(StalledRun run, NodeCondition condition, string late) =>
+        scene.Words.Names(run.GroupOf(late).Where(run.IsRunning).Intersect(condition.CutOff).Append(late));
 
     private Evidence? Difference()
     {

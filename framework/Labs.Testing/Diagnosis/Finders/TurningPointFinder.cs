@@ -26,7 +26,7 @@ internal static class TurningPointFinder
     {
         var change = after.Since;
         if (change.Event == EventKind.Crash)
-            return new Evidence("crashes", change);
+            return new Evidence("crashes", change) { Sequel = scene.Words.AlsoAtOthers(change) };
         if (change.Event == EventKind.Start && before.IsDown)
             return Restart(scene, change);
         bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads;
@@ -43,8 +43,8 @@ internal static class TurningPointFinder
         var crash = scene.Index.ConditionsOf(start.Node).Select(condition => condition.Since)
             .LastOrDefault(happened => happened.Event == EventKind.Crash && happened.Id < start.Id);
         string disk = start.Variant == EventVariant.WithEmptyDisk ? " with an empty disk" : "";
-        string outage = crash is null || crash.At == start.At ? "" : $"; it was down since {Wording.When(crash)}";
-        return new Evidence($"restarts{disk}{outage}", start) { Input = start };
+        string outage = crash is null || crash.At == start.At ? "" : $" after its crash at {Wording.When(crash)}";
+        return new Evidence($"restarts{disk}{outage}", start) { Input = start, Sequel = scene.Words.AlsoAtOthers(start) };
     }
 
     private static bool IsInChain(FailureScene scene, Evidence point) =>

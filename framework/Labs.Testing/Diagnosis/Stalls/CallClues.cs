@@ -30,10 +30,11 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             types = [all.MaxBy(type => type[^1].Send.Id)!];
         // The suite's own servers are right, so calls of them come last.
         types = [.. types.OrderBy(IsToSuite)];
-        string sent = TraceText.List([.. types.Select(type => Sent(type, isAlone: types.Length == 1))]);
+        TracedCall[][] counted = [.. types.Select(run.LastSeries)];
+        string sent = TraceText.List([.. counted.Select(type => Sent(type, isAlone: types.Length == 1))]);
         string leftOut = types.Select(LeftOut).FirstOrDefault(text => text.Length > 0, "");
         var last = types[0][^1];
-        var first = types.Select(type => type[0].Send).MinBy(send => send.Id)!;
+        var first = counted.Select(type => type[0].Send).MinBy(send => send.Id)!;
         var clue = new Evidence($"{prefix}sends {sent}{leftOut}", first)
         {
             Source = last.Send.Source,
@@ -55,7 +56,8 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         int rounds = calls.DistinctBy(call => call.Send.At).Count();
         if (rounds == 1)
             return $"{Message(last.Send)} to {targets}";
-        string times = words.Times(rounds);
+        bool hasOneTarget = calls.All(call => call.Target == last.Target);
+        string times = words.Times(hasOneTarget ? calls.Length : rounds);
         if (calls.All(call => call.Send.Content == last.Send.Content) && isAlone)
             return $"{Message(last.Send)} {times} to {targets}";
         return $"{last.Send.Type} {times} to {targets}{(isAlone ? $", ending with {Message(last.Send)}" : "")}";
@@ -255,9 +257,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             text += first == equal[0] ? ", and keeps doing so" : $", and so on up to {Message(last.Reply!)}";
         if (last.Duration >= run.Long)
             text += $"; the reply arrives {Span(last.Duration)} after the request";
-        string[] others = [.. targets.Except([last.Target])];
-        if (others.Length > 0)
-            text += $"; so {(others.Length == 1 ? "does" : "do")} {words.Names(others)}";
+        text += words.SoDo([.. targets.Except([last.Target])]);
         // The picture opens at this event, and what went wrong is usually just before the first round.
         return new Evidence(text, first.Reply!) { Kind = KindOf(last) };
     }

@@ -7,6 +7,7 @@ namespace Labs.Testing;
 internal sealed class LeaderClues(StalledRun run, Wording words)
 {
     private const int UpsetsMin = 3;
+    private const int PausesMax = 3;
 
     private static readonly TimeSpan SilenceMin = TimeSpan.FromMilliseconds(100);
 
@@ -62,7 +63,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
         if (heard is not null)
         {
             string answer = heard.Reply is { } reply ? $", and answers {Message(reply)}" : "";
-            string text = $"last hears from {words.Name(leader)}: it gets {Message(heard.Send)}{answer}";
+            string text = $"gets its last request from {words.Name(leader)}, {Message(heard.Send)}{answer}";
             var arrival = heard.Receive!;
             yield return new Evidence(text, arrival) { Source = heard.Reply?.Source, Input = arrival, Kind = FactKind.Circumstance };
         }
@@ -81,12 +82,23 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
         // A leader that has only just sent its request is not waiting too long.
         if (wait is null || silence < SilenceMin)
             yield break;
-        // Some code waits for each reply, but the next request need not.
-        var kind = wait.Variant == EventVariant.ForReply ? FactKind.Circumstance : FactKind.Wait;
-        yield return new Evidence(words.Waits(wait), wait) { Kind = kind };
+        if (wait.Variant != EventVariant.ForReply)
+            yield return new Evidence(words.Waits(wait), wait) { Kind = FactKind.Wait };
+        // Some code waits for each reply, but the next request need not. So that wait matters only if the next request is overdue.
+        else if (silence > LongestPause(sent))
+            yield return new Evidence(words.Waits(wait), wait) { Kind = FactKind.Circumstance };
 
         bool IsInSilence(TraceEvent one) => one.Id > last.Send.Id && one.At < change.At;
     }
+
+    // Only the last few pauses count, and none between two leaderships.
+    private TimeSpan LongestPause(List<TracedCall> sent)
+    {
+        var pairs = sent.Zip(sent.Skip(1)).Where(pair => EpochOf(pair.First) == EpochOf(pair.Second));
+        return pairs.TakeLast(PausesMax).Select(pair => pair.Second.Send.At - pair.First.Send.At).DefaultIfEmpty().Max();
+    }
+
+    private StateValue? EpochOf(TracedCall call) => run.Index.ConditionAfter(call.Send)?.Epoch;
 
     // A change has no line itself, but the save or the reply that follows it is usually in the same method.
     private SourceLine? LineOf(TraceEvent change) => change.Source ?? run.EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)

@@ -53,6 +53,20 @@ internal sealed class StalledRun
     /// <summary>Whether a call was still under way when progress became due, or was sent later.</summary>
     public bool IsDue(TracedCall call) => IsCurrent(call.Send) && (call.End?.At ?? End) >= Begin;
 
+    /// <summary>Returns the last of a node's calls of one type that have no gap between them, so that their number is true from the time of
+    /// the first. A gap is a call that was over before progress became due, or the election of the node.</summary>
+    public TracedCall[] LastSeries(TracedCall[] calls)
+    {
+        var last = calls[^1];
+        var given = calls.Select(call => call.Send.Id).ToHashSet();
+        var links = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
+        var others = Calls.Where(call => links.Contains((call.Caller, call.Target, call.Send.Type)) && !given.Contains(call.Send.Id));
+        int gap = others.LastOrDefault(call => !IsDue(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
+        int election = last.IsWithinGroup && Leads(last.Caller) ? LeadsSince(last.Caller) : 0;
+        int begin = election < last.Send.Id ? Math.Max(gap, election) : gap;
+        return Array.FindAll(calls, call => call.Send.Id > begin);
+    }
+
     /// <summary>Returns the time that a wait has lasted so far.</summary>
     public TimeSpan LengthOf(TraceEvent wait) => wait.Wait?.Lasted ?? End - wait.At;
 

@@ -39,7 +39,8 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         return [.. changes.OrderBy(change => change.IsFlag).ThenBy(change => change.IsInItem()).ThenBy(change => !change.GoesBack)];
     }
 
-    /// <summary>Writes as many changes as fit into two rows, and counts the others.</summary>
+    /// <summary>Writes as many changes as fit into two rows.</summary>
+    /// <remarks>The others are not counted, because a finder may have passed only some of a turn's changes.</remarks>
     public static string Describe(IReadOnlyList<FieldChange> changes)
     {
         // Of the same member of many items, the first one is enough.
@@ -57,7 +58,7 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         }
 
         if (left > 0)
-            shown.Add($"{left} more");
+            shown.Add("and more");
         return string.Join("; ", shown);
     }
 

@@ -70,6 +70,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     {
         if (IsInput(happened))
             return happened;
+        if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
+            return InputOf(exit);
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
         return OpenCallAt(happened) ?? causes.FirstOrDefault(IsInput);
     }

@@ -66,7 +66,7 @@ internal sealed class TurnText(FailureScene scene)
         // The trace may have dropped the event that began the turn.
         null when turn.Moments.Any(moment => _fields.Steps[moment] is { IsStart: true, Incarnation: > 1 }) => "restarts",
         null when scene.Words.HasGaps => "runs",
-        null => HasOtherInput(turn) ? "continues after a wait" : "runs on a timer",
+        null => AfterOtherInputs(turn),
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
         { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
         { Event: EventKind.Start } => "restarts",
@@ -81,9 +81,17 @@ internal sealed class TurnText(FailureScene scene)
     private FieldStep? CallIn(Turn turn) =>
         turn.Moments.Select(moment => _fields.Steps[moment]).LastOrDefault(step => step is { Method: not null, Applied: > 0 });
 
-    // Whether anything but a timer may have made the node's code run at that instant.
-    private bool HasOtherInput(Turn turn) => _index.Events
-        .Any(other => other.At == turn.At && other.Node == turn.Node && (other.Is(EventRoles.Input) || other.Event == EventKind.Enter));
+    // Anything that has reached the node at that instant may have made its code run, for example through a queue.
+    private string AfterOtherInputs(Turn turn)
+    {
+        var atInstant = _index.Events.Where(other => other.At == turn.At && other.Node == turn.Node);
+        return atInstant.Where(other => other.Is(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
+        {
+            [] => "runs on a timer",
+            [{ Event: EventKind.Enter } call] when call.Id < turn.Event.Id => $"runs just after the call {Message(call)}",
+            _ => "runs",
+        };
+    }
 
     // A message means something only together with the term or view of its receiver.
     private string Standing(TraceEvent message)

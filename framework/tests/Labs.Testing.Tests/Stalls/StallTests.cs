@@ -101,7 +101,7 @@ public sealed class StallTests
         static IEnumerable<SourceLine?> Lines(RunResult run) => Stall.In(run)!.Clues.Select(clue => clue.Source);
     }
 
-    [TestCase(false, "At 0.001 s on server 1: last hears from server 0: it gets Rumor(Number=1), and answers Heard(Number=1)")]
+    [TestCase(false, "At 0.001 s on server 1: gets its last request from server 0, Rumor(Number=1), and answers Heard(Number=1)")]
     [TestCase(true, "At 0.000 s on server 0: sends its last Rumor to server 1 before the election, which is lost")]
     public void A_needless_election_leads_to_the_last_request_of_the_leader(bool isLost, string request)
     {
@@ -177,7 +177,7 @@ public sealed class StallTests
         var diagnosis = Diagnosis.Of(run)!;
         using var scope = Assert.EnterMultipleScope();
         Assert.That(diagnosis.Lead, Has.Property("Node").EqualTo("toy/2").And.Property("Text").StartsWith("begins an election"));
-        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.EndsWith("it was down since 1.000 s"));
+        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.EndsWith("after its crash at 1.000 s"));
     }
 
     [Test]

@@ -15,7 +15,7 @@ public sealed class EvidenceRouteTests
     private static readonly string Root = Path.GetFullPath(Path.Combine(LabsProcess.Root, "..", ".."));
 
     [TestCase("raft", "vote-cleared-by-the-leader-of-the-term", @"_votedFor: \d -> null", "becomes leader")]
-    [TestCase("raft", "log-not-saved", "restarts loses \"c1\"", "servers hold|is held by")]
+    [TestCase("raft", "log-not-saved", "restarts[^>]* loses \"c1\"", "servers hold|is held by")]
     [TestCase("raft", "truncates-on-every-append-with-entries", "late: it was sent")]
     [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "and keeps doing so", "ends with")]
     [TestCase("kv-server", "lock-is-watched-forever", @"sends GetRequest [\d,]+ times")]

@@ -9,7 +9,8 @@ namespace Labs.Grader.Tests;
 internal sealed class RowClaims(Diagnosis diagnosis)
 {
     private const string Node = @"(?:(?:server|client|worker)s? |[\w-]+/)\d+";
-    private const string Nodes = $@"(?<nodes>{Node}(?:(?:, | and )(?:{Node}|\d+))*)";
+    private const string List = $@"{Node}(?:(?:, | and )(?:{Node}|\d+))*";
+    private const string Nodes = $"(?<nodes>{List})";
 
     private static readonly (string Name, string Words, Func<RowClaims, Evidence, Match, bool> Holds)[] Claims =
     [
@@ -22,13 +23,16 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         ("step-down", "^steps down|stops leading", (run, row, _) => run.StepsDown(row)),
         ("election", $"begins an election while {Nodes} leads", (run, row, words) => run.Leads(run.NodesIn(words)[0], row.Event.Id)),
         ("count", @"sends (?<type>\w+).* (?<count>[\d,]+) times to", (run, row, words) => run.SendsSoOften(row, words)),
+        ("series", $@"^as leader, sends .* (?<count>[\d,]+) times to {Nodes}", (run, row, words) => run.SendsExactly(row, words)),
+        ("last request", $"^gets its last request from {Nodes}", (run, row, words) => run.Arrives(row, words)),
+        ("together", $"^(?:restarts|crashes).*; so (?:do|does) {Nodes}", (run, row, words) => run.HappensAlsoAt(row, words)),
         ("never", $"never sen(?:t|ds) (?:a request|anything) to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("left out", $"sends (?<type>\\w+).*, but never to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("unreached", $"no \\w+ with (?<value>.+) (?:has reached|was ever sent to) {Nodes}", (run, _, words) => run.Lacks(words)),
         ("down", $"{Nodes} (?:is|are) down", (run, _, words) => run.NodesIn(words).TrueForAll(node => run.AtEnd(node).IsDown)),
         ("cut", $"{Nodes} can't be reached", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
-        ("parted", $"{Nodes} (?:is|are) cut off from (?<other>{Node})$", (run, _, words) => !run.Passes(words)),
-        ("one way", $"{Nodes} (?:is|are) cut off from (?<other>{Node}) in at least one", (run, _, words) => run.Passes(words)),
+        ("parted", $"{Nodes} (?:is|are) cut off from (?<others>{List})$", (run, _, words) => !run.Passes(words)),
+        ("one way", $"{Nodes} (?:is|are) cut off from (?<others>{List}) in at least one", (run, _, words) => run.Passes(words)),
         ("answer", @", and answers (?<type>\w+)", (run, row, words) => run.Answers(row.Event, words.Groups["type"].Value)),
         ("caught", "^throws ", (run, row, _) => row.Event.Event == EventKind.Throw && row.Event.Id < run.End.Id),
         ("lost", "which is lost|it never arrives", (run, row, _) => run._index.CallOf(row.Event)!.Receive is null),
@@ -77,10 +81,26 @@ internal sealed class RowClaims(Diagnosis diagnosis)
 
     private bool Leads(string node, int number) => _index.ConditionAt(node, number)?.Role == StateRole.Leads;
 
-    private bool SendsSoOften(Evidence row, Match words)
+    private bool SendsSoOften(Evidence row, Match words) =>
+        SendsOf(row.Node).Count(send => row.Text.Contains(send.Type!, StringComparison.Ordinal)) >= CountIn(words);
+
+    // Several targets get their requests in rounds. A row about two types of request has a count for each.
+    private bool SendsExactly(Evidence row, Match words)
     {
-        int count = int.Parse(words.Groups["count"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
-        return SendsOf(row.Node).Count(send => row.Text.Contains(send.Type!, StringComparison.Ordinal)) >= count;
+        if (HasGaps || row.Text.Split(" times to ").Length > 2)
+            return true;
+        var targets = NodesIn(words);
+        var sends = SendsOf(row.Node).Where(send => send.Type == row.Event.Type && send.Id >= row.Event.Id && targets.Contains(send.Peer!));
+        return CountIn(words) == (targets.Count == 1 ? sends.Count() : sends.DistinctBy(send => send.At).Count());
+    }
+
+    private static int CountIn(Match words) =>
+        int.Parse(words.Groups["count"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
+
+    private bool HappensAlsoAt(Evidence row, Match words)
+    {
+        var kind = row.Text.StartsWith("crashes", StringComparison.Ordinal) ? EventKind.Crash : EventKind.Start;
+        return NodesIn(words).TrueForAll(node => _index.Events.Any(other => (other.Node, other.At, other.Event) == (node, row.At, kind)));
     }
 
     // A request that is left out is one of the row's type, from the row's time on. Any other claim is about the node's incarnation.
@@ -108,12 +128,14 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     // Whether a request gets from one side of the last cut to the other.
     private bool Passes(Match words)
     {
-        string other = NodeNamed(words.Groups["other"].Value);
+        var others = NodesIn(words, "others");
         return NodesIn(words).Exists(node =>
         {
             var cut = _index.Events.Last(happened => happened.Node == node && happened.CutOff is not null);
             var arrivals = _index.Events.Where(happened => happened.Event == EventKind.Receive && happened.Cause > cut.Id);
-            return arrivals.Any(arrival => (arrival.Node, arrival.Peer) == (node, other) || (arrival.Node, arrival.Peer) == (other, node));
+            var partners = arrivals.Where(arrival => arrival.Node == node).Select(arrival => arrival.Peer)
+                .Concat(arrivals.Where(arrival => arrival.Peer == node).Select(arrival => arrival.Node));
+            return partners.Intersect(others).Any();
         });
     }
 
@@ -131,14 +153,12 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private IEnumerable<TraceEvent> SendsOf(string node) => _index.Calls.Select(call => call.Send).Where(send => send.Node == node);
 
     // Reads 'server 0', 'servers 0, 1 and 2', or 'view/0 and server/1'.
-    private List<string> NodesIn(Match words)
+    private List<string> NodesIn(Match words, string group = "nodes")
     {
-        string[] parts = words.Groups["nodes"].Value.Split([", ", " and "], StringSplitOptions.None);
+        string[] parts = words.Groups[group].Value.Split([", ", " and "], StringSplitOptions.None);
         string noun = parts[0].Split(' ')[0];
         bool isPlural = parts.Length > 1 && parts[1].All(char.IsAsciiDigit);
         var names = parts.Select(part => isPlural ? $"{noun[..^1]} {part.Split(' ')[^1]}" : part);
-        return [.. names.Select(NodeNamed)];
+        return [.. names.Select(name => _index.Nodes.Single(node => diagnosis.Scene.Words.Name(node) == name))];
     }
-
-    private string NodeNamed(string name) => _index.Nodes.Single(node => diagnosis.Scene.Words.Name(node) == name);
 }

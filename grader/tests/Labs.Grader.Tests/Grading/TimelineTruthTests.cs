@@ -42,6 +42,8 @@ public sealed class TimelineTruthTests
     [TestCase("raft", "timer-reset-by-heartbeats-of-an-old-leader", "one way")]
     [TestCase("raft", "leader-ignores-its-successor", "answer")]
     [TestCase("raft", "no-heartbeats-while-commands-arrive", "lost")]
+    [TestCase("raft", "back-up-off-by-one", "series")]
+    [TestCase("raft", "snapshot-not-given-after-a-restart", "together")]
     [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "count")]
     public void A_known_claim_is_found_and_true(string lab, string name, string claim) =>
         Assert.That(Check(FailureOf(lab, name)), Has.Member(claim));
