@@ -33,8 +33,8 @@ internal static class FieldLimits
     /// <summary>The characters or bytes that count as one value when they are formatted.</summary>
     public const int CharactersPerRead = 8;
 
-    /// <summary>The values that the smallest reading counts as, because each reading has a fixed cost. So a server that polls, or an endless
-    /// loop of calls, reaches that limit before the replay reaches its time limit.</summary>
+    /// <summary>The values that the smallest reading counts as, because each reading has a fixed cost. So a server that polls, or an
+    /// endless loop of calls, reaches that limit before the replay reaches its time limit.</summary>
     public const int ReadsOfStepMin = 200;
 
     /// <summary>The reads and writes by the submission's code in one step.</summary>
