@@ -50,7 +50,7 @@ public sealed class PriceTests
         var result = TrialRunner.Run(scenario, Load("raft", mutant with { Files = [.. files] }), 1, new TrialOptions { KeepTrace = true });
 
         string report = FailureReport.Of(scenario, result).ToString();
-        Assert.That(report, Does.Contain("begins an election").And.Contain("it gets AppendEntries").And.Contain("IRaftProbe"));
+        Assert.That(report, Does.Contain("begins an election").And.Contain("its last request from").And.Contain("IRaftProbe"));
     }
 
     private static Mutant Find(string lab, string name) =>
