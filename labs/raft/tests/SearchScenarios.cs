@@ -16,6 +16,7 @@ public sealed class SearchScenarios
     public Task Search_in_restarts(RaftCluster cluster) => new RaftSearch(cluster, part: 'C').RunAsync();
 
     /// <summary>The same holds if services take snapshots at any moment (7).</summary>
-    [Scenario(Part = "D", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 2, 3], AddedIn = "1.2.0")]
+    [Scenario(
+        Part = "D", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 2, 3], AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_snapshots(RaftCluster cluster) => new RaftSearch(cluster, part: 'D').RunAsync();
 }

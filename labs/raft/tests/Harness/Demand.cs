@@ -2,8 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The last steps of scenarios that a server could pass by leaving their subject out.</summary>
 /// <remarks>A server that never shortens its log, for example, never gets a snapshot wrong. So if a scenario has not seen its subject, it
-/// goes on to a situation in which the rules leave no choice. Call these methods after all servers have agreed. The demands of
-/// snapshots add nothing to the ending of a search, because a saved plan must keep its run.</remarks>
+/// goes on to a situation in which the rules leave no choice. Call these methods after all servers have agreed.</remarks>
 internal static class Demand
 {
     /// <summary>A number of commands whose entries don't fit into the limit of the saved state.</summary>
@@ -36,7 +35,7 @@ internal static class Demand
     /// <summary>Demands that snapshots shorten the saved logs.</summary>
     public static async Task CompactionAsync(RaftCluster cluster)
     {
-        if (cluster.RunsPlan || cluster.Snapshots.HasShortenedLog)
+        if (!cluster.DemandsSnapshots || cluster.Snapshots.HasShortenedLog)
             return;
 
         await OverfillAsync(cluster, cluster.Servers);
@@ -45,7 +44,7 @@ internal static class Demand
     /// <summary>Demands that servers restart from a snapshot.</summary>
     public static async Task RestoreAsync(RaftCluster cluster)
     {
-        if (cluster.RunsPlan || cluster.Snapshots is { HasShortenedLog: true, WasRestored: true })
+        if (!cluster.DemandsSnapshots || cluster.Snapshots is { HasShortenedLog: true, WasRestored: true })
             return;
 
         await OverfillAsync(cluster, cluster.Servers);
@@ -55,7 +54,7 @@ internal static class Demand
     /// <summary>Demands that a follower catches up by the leader's snapshot.</summary>
     public static async Task InstallAsync(RaftCluster cluster)
     {
-        if (cluster.RunsPlan || cluster.Snapshots is { HasShortenedLog: true, WasInstalled: true })
+        if (!cluster.DemandsSnapshots || cluster.Snapshots is { HasShortenedLog: true, WasInstalled: true })
             return;
 
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.LongElection))[0];

@@ -26,8 +26,8 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     /// <summary>Whether more than one server has led so far.</summary>
     internal bool HasChangedLeader => _elections.HasChangedLeader;
 
-    /// <summary>Whether this is a trial of a search, whose ending may run a staged scenario.</summary>
-    internal bool RunsPlan { get; set; }
+    /// <summary>Whether <see cref="Demand"/> may add commands to make snapshots necessary. In a search, the plan decides.</summary>
+    internal bool DemandsSnapshots { get; set; } = true;
 
     /// <summary>What the servers have done with snapshots so far.</summary>
     internal SnapshotWatch Snapshots { get; }

@@ -33,6 +33,9 @@ internal static class Odds
     {
         public const int Quiet = 25, WithoutMinority = 18, BadLinks = 4;
 
+        // Finds a server that keeps its log for a lagging follower, and so never sends a snapshot.
+        public const int NeededSnapshot = 1;
+
         // This ending costs as much as a staged scenario. The searches with few trials need a larger share.
         public static int Healthy(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };
     }

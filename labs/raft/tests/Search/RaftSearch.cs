@@ -6,6 +6,7 @@ internal sealed class RaftSearch : StoppedClockSearch
     private readonly Drawing _drawing;
     private readonly Disturbances _disturbances;
     private readonly Dictionary<SearchMessage, int> _termsOfCallers = [];
+    private readonly Action _needSnapshot;
     private IReadOnlyList<RaftServer> _absent = [];
     private int _longCommands;
     private int _batched;
@@ -17,6 +18,8 @@ internal sealed class RaftSearch : StoppedClockSearch
         var server = StepWord.OneOf(_all);
         // Saved plans may have this step. New ones have the ending without a minority instead.
         Steps.Passive.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
+        _needSnapshot = Steps.Passive.Define(
+            "at the end, a follower must have needed a snapshot", () => cluster.DemandsSnapshots = CanNeedSnapshot);
         _drawing = new Drawing(cluster, _steps, Dice, Messages, Time, Faults, RandomFaults, Scale)
         {
             ProposeLong = Steps.Define(
@@ -35,7 +38,16 @@ internal sealed class RaftSearch : StoppedClockSearch
         Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large(part));
     }
 
-    protected override void Draw() => new Rounds(_drawing, _disturbances).Draw();
+    // The others must be able to commit without the follower.
+    private bool CanNeedSnapshot => _steps.HasSnapshots && _all.Count > _cluster.Majority;
+
+    protected override void Draw()
+    {
+        new Rounds(_drawing, _disturbances).Draw();
+        var dice = new Dice(World.RandomFor("needed snapshot"));
+        if (CanNeedSnapshot && dice.Chance(Odds.Ending.NeededSnapshot))
+            _needSnapshot();
+    }
 
     protected override void DrawAt(SearchPoint point)
     {
@@ -54,6 +66,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         }
 
         await WorksAsync(_all);
+        await Demand.InstallAsync(_cluster);
     }
 
     private void ProposeLong(int bytes, RaftServer server, IReadOnlyList<RaftServer> followers) =>

@@ -12,7 +12,8 @@ internal abstract class StoppedClockSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _all) = (cluster, cluster.Servers);
-        cluster.RunsPlan = true;
+        // An ending may run a staged scenario, and a saved plan must keep its run.
+        cluster.DemandsSnapshots = false;
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
         Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;
