@@ -105,16 +105,17 @@ internal sealed class MutantsCommand(CommandContext context)
         string kind = areVariants ? "solution" : "mutant";
         var watch = Stopwatch.StartNew();
         var plan = Plan(parsed, suite.Suite, stopsAtDeath: isGenerated || parsed.GetValue(_untilDead));
+        var tested = WithoutUntestedStubs(mutants, suite.Suite, plan, report);
         var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []);
         if (models.Count > 0) lab += $" on the model of {string.Join(" and ", models)}";
         var compiler = new MutantCompiler(suite, Catalog, hasRules: areVariants, models);
-        var compiled = isGenerated ? compiler.Some(mutants, Context.Cancel) : compiler.All(mutants, kind, Context.Cancel);
+        var compiled = isGenerated ? compiler.Some(tested, Context.Cancel) : compiler.All(tested, kind, Context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
         var reference = areVariants ? null : compiler.Reference(bank);
         var matrix = RunAll(parsed, plan, compiled, reference, report, kind);
         if (areVariants)
         {
-            if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(matrix);
+            if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(plan.Scenarios, mutants);
             report.PrintVariants(matrix, lab, watch.Elapsed);
         }
         else
@@ -163,6 +164,18 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private static bool IsStubOfDroppedPart(Mutant mutant, Suite suite) =>
         mutant.Stub is { } stub && suite.DroppedParts.Contains(stub.Part);
+
+    private static List<Mutant> WithoutUntestedStubs(IReadOnlyList<Mutant> mutants, Suite suite, MutantPlan plan, MutantsReport report)
+    {
+        string[] chosen = [.. plan.Scenarios.Select(scenario => scenario.Name)];
+        var tested = mutants.Where(mutant => mutant.Stub is not { } stub || stub.DemandsIn(suite).MustLose.Overlaps(chosen)).ToList();
+        int untested = mutants.Count - tested.Count;
+        if (untested == 0) return tested;
+        if (tested.Count == 0)
+            throw new InputException($"{mutants[0].Name} need not lose any of the chosen scenarios; choose one that its header names");
+        report.PrintDetail($"Not checked: {Quantity.Count(untested, "stub")} that need not lose any of the chosen scenarios.");
+        return tested;
+    }
 
     private static List<Mutant> Expecting(IReadOnlyList<Mutant> mutants, string kind) =>
         mutants.Where(mutant => mutant.Expect.Contains(kind)).ToList() is { Count: > 0 } chosen

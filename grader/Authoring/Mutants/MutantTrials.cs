@@ -51,11 +51,18 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             return stub.MustLose.Contains(scenario.Name) ? !_isLost[index] : trial == 0 && stub.MustPass.Contains(scenario.Name);
 
         bool isDecided = plan.StopsAtDeath && _isDead;
-        return !isDecided || _tallies[index].Failed < FailuresMin(scenario);
+        return !isDecided || _tallies[index].Failed < FailuresMin(index);
     }
 
-    private int FailuresMin(Scenario scenario) =>
-        mutant.Mutant.Share is { } share && scenario == mutant.ShownIn ? share.FailuresMin(plan.TrialsOf(scenario)) : 0;
+    private int FailuresMin(int index)
+    {
+        var scenario = plan.Scenarios[index];
+        if (mutant.Mutant.Share is not { } share || scenario != mutant.ShownIn)
+            return 0;
+
+        bool wasGivenUp = _costly[index] >= TrialQueue.CostlyMax;
+        return share.FailuresMin(wasGivenUp ? _results[index].Count : plan.TrialsOf(scenario));
+    }
 
     private void Try(int index, int trial, Func<WorkerJob, TrialOrder, TrialResult> run)
     {
@@ -84,7 +91,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             .ToHashSet();
         // If no scenario has failed yet, all of them continue.
         if (bad.Count == 0) return;
-        for (int index = 0; index < _isDropped.Length; index++) _isDropped[index] = !bad.Contains(index);
+        for (int index = 0; index < _isDropped.Length; index++) _isDropped[index] = !bad.Contains(index) && FailuresMin(index) == 0;
     }
 
     private MutantResult Combine()
@@ -100,7 +107,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             Tallies = plan.Scenarios.Select(scenario => scenario.Name).Zip(_tallies).ToDictionary(),
             SuiteExceptions = [.. exceptions],
             Demands = mutant.Demands,
-            FailuresMin = plan.Scenarios.ToDictionary(scenario => scenario.Name, FailuresMin),
+            FailuresMin = plan.Scenarios.Index().ToDictionary(scenario => scenario.Item.Name, scenario => FailuresMin(scenario.Index)),
         };
     }
 }

@@ -1,5 +1,6 @@
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Testing;
 using Spectre.Console;
 using static Labs.Grader.Terminal.Quantity;
 
@@ -92,7 +93,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{Colon(result.Mutant.Title)}");
         foreach (var result in matrix.Results.Where(result => result.IsDead && !result.IsAsExpected))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
-        foreach (var result in matrix.Results) PrintIfTooRare(result);
+        foreach (var result in matrix.Results) PrintShare(result);
         PrintReferenceFailures(matrix);
         PrintSuiteExceptions(matrix);
         int dead = matrix.Results.Count - matrix.Survivors.Count;
@@ -127,19 +128,22 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     }
 
     /// <summary>Prints the parts of the chosen scenarios that have no stub.</summary>
-    public void PrintPartsWithoutStub(KillMatrix matrix)
+    public void PrintPartsWithoutStub(IReadOnlyList<Scenario> scenarios, IReadOnlyList<Mutant> solutions)
     {
-        var stubbed = matrix.Results.Select(result => result.Mutant.Stub?.Part).OfType<string>();
-        foreach (string part in matrix.Scenarios.Select(scenario => scenario.Part).Except(stubbed, StringComparer.Ordinal))
+        var stubbed = solutions.Select(solution => solution.Stub?.Part).OfType<string>();
+        foreach (string part in scenarios.Select(scenario => scenario.Part).Except(stubbed, StringComparer.Ordinal))
             PrintDetail($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }
 
-    private void PrintIfTooRare(MutantResult result)
+    private void PrintShare(MutantResult result)
     {
+        if (result.Mutant.Share is not { } share) return;
+        if (result.FailuresMin.Values.All(failures => failures == 0))
+            PrintDetail($"share not checked: {result.Mutant.Name} needs more trials of {share.Scenario}");
         if (result.TooRare is not { } test) return;
         console.Print(
             $"dies too rarely: {result.Mutant.Name} fails {test.Failed:N0} of {Count(test.Trials, "trial")} of {test.Name}, "
-            + $"but its share is {result.FailuresMin[test.Name]:N0}");
+            + $"but must fail at least {result.FailuresMin[test.Name]:N0} ({share.Percent} %)");
     }
 
     private void PrintList(string heading, IReadOnlyList<TestResult> tests)
@@ -155,7 +159,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         if (failures.Count == 0) return;
         console.Print("The reference solution fails these trials, too, so they kill no mutant. Correct the reference or the suite.");
         foreach (var (scenario, result) in failures)
-            console.Print($"  {scenario}, seed {Testing.Seeds.Format(result.Seed)}: {PlainText.Line(result.Run.Failure!.Reason)}");
+            console.Print($"  {scenario}, seed {Seeds.Format(result.Seed)}: {PlainText.Line(result.Run.Failure!.Reason)}");
     }
 
     private void PrintSuiteExceptions(KillMatrix matrix)
@@ -167,7 +171,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         {
             var (scenario, first) = result.SuiteExceptions[0];
             string trials = Count(result.SuiteExceptions.Count, "trial");
-            console.Print($"  {result.Mutant.Name}, in {trials}, such as {scenario}, seed {Testing.Seeds.Format(first.Seed)}:");
+            console.Print($"  {result.Mutant.Name}, in {trials}, such as {scenario}, seed {Seeds.Format(first.Seed)}:");
             console.Print($"    {PlainText.Line(first.Run.Inconclusive!)}");
         }
     }
@@ -189,7 +193,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
             console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
             if (test.Failures is not [var failure, ..]) continue;
-            console.Print($"               {failure.Kind}, seed {Testing.Seeds.Format(failure.Seed)}: {failure.Reason}");
+            console.Print($"               {failure.Kind}, seed {Seeds.Format(failure.Seed)}: {failure.Reason}");
         }
     }
 
@@ -230,6 +234,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     private string Fate(MutantResult result)
     {
         if (result.Mutant.IsVacuous) return $"passes in {Count(result.Unearned.Count, "scenario")}";
+        if (result.Mutant.Stub is not null && result.Unexpected.Count == 0) return "loses its points";
         if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(result.Unexpected.Count, "scenario")}";
         if (areVariants) return $"fails in {Count(result.Unfair.Count, "scenario")}";
         if (result.Killers is not [var best, ..]) return "SURVIVES";

@@ -37,6 +37,15 @@ public sealed class StubTests
         Assert.That(outcome.Output, Does.Contain("lazy must be right before part B, but fails:"));
     }
 
+    [Test]
+    public void A_stub_does_not_count_as_checked_if_its_scenarios_did_not_run()
+    {
+        var outcome = Run("stubs/lazy.variant", $"title: t\npart: B\n{Edit(BothServers)}", "--part", "A");
+
+        Assert.That(outcome.Status, Is.EqualTo(2), outcome.Output);
+        Assert.That(outcome.Error, Does.Contain("lazy need not lose any of the chosen scenarios"));
+    }
+
     [TestCase("part: C", "echo has no part 'C'")]
     [TestCase("fails: It_*", "the header lacks 'part:'")]
     [TestCase("part: B\nfails: It_says_back_what_it_hears", "no scenario of part B matches 'It_says_back_what_it_hears'")]
@@ -65,8 +74,23 @@ public sealed class StubTests
         var outcome = RunBlunt("20 % of It_says_back_what_it_hears");
 
         Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
-        Assert.That(outcome.Output, Does.Contain("dies too rarely: blunt fails 0 of 25 trials of It_says_back_what_it_hears, but its share is 5"));
+        Assert.That(outcome.Output, Does.Contain("dies too rarely: blunt fails 0 of 25 trials of It_says_back_what_it_hears, but must fail at least 5"));
     }
+
+    [Test]
+    public void A_share_is_checked_in_full_if_only_the_best_scenarios_go_on()
+    {
+        string header = $"title: t\nrule: r\nexpect: liveness\nshare: 90% of {PartB}";
+
+        var outcome = Run("blunt.mutant", $"{header}\n{Edit("node.Id < 0")}", "--best", "1", "--trials", "30");
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+        Assert.That(outcome.Output, Does.Contain($"30 of 30  B  {PartB}"));
+    }
+
+    [Test]
+    public void A_share_that_rounds_to_no_trial_is_called_unchecked() =>
+        Assert.That(RunBlunt($"1% of {PartB}").Output, Does.Contain($"share not checked: blunt needs more trials of {PartB}"));
 
     [TestCase("half", "needs a percentage and a scenario")]
     [TestCase("0% of It_says_back_what_it_hears", "needs a percentage and a scenario")]
