@@ -67,19 +67,23 @@ public sealed class VariantTests
 
     private static MutantPlan PlanOf(BuiltLab lab, CompiledMutant solution, int turn)
     {
-        var scenarios = lab.Suite.Scenarios.Where((scenario, index) => Runs(scenario, hasTurn: index % Turns == turn));
-        // A stub runs a scenario only until it has lost it, which may take a few trials.
-        int? trials = solution.Demands is null ? 1 : null;
-        return new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), trials, StopsAtDeath: false, Best: null);
-
-        bool Runs(Scenario scenario, bool hasTurn)
+        if (solution.Demands is { } stub)
         {
-            // A search may need hundreds of trials to find what a stub lacks.
-            if (solution.Demands is { } stub)
-                return hasTurn && !scenario.IsSearch && stub.MustLose.Contains(scenario.Name);
-
-            return hasTurn || scenario.IsSearch || solution.Mutant.IsVacuous;
+            // A stub runs a scenario only until it has lost it, which may take a few trials.
+            return new MutantPlan(ScenariosOfStub(lab, stub, turn), Seeds.OfLab(lab.Name), Trials: null, StopsAtDeath: false, Best: null);
         }
+
+        var scenarios = lab.Suite.Scenarios.Where(
+            (scenario, index) => index % Turns == turn || scenario.IsSearch || solution.Mutant.IsVacuous);
+        return new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), Trials: 1, StopsAtDeath: false, Best: null);
+    }
+
+    private static List<Scenario> ScenariosOfStub(BuiltLab lab, StubDemands stub, int turn)
+    {
+        var lost = lab.Suite.Scenarios.Where(scenario => stub.MustLose.Contains(scenario.Name)).ToList();
+        // A search may need hundreds of trials to find what a stub lacks.
+        var staged = lost.FindAll(scenario => !scenario.IsSearch);
+        return staged.Count == 0 ? lost : [.. staged.Where((_, index) => index % Turns == turn % staged.Count)];
     }
 
     private static MutantResult Run(MutantPlan plan, CompiledMutant solution)
