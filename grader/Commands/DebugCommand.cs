@@ -22,7 +22,15 @@ internal sealed class DebugCommand(CommandContext context)
         var shown = new ShownTrials(Catalog.Root);
         var last = shown.Last() ?? throw new InputException(
             $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
-        LastFailure.RequireCodeOfDebugger(last, Catalog);
+        // A stop also applies to a test that is debugged with another submission.
+        bool onlySetsStop = parsed.GetValue(_event) is not null && !parsed.GetValue(_build);
+        if (LastFailure.OptionsUnknownToDebugger(last, Catalog) is { } options)
+        {
+            string other = $"the last failure was found with {options}, but a debugger runs this repository's code";
+            if (!onlySetsStop) throw new InputException($"{other}; put that code into labs/LAB/src of a handout, and grade it without options");
+            Context.Print($"Note: {other}.");
+        }
+
         if (parsed.GetValue(_event) is { } chosen) shown.StartWith(last, Check(last, chosen));
         var (trial, stop) = shown.ToDebug(last.Lab, last.Scenario) ?? (last, 0);
         Context.Print($"The debugger runs {trial.Describe()}.");

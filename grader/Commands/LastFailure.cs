@@ -46,16 +46,20 @@ internal static class LastFailure
         };
     }
 
-    /// <summary>Checks that a debugger would run the code on which a trial ran.</summary>
-    /// <exception cref="InputException">The trial ran on other code.</exception>
-    public static void RequireCodeOfDebugger(ShownTrial trial, LabCatalog catalog)
+    /// <summary>Returns the options that chose a trial's code; null if a debugger runs the same code.</summary>
+    public static string? OptionsUnknownToDebugger(ShownTrial trial, LabCatalog catalog)
     {
         var submission = SubmissionOf(trial, catalog);
-        string debugged = catalog.IsInstructors ? catalog.SolutionsFolder : catalog.Root;
-        if (submission?.Full == debugged) submission = null;
-        if (submission is null && trial.References is []) return;
-        throw new InputException($"the last failure was found with {Options(submission, trial.References)}, "
-            + "but a debugger can't run that code; put it into labs/LAB/src of a handout, and grade it there without any option");
+        if (submission is not null && PathsOfDebuggedCode(trial.Lab, catalog).Contains(Path.TrimEndingDirectorySeparator(submission.Full)))
+            submission = null;
+        return submission is null && trial.References is [] ? null : Options(submission, trial.References);
+    }
+
+    private static string[] PathsOfDebuggedCode(string lab, LabCatalog catalog)
+    {
+        string labs = catalog.IsInstructors ? catalog.SolutionsFolder : catalog.LabsFolder;
+        string[] paths = [labs, Path.Combine(labs, lab), Path.Combine(labs, lab, "src")];
+        return catalog.IsInstructors ? paths : [catalog.Root, .. paths];
     }
 
     private static UserPath? SubmissionOf(ShownTrial trial, LabCatalog catalog) =>

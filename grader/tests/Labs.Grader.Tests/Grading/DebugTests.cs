@@ -114,9 +114,23 @@ public sealed class DebugTests
         Assert.That(replay.Output, Does.StartWith("Using the code of the last failure: --submission ../ada\n"));
         Assert.That(course.Run("shrink", "--jobs", "1").Output, Does.Contain("Saved in"));
         Assert.That(course.Run("debug").Error, Does.Contain("found with --submission ada, but a debugger"));
+        Assert.That(course.Run("debug", "--event", "0").Output, Does.StartWith("Note: the last failure was found with --submission ada"));
         Directory.Delete(course.PathOf("ada"), recursive: true);
         Assert.That(course.Run("replay").Error, Does.Contain("found in ada, which doesn't exist anymore; name the code to run with"));
         Assert.That(course.Run("replay", "--submission", "labs").Output, Does.Contain("Passed after"));
+    }
+
+    [Test]
+    public void A_debugger_takes_the_failure_of_a_submission_that_names_the_own_code()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        course.Grade("--submission", "labs/keeper", "--trials", "1");
+
+        var debug = course.Run("debug");
+
+        Assert.That(debug.Output, Does.StartWith("The debugger runs "), debug.Error);
     }
 
     [TestCase(null, "lower", "")]
