@@ -160,7 +160,8 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         var models = choice.ModelsOf(suite.Suite.Lab);
         using var compiler = Compiler.For(choice);
         var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, Context.Cancel) : null;
-        var (parts, pattern) = (PartsOf(parsed, suite), parsed.GetValue(_scenario));
+        string? parts = PartsOf(parsed, suite);
+        string? pattern = parsed.GetValue(_scenario);
         var selected = mine is not null
             ? ScenarioChoice.Choose(mine.Require(), parts, pattern)
             : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);

@@ -77,7 +77,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         List<string> notes = [];
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
             notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}");
-        var sample = results.Graded().Select(student => new SubmissionFolder(results, student).Find()).FirstOrDefault();
+        var sample = FirstReadableResult(results);
         if (sample?.Coverage is { } coverage)
             notes.Add($"The results of {name} cover {coverage.Describe(sample.MaxScore + sample.HiddenPoints)}.");
         if (releases.Length > 1) notes.Add($"The results of {name} come from the releases {string.Join(" and ", releases)}.");
@@ -93,6 +93,23 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             Notes = notes,
             Results = results,
         };
+    }
+
+    private static LabResult? FirstReadableResult(ResultsFolder results)
+    {
+        foreach (string student in results.Graded())
+        {
+            try
+            {
+                return new SubmissionFolder(results, student).Find();
+            }
+            catch (InputException)
+            {
+                // The scores come from the gradebook, so a damaged result must not stop the totals.
+            }
+        }
+
+        return null;
     }
 
     private static LabScore ScoreIn(ResultsFolder results, UserPath gradebook, NamedColumns columns, TableRow row)

@@ -29,18 +29,16 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     /// <summary>The hidden plans.</summary>
     public IReadOnlyList<MyPlan> Plans => [.. Suite.Scenarios.Select(scenario => scenario.Plan).OfType<MyPlan>()];
 
-    /// <summary>Returns what a grade of some scenarios covers; null for the whole lab.</summary>
+    /// <summary>Returns what a grade of some scenarios covers; null if they have all points of the lab.</summary>
     public Coverage? CoverageOf(IReadOnlyList<Scenario> graded)
     {
         string[] leftOut = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
-        if (leftOut.Length == 0) return null;
+        int pointsOfLab = Suite.Scenarios.Sum(scenario => scenario.Points) + Suite.Lab.Parts.Sum(part => part.HiddenPoints);
+        int points = graded.Sum(scenario => scenario.Points) + Suite.HiddenPointsBeside(graded);
+        if (leftOut.Length == 0 || points == pointsOfLab) return null;
         string[] parts = [.. Suite.Lab.Parts.Select(part => part.Name).Intersect(graded.Select(scenario => scenario.Part))];
         bool hasWholeParts = !parts.Intersect(leftOut).Any();
-        return new Coverage
-        {
-            Parts = hasWholeParts ? parts : [],
-            LabMaxScore = Suite.Scenarios.Sum(scenario => scenario.Points) + Suite.Lab.Parts.Sum(part => part.HiddenPoints),
-        };
+        return new Coverage { Parts = hasWholeParts ? parts : [], LabMaxScore = pointsOfLab };
     }
 
     /// <summary>Loads a lab's suite from the build that belongs to its sources.</summary>

@@ -145,6 +145,21 @@ public sealed class DuePartsTests
         Assert.That(_course.Read("week-1/ada/report.txt"), Does.StartWith("echo: 3 of 3 points (only part A)\n"));
         Assert.That(batch, Does.Contain($"These grades {Covers}"));
         Assert.That(course.Output, Does.Contain($"The results of echo {Covers}"), course.Error);
+        _course.Write("week-1/ada/result.json", "{");
+        var damaged = Run("course", "course.csv", "--out", "totals");
+        Assert.That(damaged.Status, Is.Zero, damaged.Error);
+    }
+
+    [Test]
+    public void A_grade_for_all_points_is_not_called_partial()
+    {
+        var lab = Json("labs/echo/lab.json");
+        lab["scenarios"]!.AsArray().Single(scenario => (string?)scenario!["name"] == "It_comes_back_within_a_second")!["points"] = 0;
+        _course.Write("labs/echo/lab.json", lab.ToJsonString());
+
+        var outcome = Grade("--part", "A", "--markdown", "report.md");
+
+        Assert.That(_course.Read("report.md"), Does.StartWith("# echo: 3 of 3 points\n"), outcome.Error);
     }
 
     private JsonNode Json(string file) => JsonNode.Parse(_course.Read(file))!;
