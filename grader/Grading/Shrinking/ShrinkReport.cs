@@ -1,5 +1,6 @@
 using Labs.Grader.Terminal;
 using Labs.Reporting;
+using Labs.Simulation;
 using Labs.Testing;
 using Spectre.Console;
 using static Labs.Grader.Terminal.Quantity;
@@ -37,6 +38,8 @@ internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submis
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
         if (run.CutShort is { } reason) Print(reason);
+        if (before.Failure.Kind == FailureKind.Liveness && run.Stalled is null)
+            Print("This run was not compared with the trial, so it may be stuck for another reason.");
         Print("");
         Print($"{scenario.Title}:");
         foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
