@@ -45,7 +45,7 @@ public static class MarkdownFile
             string section = Section(bug);
             bytesLeft -= Encoding.UTF8.GetByteCount(section);
             if (bytesLeft < 0)
-                return $"{text}The failures of {bugs.Count - index} more scenarios are left out here, because the report would be too long.\n\n";
+                return $"{text}Only {index} of {bugs.Count} failures are shown here, because the report would be too long.\n\n";
             text.Append(section);
         }
 

@@ -92,7 +92,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
                 ? submission.Replay.Plan(plan.Path.Shown)
                 : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
             shown.Report = shown.Report with { Commands = [shrunk is null ? again : submission.Replay.ForLast("replay")] };
-            OutputFile.Write(html, shown.Page() ?? throw new GraderException(shown.Report.Notes[^1]));
+            OutputFile.Write(html, shown.Page() ?? throw new GraderException($"the picture {html.Shown} could not be made"));
             shown.PicturePath = html.Full;
             report.PrintPicture(html.Shown);
         }

@@ -131,7 +131,7 @@ public sealed class MarkdownFileTests
         string text = Output.Markdown(Samples.Report(tests));
 
         Assert.That(Encoding.UTF8.GetByteCount(text), Is.InRange(MarkdownFile.BytesMax - 2000, MarkdownFile.BytesMax));
-        Assert.That(text, Does.Match(@"The failures of \d+ more scenarios are left out here"));
+        Assert.That(text, Does.Match(@"Only \d+ of \d+ failures are shown here"));
         Assert.That(text.Split('\n').Count(line => line.StartsWith("```", StringComparison.Ordinal)) % 2, Is.Zero, "each fence is closed");
     }
 }
