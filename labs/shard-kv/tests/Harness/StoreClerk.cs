@@ -28,7 +28,9 @@ internal sealed class StoreClerk(INode node, string address, bool isReadOnly, St
         var (reply, isFirst) = await AskAsync(key, value, version);
         if (reply.IsDone)
             return PutResult.Ok;
-        return reply.Version == 0 ? PutResult.NoKey : isFirst ? PutResult.VersionMismatch : PutResult.Maybe;
+        if (reply.Version == 0)
+            return PutResult.NoKey;
+        return isFirst ? PutResult.VersionMismatch : PutResult.Maybe;
     }
 
     private async Task<(StoreReply Reply, bool IsFirst)> AskAsync(string key, string? value, long version)
