@@ -14,7 +14,7 @@ internal static class Rules
         "maybe",
         "all",
         "A put that is refused was not executed. A put returns `Maybe` only if a request got no answer from its group, and a resend has "
-            + "found another version. If a group says that it doesn't serve the shard, that is an answer.");
+            + "found another version. If a group says that it doesn't serve the shard, or that the key is locked, that is an answer.");
 
     public static readonly Rule OneOwner = Rule.Safety(
         "one-owner",
@@ -88,8 +88,9 @@ internal static class Rules
     public static readonly Rule RememberLeader = Rule.Safety(
         "remember-leader",
         "A",
-        "A clerk remembers which server of each group answered last, and asks it first. While nothing is wrong, a put with a wrong "
-            + "version returns `VersionMismatch`, and not `Maybe`.") with
+        "A clerk remembers which server of each group answered last, and asks it first. It may forget these servers only when it finds "
+            + "a new configuration. While nothing is wrong, a clerk that knows the leader returns `VersionMismatch` for a wrong version, "
+            + "and not `Maybe`.") with
     {
         OnlyStaged = "In a search, a clerk can seldom be sure that the server which answered last still leads.",
     };

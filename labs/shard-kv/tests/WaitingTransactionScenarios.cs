@@ -5,12 +5,15 @@ public sealed class WaitingTransactionScenarios
 {
     /// <summary>A transaction on three groups finds one key locked, and loses contact with the group of another key. Its client pauses, and
     /// another client uses that other key. The transaction is still done as a whole, or not at all.</summary>
-    /// <remarks>Usual bug: the transaction begins again with the same name but another home, and one of its old locks remains.</remarks>
+    /// <remarks>Before that, puts with old versions meet locks. Usual bugs: the transaction begins again with the same name but another
+    /// home, and one of its old locks remains; a clerk that finds a lock forgets who leads, or treats its next put as a resend.</remarks>
     [Scenario(Part = "D", AddedIn = "1.4.0", ChangedIn = "1.8.0")]
     public async Task A_transaction_that_waits_for_a_lock_stays_whole(ShardCluster cluster)
     {
-        await cluster.StartAsync(3, 3);
+        cluster.Asked = [];
+        var controller = await cluster.StartAsync(3, 3);
         cluster.Patience = null;
+        await LeaderMemory.CheckAtLocksAsync(cluster, controller);
         var log = new TransactionLog(cluster);
         for (var locked = 0; locked < 3; locked++)
         {

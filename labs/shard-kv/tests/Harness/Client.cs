@@ -14,6 +14,8 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     protected override bool IsMismatchSure => base.IsMismatchSure && !WasDuplicated;
 
+    private long UnansweredCalls => Node.Calls - Node.CallsAnswered;
+
     public override Task<GetReply> GetAsync(string key) => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
@@ -23,22 +25,32 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
 
     /// <summary>Puts a value with a wrong version, without faults, after the clerk has got an answer from the key's group.</summary>
-    internal async Task MismatchesAsync(string key, string value, long version)
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="version">The wrong version.</param>
+    /// <param name="newOwner">The group to which the key's shard moves. The clerk may forget its leader with the new configuration.</param>
+    /// <param name="mayWait">Whether the key is frozen or locked, so that a server may hold the request until it times out.</param>
+    internal async Task MismatchesAsync(string key, string value, long version, Group? newOwner = null, bool mayWait = false)
     {
         var asked = _cluster.Asked ?? throw new InvalidOperationException("set ShardCluster.Asked before the clients start");
         asked.Clear();
+        long unansweredBefore = UnansweredCalls;
         var result = await PutAsync(key, value, version);
-        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
-        if (result == PutResult.VersionMismatch || (result == PutResult.Maybe && _cluster.IsReal))
+        if (result == PutResult.VersionMismatch)
             return;
 
         string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
         Rules.RightAnswer.Check(result == PutResult.Maybe, told);
-        var follower = _cluster.Groups.SelectMany(group => group.Servers)
-            .FirstOrDefault(server => !server.Leads && asked.Contains(server.Node.Address));
-        throw follower is not null
-            ? Rules.RememberLeader.Broken($"{told}; its clerk asked the follower {follower}, although the leader had answered it before")
-            : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
+        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
+        if (_cluster.IsReal || (mayWait && UnansweredCalls > unansweredBefore))
+            return;
+
+        var followers = _cluster.Groups.SelectMany(group => group.Servers)
+            .Where(server => !server.Leads && asked.Contains(server.Node.Address))
+            .ToList();
+        Rules.Maybe.Check(followers.Count > 0, $"{told}, although its clerk asked no follower, and no message was lost");
+        if (followers.Except(newOwner?.Servers ?? []).FirstOrDefault() is { } follower)
+            throw Rules.RememberLeader.Broken($"{told}; its clerk asked the follower {follower}, although the leader had answered before");
     }
 
     /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>

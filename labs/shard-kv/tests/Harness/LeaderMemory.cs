@@ -7,6 +7,7 @@ namespace Labs.ShardKvLab.Tests;
 internal static class LeaderMemory
 {
     private static readonly TimeSpan HalfOfSlowMove = 500.Milliseconds();
+    private static readonly TimeSpan SlowWay = 20.Milliseconds();
 
     /// <summary>Checks the first client after each result that an operation can have. One group serves all keys, with version 1.</summary>
     public static async Task CheckAfterEachResultAsync(ShardCluster cluster)
@@ -38,20 +39,53 @@ internal static class LeaderMemory
         var client = cluster.Clients[0];
         await cluster.FinishAsync("one client", cluster.RunAsync(() => PutEachKeyAsync(client)));
 
-        // A clerk that has read a new configuration may begin with the first server of the new owner.
-        if (cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) is not { } target)
-            return;
+        // A clerk that forgets its leaders with the configuration mostly begins with the first server. If that leads, Maybe has no excuse.
+        var target = cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) ?? cluster.Groups[0];
         var key = await KeyOutsideAsync(controller, target);
         await cluster.MoveAsync(controller, Shards.Of(key), target);
-        await cluster.FinishAsync("one client", client.MismatchesAsync(key, "after a move", 0));
+        await cluster.FinishAsync("one client", client.MismatchesAsync(key, "after a move", 0, newOwner: target));
         await PutDuringMoveAsync(cluster, controller, target);
+    }
+
+    /// <summary>Checks the first client with a key of each group, while a slow transaction of the last client locks that key.</summary>
+    public static async Task CheckAtLocksAsync(ShardCluster cluster, Controller controller)
+    {
+        var (client, writer) = (cluster.Clients[0], cluster.Clients[^1]);
+        var owners = (await controller.QueryAsync()).Owners;
+        string[] keys = [.. ShardCluster.Keys.DistinctBy(key => owners[Shards.Of(key)])];
+        await cluster.FinishAsync("one client", cluster.RunAsync(() => FindLeadersAsync(client, keys)));
+        foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
+            cluster.Network.SetLatency(writer.Node, server.Node, SlowWay, SlowWay);
+        foreach (string key in keys)
+        {
+            // The transaction only checks the key, because the history of gets and puts can't represent its change.
+            var transaction = writer.PutAllAsync([new Put(key, null, 1), new Put($"beside {key}", "new", 0)]);
+            var both = Task.WhenAll(transaction, cluster.RunAsync(() => PutUntilAsync(key, transaction)));
+            await cluster.WithinAsync(Rules.OldLocks, "a transaction and the puts of its key to finish", $"{writer} and {client}", both);
+        }
+
+        cluster.Network.Heal();
+
+        async Task PutUntilAsync(string key, Task end)
+        {
+            while (!end.IsCompleted)
+            {
+                await client.MismatchesAsync(key, "during a transaction", 0, mayWait: true);
+                await cluster.PassAsync(SlowWay);
+            }
+        }
+    }
+
+    // The first round may find a new configuration, with which a clerk may forget its leaders.
+    private static async Task FindLeadersAsync(Client client, IReadOnlyList<string> keys)
+    {
+        foreach (string key in keys.Concat(keys))
+            await client.LookAsync(key);
     }
 
     private static async Task PutEachKeyAsync(Client client)
     {
-        // A clerk may forget the leaders when it reads a new configuration. After two rounds, it knows them all.
-        foreach (string key in ShardCluster.Keys.Concat(ShardCluster.Keys))
-            await client.LookAsync(key);
+        await FindLeadersAsync(client, ShardCluster.Keys);
         foreach (string key in ShardCluster.Keys)
             await client.MismatchesAsync(key, "too late", 0);
     }
@@ -67,7 +101,7 @@ internal static class LeaderMemory
             cluster.Network.Cut(controller.Node, server.Node);
         var change = controller.MoveAsync(Shards.Of(key), target);
         await cluster.PassAsync(HalfOfSlowMove);
-        var put = client.MismatchesAsync(key, "during a move", 0);
+        var put = client.MismatchesAsync(key, "during a move", 0, newOwner: target, mayWait: true);
         await cluster.PassAsync(HalfOfSlowMove);
         cluster.Network.Heal();
         await cluster.ChangedAsync($"{controller}", change);

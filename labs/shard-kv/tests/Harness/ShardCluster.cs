@@ -51,8 +51,8 @@ public sealed class ShardCluster : Cluster
 
     internal VersionedHistory History { get; }
 
-    /// <summary>The list in which clerks that start from now on note the address of each request to a group; <see langword="null"/> if
-    /// they don't.</summary>
+    /// <summary>The list in which the first client notes the address of each request to a group; <see langword="null"/> if it doesn't.
+    /// Set it before that client starts.</summary>
     internal List<string>? Asked { get; set; }
 
     /// <summary>The number of servers that the seed has drawn for each group of a search.</summary>
@@ -80,8 +80,9 @@ public sealed class ShardCluster : Cluster
     /// <summary>Starts clients.</summary>
     public void AddClients(int count)
     {
-        var nodes = World.AddClients("client", count, (node, _) => Subject.Create<IShardClerk>(
-            Asked is null ? node : new WatchedNode(node, Asked), new StoreClerk(node, Store.Address, isReadOnly: true)));
+        var nodes = World.AddClients("client", count, (node, handle) => Subject.Create<IShardClerk>(
+            Asked is not null && handle.Id == 0 ? new WatchedNode(node, Asked) : node,
+            new StoreClerk(node, Store.Address, isReadOnly: true)));
         _clients.AddRange(nodes.Select(node => new Client(node, this)));
     }
 
