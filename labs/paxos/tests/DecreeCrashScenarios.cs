@@ -8,9 +8,9 @@ public sealed class DecreeCrashScenarios
 
     /// <summary>An acceptor that crashes just before or after it replies keeps the promises and accepted values that its replies
     /// reported.</summary>
-    /// <remarks>After the restart, the acceptor is connected only to a server that knows nothing. Usual bugs: the acceptor replies before
-    /// it saves; it saves only the promise, or only the accepted value.</remarks>
-    [Scenario(Part = "A")]
+    /// <remarks>After the restart, the acceptor is connected only to a server that knows nothing. In the last round, it is asked to accept
+    /// an older ballot. Usual bugs: the acceptor replies before it saves; it saves only the promise, or only the accepted value.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task An_acceptor_that_crashes_around_its_reply_keeps_its_promises(PaxosCluster cluster)
     {
         cluster.DemandSaves();
@@ -35,6 +35,9 @@ public sealed class DecreeCrashScenarios
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
+
+        await CrashAfterAPromiseAsync(cluster, cluster.RandomFor(10));
+        await cluster.ConvergeAsync();
     }
 
     /// <summary>All servers decide the same value although a proposer crashes while it sends, and then proposes another value.</summary>
@@ -126,5 +129,24 @@ public sealed class DecreeCrashScenarios
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
+    }
+
+    // The acceptor promises two ballots, and crashes right after the second reply. Then it is asked to accept both, the older one first.
+    private static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random)
+    {
+        var late = 20.Milliseconds();
+        var (older, newer, others) = DecreeOrderScenarios.Proposers(cluster, random);
+        var acceptor = others[0];
+        await cluster.PassAsync(10.Milliseconds());
+        var ballot = new SplitBallot(cluster);
+        await ballot.ProposeAsync(older, promising: others, voting: others, late);
+        acceptor.CrashAt(EffectKind.Reply, 1, Boundary.After);
+        var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, late));
+        // It replies after a millisecond, and must be up again when the second phase is sent.
+        await cluster.PassAsync(1200.Microseconds());
+        acceptor.Node.CancelPlannedCrash();
+        acceptor.Restart();
+        await proposal;
+        await cluster.PassAsync(late + 10.Milliseconds());
     }
 }
