@@ -268,8 +268,9 @@ public sealed class OldPrimaryScenarios
     }
 
     /// <summary>A primary that is paused, replaced and resumed does no harm, even if it was in the middle of a request.</summary>
-    /// <remarks>Usual bug: after an await, the server doesn't check again what it knew before.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    /// <remarks>Usual bugs: after an await, the server doesn't check again what it knew before; it answers the requests that have arrived
+    /// meanwhile without its backup's consent.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_replaced_primary_that_resumes_does_no_harm(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -289,6 +290,30 @@ public sealed class OldPrimaryScenarios
         }
 
         await load.FinishAsync();
+        await AskDuringAPauseAsync(cluster, service, asker: clients[0], writer: clients[1]);
         await service.ConcludeAsync();
+    }
+
+    // A primary that resumes usually learns the new view at once. This one can't, and finds a get that began after a newer put.
+    private static async Task AskDuringAPauseAsync(PbCluster cluster, Service service, KvClient asker, KvClient writer)
+    {
+        var view = await service.SettleAsync();
+        var old = service.Node(view.Primary);
+        cluster.PatienceRule = Rules.Failover;
+        await asker.PutAsync("paused", "old");
+        old.Pause();
+        service.Cut(old, service.ViewService, writer.Node);
+        asker.ReachOnly(old);
+        cluster.Network.Cut(service.ViewService, asker.Node);
+        await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
+        await writer.PutAsync("paused", "new");
+
+        cluster.Patience = null;
+        var get = asker.GetAsync("paused");
+        await cluster.PassAsync(10.Milliseconds());
+        old.Resume();
+        await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", asker);
+        cluster.EndFaults();
+        await service.FinishAsync(get);
     }
 }
