@@ -32,12 +32,13 @@ public sealed class SessionScenarios
     /// gets an answer.</summary>
     /// <remarks>Usual bugs: a session forgets what it has seen when it changes servers, or after some time; it remembers only its last key;
     /// a server that is behind accepts a put; a server that can reach no other refuses all clients; a server asks the others before it
-    /// answers; a server doesn't save the puts of sessions; a session takes over what a refusal contains.</remarks>
-    [Scenario(Part = "C")]
+    /// answers; a server doesn't save the puts of sessions; a session takes over what a refusal contains; it remembers only its
+    /// puts.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_session_that_moves_sees_nothing_older(EventualCluster cluster)
     {
-        var clients = cluster.StartClients(4);
-        var (mover, stayer, reader, newcomer) = (clients[0], clients[1], clients[2], clients[3]);
+        var clients = cluster.StartClients(5);
+        var (mover, stayer, reader, newcomer, viewer) = (clients[0], clients[1], clients[2], clients[3], clients[4]);
         for (var round = 0; round < 6; round++)
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
@@ -52,6 +53,8 @@ public sealed class SessionScenarios
                 cluster.Network.Join(servers[0].Node, servers[1].Node);
             await mover.PutsAsync(servers[0], "first", $"{round}, apart");
             await mover.GetsAsync(servers[0], "other");
+            // This client makes the same move, but has only read the put.
+            await viewer.GetAsync(servers[0], "first");
             // No other server has the put yet, so it must survive a crash.
             servers[0].Crash();
             servers[0].Restart();
@@ -71,6 +74,7 @@ public sealed class SessionScenarios
             // A server that refuses a session shows it nothing. So its first server still has everything that it has seen.
             if (get.Status == AnswerStatus.Behind && put.Status == AnswerStatus.Behind)
                 await IsAnsweredAsync(mover, servers[0], $"returned {round}");
+            await viewer.GetAsync(servers[1], "first");
             await reader.GetAsync(servers[1], "second");
             await reader.GetAsync(servers[1], "first");
             // Now the server has noticed that it can reach no other.
