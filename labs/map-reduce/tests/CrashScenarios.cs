@@ -68,26 +68,33 @@ public sealed class CrashScenarios
         cluster.CheckMaps(1, "it takes less than ten seconds");
     }
 
-    /// <summary>A task that needs longer than ten seconds is done as soon as any worker has done it, although another worker has got it
-    /// meanwhile.</summary>
+    /// <summary>A map or a reduce that needs longer than ten seconds is done as soon as any worker has done it, although another worker has
+    /// got it meanwhile.</summary>
     /// <remarks>Usual bug: a report counts only if it comes from the worker that got the task last. But each time, another worker has got
     /// the task before the report arrives, so no report ever counts. Or the first worker gets its task a second time, and this starts a
     /// second timer, which frees the task while another worker has it.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_task_can_need_longer_than_its_timeout(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
         var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 4, reduces: 3);
-        string slow = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
-        // Mostly, the first worker restarts after some seconds, and may begin the map again. This gives the task no more time.
+        string file = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
+        string key = plan.Functions.Map(file, plan.Inputs[file])[0].Key;
+        // Mostly, the first worker restarts after some seconds, and may begin the task again. This gives the task no more time.
         bool isRestarted = random.Next(4) > 0;
         var needed = random.Between(13.Seconds(), isRestarted ? 13500.Milliseconds() : 25.Seconds());
         var lost = isRestarted ? random.Between(4.Seconds(), 5.Seconds()) : TimeSpan.Zero;
-        cluster.Start(plan with { MapTime = file => file == slow ? needed : 1.Seconds() });
+        bool isMap = random.Next(2) == 0;
+        cluster.Start(plan with
+        {
+            MapTime = other => isMap && other == file ? needed : 1.Seconds(),
+            KeyTime = other => !isMap && other == key ? needed : 10.Milliseconds(),
+        });
+        string slow = isMap ? $"map {file}" : cluster.Watch.ReduceOf(key);
         if (isRestarted)
         {
             var first = await cluster.FirstWorkerAsync(
-                "the slow map", worker => cluster.Watch.Running.Any(task => task.Worker == worker.Node && task.Name == $"map {slow}"));
+                "the slow task", worker => cluster.Watch.Running.Any(task => task.Worker == worker.Node && task.Name == slow));
             await cluster.PassAsync(lost);
             first.Crash();
             first.Restart();
@@ -95,19 +102,21 @@ public sealed class CrashScenarios
 
         await cluster.FinishAsync(Rules.JobWithFaults);
         // After ten seconds, an idle worker gets the task, even if the first one is busy with it.
-        var (starts, least) = (cluster.Watch.Maps[slow], isRestarted ? 3 : 2);
+        int starts = isMap ? cluster.Watch.Maps[file] : cluster.Watch.Reduces[key];
+        int least = isRestarted ? 3 : 2;
         if (starts < least)
         {
-            string seen = $"a map that takes longer than ten seconds had only {starts} of the {least} attempts that were due";
+            string seen = $"{slow} takes longer than ten seconds, but had only {starts} of the {least} attempts that were due";
             throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
         // Every ten seconds, one more worker can get the task. To write and report it takes less than a second.
         long workers = (isRestarted ? 2 : 1) + ((lost + needed + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
         Rules.OneWorker.Times(workers).Check(
-            cluster.World, starts, "maps of a file that takes longer than ten seconds", JobCluster.Search($"map {slow}"));
-        // The other workers report this map when the reduces are done.
-        cluster.CheckReduces("each takes less than a second");
+            cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slow));
+        // The other workers report a slow map when the reduces are done.
+        if (isMap)
+            cluster.CheckReduces("each takes less than a second");
     }
 
     /// <summary>The output is right although workers crash just before or after they write, rename or send something, and restart with an
