@@ -171,7 +171,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         _reads += Math.Max(now.Reads + fields.Reader.ExtraReads, FieldLimits.ReadsOfStepMin);
 
         var changes = now == before ? [] : _paths.Compare(before, now);
-        _readLog.Add(fields.Life.Node.Address, fields.Uses.At, _steps.Count - 1, fields.Uses.Reads(before));
+        _readLog.Add(fields.Life.Node.Address, fields.Uses.At, _steps.Count - 1, fields.Uses.Reads(before, changes.Keys));
 
         // A start and a new index are steps even if they change nothing, because that may be the bug.
         if (changes.Count > 0 || fields.RecordedIndex != fields.Applied)

@@ -3,7 +3,9 @@ namespace Labs.Simulation;
 /// <summary>Decides which reads of one step depend on what earlier steps have left behind.</summary>
 /// <remarks>For <c>_next[2]</c>, code reads the field, and then the item. Only the item counts, because the step doesn't depend on the
 /// other items. If no such use follows, as in a query, the step depends on the field's whole value.</remarks>
-internal sealed class ReadList(PathTable paths)
+/// <param name="paths">The paths.</param>
+/// <param name="changed">The paths that the step has changed, and those that contain them.</param>
+internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
 {
     // A read that has only led to another one is replaced by null.
     private readonly List<PathRead?> _reads = [];
@@ -24,6 +26,10 @@ internal sealed class ReadList(PathTable paths)
             case UseKind.WritesField when part is { } field:
                 _written.Add(field);
                 break;
+            // If a step adds an item and removes it again, no reading shows what the collection has held in between.
+            case UseKind.WritesItems when !changed.Contains(owner):
+                _written.Add(owner);
+                break;
             case UseKind.ReadsField when part is { } field && !_written.Contains(field):
                 AddUnfollowed(field, use);
                 break;
@@ -31,7 +37,7 @@ internal sealed class ReadList(PathTable paths)
                 AddUnfollowed(item, use);
                 break;
             // An item that has never existed has no path, so its collection stands for it.
-            case UseKind.ReadsItem or UseKind.ReadsCount:
+            case UseKind.ReadsItem or UseKind.ReadsCount when !_written.Contains(owner):
                 _reads.Add(new PathRead(owner, use.NextEvent));
                 break;
         }

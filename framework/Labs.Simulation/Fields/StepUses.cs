@@ -27,10 +27,11 @@ internal sealed class StepUses(PathTable paths)
 
     /// <summary>Lists the reads of the values that the step has found, in order.</summary>
     /// <param name="before">The node's fields before the step.</param>
-    public List<PathRead> Reads(FieldValue? before)
+    /// <param name="changed">The paths that the step has changed.</param>
+    public List<PathRead> Reads(FieldValue? before, IEnumerable<int> changed)
     {
         var owners = Locate(before);
-        var reads = new ReadList(paths);
+        var reads = new ReadList(paths, changed.SelectMany(paths.AncestryOf).ToHashSet());
         foreach (var use in _uses)
         {
             if (owners.TryGetValue(use.Owner, out int owner))

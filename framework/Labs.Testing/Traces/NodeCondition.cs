@@ -29,6 +29,9 @@ public sealed record NodeCondition(TraceEvent Since)
     /// <summary>The suite's word for its role, such as <c>primary</c>; null if the suite shows no role.</summary>
     internal string? RoleName { get; init; }
 
+    /// <summary>Whether its role and its term or view are those from before a restart with an empty disk.</summary>
+    internal bool IsOutdated { get; init; }
+
     /// <summary>Its term or view as a number; null if it is not one.</summary>
     internal long? EpochNumber => long.TryParse(Epoch?.Text, CultureInfo.InvariantCulture, out long number) ? number : null;
 
@@ -38,7 +41,7 @@ public sealed record NodeCondition(TraceEvent Since)
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
         var next = happened.Event switch
         {
-            EventKind.Start => this with { Start = happened, IsDown = false },
+            EventKind.Start => this with { Start = happened, IsDown = false, IsOutdated = happened.Variant == EventVariant.WithEmptyDisk },
             EventKind.Crash => this with { IsDown = true, IsPaused = false },
             EventKind.Pause or EventKind.Resume => this with { IsPaused = happened.Event == EventKind.Pause },
             EventKind.Other or EventKind.Enter or EventKind.Exit
@@ -55,9 +58,9 @@ public sealed record NodeCondition(TraceEvent Since)
         foreach (var value in happened.State ?? [])
         {
             if (value.Role == StateRole.Epoch)
-                next = next with { Epoch = value };
+                next = next with { Epoch = value, IsOutdated = false };
             else if (value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads)
-                next = next with { Role = value.Role, RoleName = value.Text };
+                next = next with { Role = value.Role, RoleName = value.Text, IsOutdated = false };
         }
 
         return next == this ? this : next with { Since = happened };

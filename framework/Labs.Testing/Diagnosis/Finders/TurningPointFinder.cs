@@ -30,7 +30,7 @@ internal static class TurningPointFinder
         if (change.Event == EventKind.Start && before.IsDown)
             return Restart(scene, change);
         bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads;
-        bool isByCrash = after.IsDown || after.Start?.At == change.At;
+        bool isByCrash = after.IsDown || before.IsOutdated || after.Start?.At == change.At;
         bool hasSteppedDown = hasLostRole && !isByCrash && IsServer(scene, change.Node);
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;
     }

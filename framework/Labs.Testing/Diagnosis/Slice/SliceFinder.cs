@@ -111,7 +111,8 @@ internal sealed class SliceFinder(FailureScene scene)
         return start.Goal switch
         {
             SliceGoal.Action => turn.Input is null,
-            SliceGoal.Answer => !_text.HasChanges(turn),
+            // A store that has never held the key was last changed for another key.
+            SliceGoal.Answer => !_text.HasChanges(turn) && scene.Operation!.Begin.Operation?.Kind is null,
             _ => false,
         };
     }
@@ -119,6 +120,7 @@ internal sealed class SliceFinder(FailureScene scene)
     private Evidence Row(SliceStep step)
     {
         List<FieldChange> changes = [.. step.Paths.SelectMany(path => ChangesIn(step.Moment, path)).DistinctBy(change => change.Path)];
+        var paths = changes.ConvertAll(change => change.Path);
         var turn = scene.Turns.At(step.Moment);
         // A call of the suite says more than the index at which it came.
         var row = turn.Input?.Event == EventKind.Enter ? _text.Of(turn, changes) : _text.OfStep(step.Moment, [], []);
@@ -126,21 +128,19 @@ internal sealed class SliceFinder(FailureScene scene)
         {
             Kind = step is { Suspicion: Suspicion.UndoneByOldMessage, Distance: 1 } ? FactKind.Undoing : FactKind.Other,
             Changes = changes,
-            Paths = [.. changes.Select(change => change.Path)],
-            Source = changes.Select(change => LineOf(step.Moment, change.Path)).FirstOrDefault(line => line is not null) ?? row.Source,
+            Paths = paths,
+            Source = _text.LineThatSets(step.Moment, paths) ?? row.Source,
         };
     }
 
     // If a value looks the same as before, as a table of the same size does, its parts tell what has changed.
     private IEnumerable<FieldChange> ChangesIn(int moment, int path)
     {
-        var (before, after) = (_fields.Before(moment), _fields.After(moment));
+        var before = _fields.Before(moment);
+        var after = _fields.After(moment);
         IEnumerable<int> changed = before.TextOf(path) == after.TextOf(path) ? after.Differences(path, before) : [path];
         return changed.Select(part => new FieldChange(part, before, after));
     }
-
-    private SourceLine? LineOf(int moment, int path) =>
-        _fields.AncestryOf(path).Select(_fields.Steps[moment].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
 
     private Evidence WithReads(Evidence row, SliceStep step)
     {

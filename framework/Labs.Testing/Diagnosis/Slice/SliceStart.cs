@@ -16,7 +16,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.Operation is { } operation && scene.Violation.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.Moment, FirstRequest(scene, operation)]);
         if (scene.Breach is { } breach)
-            return From(SliceGoal.Action, [breach, .. scene.Citations.Select(citation => citation.Event)]);
+            return From(GoalFor(breach, scene), [breach, .. scene.Citations.Select(citation => citation.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 
@@ -26,6 +26,13 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
 
     private static SliceStart From(SliceGoal goal, IEnumerable<TraceEvent?> actions) =>
         new([.. actions.OfType<TraceEvent>().Where(TracedEvents.IsAtNode).DistinctBy(action => action.Id)], goal);
+
+    // A check may cite a node's last message, although it has refused something that the node has done later.
+    private static SliceGoal GoalFor(TraceEvent breach, FailureScene scene)
+    {
+        bool isPlainArrival = breach is { Event: EventKind.Receive or EventKind.Answer, State: null };
+        return isPlainArrival && breach.At < scene.Violation.At ? SliceGoal.Guess : SliceGoal.Action;
+    }
 
     // The end of the chain is nearest to the cause. Its calls repeat, so the last message of each node has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)

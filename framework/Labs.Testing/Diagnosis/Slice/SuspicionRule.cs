@@ -19,7 +19,7 @@ internal sealed class SuspicionRule(FailureScene scene)
             return Suspicion.None;
 
         var turn = scene.Turns.At(moment);
-        bool isUndone = change.GoesBack && !IsCleanup(moment, turn);
+        bool isUndone = change.GoesBack && !IsCleanup(moment, turn) && !MayBeShifted(change);
         if (IsOld(turn.Input))
             return isUndone ? Suspicion.UndoneByOldMessage : Suspicion.OldMessage;
         return isUndone ? Suspicion.Undone : Suspicion.None;
@@ -33,6 +33,15 @@ internal sealed class SuspicionRule(FailureScene scene)
     {
         int previous = change.Before.LastChangeOf(change.Path);
         return previous >= 0 && !_fields.Steps[previous].IsStart && !_fields.MainObjectOf(change.Path).IsMachine;
+    }
+
+    // If a list loses an item, each later item takes the place of another one.
+    private bool MayBeShifted(FieldChange change)
+    {
+        bool isRemovedItem = _fields.IsItem(change.Path) && !change.After.Has(change.Path);
+        var items = _fields.AncestryOf(change.Path).Skip(isRemovedItem ? 1 : 0).Where(_fields.IsItem);
+        return items.Select(item => _fields.Paths[item].Parent)
+            .Any(list => change.After.PartsOf(list).Count < change.Before.PartsOf(list).Count);
     }
 
     // A new term or role resets fields on purpose, and so does a call of the lab's contract, such as a compaction or a command.

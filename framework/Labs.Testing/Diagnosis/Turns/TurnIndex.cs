@@ -40,7 +40,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     // A handler may only put its message into a queue. The first message wakes the loop, which then handles all that have arrived.
     private Turn? OfQueue(TraceEvent? first, TraceEvent happened)
     {
-        if (first?.Event != EventKind.Receive || first.Activity == happened.Activity)
+        // The trace may put a change of state before the arrival that has caused it.
+        if (first?.Event != EventKind.Receive || first.Activity == happened.Activity || happened.Id < first.Id)
             return null;
         var between = Enumerable.Range(first.Id + 1, Math.Min(happened.Id - first.Id, LookBackMax)).Select(index.Find);
         var last = between.LastOrDefault(one => one?.Event == EventKind.Receive && one.Node == first.Node && one.Type == first.Type);
@@ -63,7 +64,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
             return null;
         if (!_inputs.ContainsKey(step.Event))
             _inputs[step.Event] = InputOf(happened);
-        return _inputs[step.Event];
+        var input = _inputs[step.Event];
+        return input?.Event == EventKind.Start && !step.IsStart ? null : input;
     }
 
     private TraceEvent? InputOf(TraceEvent happened)
@@ -73,7 +75,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
             return InputOf(exit);
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
-        return OpenCallAt(happened) ?? causes.FirstOrDefault(IsInput);
+        var input = OpenCallAt(happened) ?? causes.FirstOrDefault(IsInput);
+        // What a constructor's tasks and timers do is not a part of the start.
+        return input?.Event == EventKind.Start && input.Activity != happened.Activity ? null : input;
     }
 
     private static bool IsInput(TraceEvent happened) =>

@@ -38,9 +38,11 @@ internal sealed class TurnText(FailureScene scene)
     public Evidence OfStep(int moment, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
         var step = _fields.Steps[moment];
-        var turn = Of(scene.Turns.At(moment), []) with { Details = [.. details], Paths = paths };
-        if (step.Method is null || step.Applied == 0)
-            return turn;
+        // The lines of the turn's other steps have nothing to do with this change.
+        var turn = Of(scene.Turns.At(moment) with { Moments = [moment] }, []) with { Details = [.. details], Paths = paths };
+        var written = LineThatSets(moment, paths);
+        if (!IsCommand(step))
+            return turn with { Source = written ?? turn.Source };
 
         var happened = _index.Find(step.Event) ?? turn.Event;
         // The line that delivers a command belongs to the lower lab, and is the same for all commands.
@@ -50,15 +52,28 @@ internal sealed class TurnText(FailureScene scene)
             Text = $"{Runs(step)} at index {step.Applied}",
             Event = happened,
             Details = [.. turn.Details, .. LateRequestBefore(step)],
-            Source = isLineOfDelivery ? null : step.Source,
+            Source = written ?? (isLineOfDelivery ? null : step.Source),
             Input = null,
             Step = moment,
             Origin = EvidenceOrigin.TestedLab,
         };
     }
 
+    /// <summary>Returns the line with which a step has changed one of some paths; null if none is known.</summary>
+    public SourceLine? LineThatSets(int moment, IEnumerable<int> paths) => paths.SelectMany(_fields.AncestryOf)
+        .Select(_fields.Steps[moment].Lines.GetValueOrDefault)
+        .FirstOrDefault(line => line is not null);
+
     /// <summary>Whether a turn has changed more than flags and times.</summary>
     public bool HasChanges(Turn turn) => FieldChange.In(turn, _fields).Exists(change => !change.IsFlag);
+
+    // Any other call of a contract, such as the submission of a command, has nothing to do with the index that the node has reached.
+    private bool IsCommand(FieldStep step)
+    {
+        bool isDelivery = _index.Find(step.Event)?.Event == EventKind.Call;
+        bool changesMachine = step.Changes.Keys.Any(path => _fields.MainObjectOf(path).IsMachine);
+        return step is { Method: not null, Applied: > 0 } && (isDelivery || changesMachine);
+    }
 
     private string Occasion(Turn turn) => turn.Input switch
     {
@@ -88,6 +103,7 @@ internal sealed class TurnText(FailureScene scene)
         return atInstant.Where(other => other.Is(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
         {
             [] => "runs on a timer",
+            [{ Event: EventKind.Start }] => "runs just after its start",
             [{ Event: EventKind.Enter } call] when call.Id < turn.Event.Id => $"runs just after the call {Message(call)}",
             _ => "runs",
         };
@@ -97,10 +113,17 @@ internal sealed class TurnText(FailureScene scene)
     private string Standing(TraceEvent message)
     {
         var before = _index.ConditionAt(message.Node, message.Id - 1);
-        if (before?.Epoch is not { Text.Length: > 0 } epoch)
+        if (EpochIn(before) is not { Text.Length: > 0 } epoch)
             return "";
-        string role = before.Role == StateRole.Leads ? $"as {before.RoleName} " : "";
+        string role = before!.Role == StateRole.Leads ? $"as {before.RoleName} " : "";
         return $"{role}in {epoch.Name} {epoch.Text}, ";
+    }
+
+    // In a protocol without roles, a node takes part in many rounds at once, and each has its own ballot.
+    private StateValue? EpochIn(NodeCondition? condition)
+    {
+        bool hasRoles = _index.Nodes.Any(node => _index.ConditionsOf(node)[^1].RoleName is not null);
+        return hasRoles && condition is { IsOutdated: false } ? condition.Epoch : null;
     }
 
     // An equal request that changes nothing, such as a heartbeat, is not worth a mention.
@@ -121,7 +144,7 @@ internal sealed class TurnText(FailureScene scene)
         if (_index.CallOf(message) is not { } call)
             return "";
         var age = message.At - call.Send.At;
-        var epochOfRequest = _index.ConditionAfter(call.Send)?.Epoch;
+        var epochOfRequest = EpochIn(_index.ConditionAfter(call.Send));
         bool isFromOtherEpoch = epochOfRequest is not null && epochOfRequest != _index.ConditionAt(message.Node, message.Id - 1)?.Epoch;
         if (message.Event == EventKind.Answer && isFromOtherEpoch)
             return $", for a request sent {Span(age)} earlier, in {epochOfRequest!.Name} {epochOfRequest.Text}";

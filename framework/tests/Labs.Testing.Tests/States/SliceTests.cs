@@ -22,10 +22,12 @@ public sealed class SliceTests
             private int _level;
             private int _other;
             private int _beats;
+            private int _ready;
 
             public Toy(INode node)
             {
                 (_node, _limit, _id) = (node, 2, node.Random.Next(1000));
+                node.Start(async () => { await Task.Yield(); _ready = 7; });
                 node.Handle((Tell tell) =>
                 {
                     _level = tell.Level; // sets the level
@@ -40,6 +42,8 @@ public sealed class SliceTests
                 {
                     case "add": _log.Add(number); break;
                     case "cut": _log.RemoveAt(number); break; // cuts
+                    case "peek": _log.Add(number); number = _log.Sum() + _limit; _log.Clear(); return $"{number}";
+                    case "ready": _ready += number; return $"{_ready}";
                     case "at": return $"{_log[number]}";
                     case "mark": _marks[number]++; break;
                     case "marks": return $"{_marks[0] + _marks[number] > _limit}";
@@ -120,6 +124,28 @@ public sealed class SliceTests
         });
 
         Assert.That(report, Does.Match(@"restarts.*\n +_level: 4 -> 0\n").And.Not.Contain("_other").And.Not.Contain("_id:"));
+    }
+
+    [Test]
+    public void What_a_task_changes_after_a_restart_is_not_in_the_row_of_the_restart()
+    {
+        string report = Report(async group =>
+        {
+            await group.AskAsync(0, "ready 1");
+            await group.RestartAsync(0);
+            await group.FailAsync(0, "ready 0");
+        });
+
+        Assert.That(report, Does.Match(@"restarts.*\n +_ready: 8 -> 0\n"));
+        Assert.That(report, Does.Match(@"runs just after its start\n +_ready: 0 -> 7\n"));
+    }
+
+    [Test]
+    public void A_collection_that_a_turn_has_filled_and_emptied_is_not_read_as_empty()
+    {
+        string report = Report(group => group.FailAsync(0, "peek 5"));
+
+        Assert.That(report, Does.Contain("reads _limit = 2").And.Not.Contain("_log"));
     }
 
     [Test]
