@@ -9,17 +9,19 @@ internal static class Ranking
 {
     // In each list, an earlier kind is nearer to the bug.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Election, Divergence, Loss, Delivery, LostRequest];
+    private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
     private static readonly FactKind[] OfBudget = [Undoing, Traffic, FailingTurn];
     private static readonly FactKind[] OfWrongResult = [Divergence, Loss, LostRequest, LastWrite, Undoing, LastSetter, Result, FailingTurn];
     private static readonly FactKind[] OfWrongState =
         [Divergence, Loss, Revival, Delivery, Reset, Consent, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
-    /// <summary>Returns the facts, the most relevant one first. Equally relevant facts keep their order.</summary>
+    /// <summary>Returns the facts that say something, the most relevant one first. Equally relevant facts keep their order.</summary>
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsFor(scene);
-        var marked = facts.Select(fact => fact with { IsCause = IsCause(fact) }).ToList();
+        var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null });
+        var marked = telling.Select(fact => fact with { IsCause = IsCause(fact) }).ToList();
         var first = kinds.SelectMany(kind => MostTelling(kind, marked)).ToList();
         return [.. first, .. marked.Except(first).OrderBy(fact => fact.Relevance)];
 
@@ -28,8 +30,9 @@ internal static class Ranking
 
     private static FactKind[] KindsFor(FailureScene scene)
     {
+        // A server that has got the demanded value needs no timer to get it.
         if (scene.IsStall)
-            return OfStall;
+            return scene.Demand is null ? OfStall : OfDemand;
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
             return OfBudget;
         if (!scene.IsJudged)
@@ -41,8 +44,7 @@ internal static class Ranking
     {
         // A link of a chain without a line is about the suite's own nodes and faults.
         bool isSuiteLink = fact is { Kind: Wait, Source: null };
-        bool saysNothing = fact is { IsBlankTurn: true, Source: null };
-        return fact.Relevance == Relevance.Supporting && !isSuiteLink && !saysNothing;
+        return fact.Relevance == Relevance.Supporting && !isSuiteLink;
     }
 
     private static IEnumerable<Evidence> MostTelling(FactKind kind, List<Evidence> facts)

@@ -47,12 +47,12 @@ internal sealed class EndStateFinder(FailureScene scene)
             clauses.Add($"{scene.Words.Names(late)} {(late.Count == 1 ? "lags" : "lag")} behind {scene.Words.Names(reached)}");
         var group = run.GroupOf(first).ToList();
         string way = group.Exists(node => run.HasCrossedCut(node, first)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a node, so no other node may follow it.
+        // The clause about a cut ends with a list of nodes, so no "and" may follow it.
         var missing = group.OrderBy(run.IsRunning).GroupBy(node => WhyMissing(run, node, first, way)).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
         if (missing.Count > 0)
-            clauses.Add($"in a group of {group.Count}, {TraceText.List(missing)}");
+            clauses.Add($"in a group of {group.Count}, {string.Join("; ", missing)}");
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.End) { IsCited = reached is not null };
     }
 

@@ -50,7 +50,6 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
             return CallClues.Outcome(missing).Prepend(new Evidence($"{waited}: {Missing(batch, missing)}", wait));
 
         var earlier = Array.FindAll(calls, call => call.Send.Id < wait.Id);
-        var later = Array.FindAll(calls, call => call.Send.Id > wait.Id);
         if (wait.Variant == EventVariant.ForDelay)
             return earlier.Length == 0 ? [new(waited, wait)] : [.. Earlier(prefix, earlier), new(words.Waits(wait), wait)];
         var clue = new Evidence(wait.Wait?.Lasted is null ? waited + Unfulfilled(wait) : waited, wait);
@@ -59,8 +58,9 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
             ?? Served(begin, wait);
         if (obstacle is not null)
             return [clue, .. obstacle];
-        if (later.Length > 0)
-            return [clue, .. CallClues.Calls("", later)];
+        var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < wait.At + run.LengthOf(wait));
+        if (during.Length > 0)
+            return [clue, .. CallClues.Calls("", during)];
         return [clue, .. batch.Length > 0 ? CallClues.Outcome(batch) : Handed(begin, wait)];
     }
 

@@ -44,7 +44,8 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         var telling = types.Where(type => IsToSuite(type) == IsToSuite(types[0])).OrderBy(type => type.Any(IsRefused));
         Evidence[][] outcomes = [.. telling.Select(type => Outcome(type).ToArray())];
         // A handler that holds up its reply is what the caller waits for, whatever the other calls return.
-        return (outcomes.FirstOrDefault(outcome => outcome.Length > 1) ?? outcomes.SelectMany(outcome => outcome)).Prepend(clue);
+        var heldUp = outcomes.FirstOrDefault(outcome => outcome is [_, _, ..] or [{ Event.Event: EventKind.Waits }]);
+        return (heldUp ?? outcomes.SelectMany(outcome => outcome)).Prepend(clue);
     }
 
     private static bool IsToSuite(TracedCall[] calls) => calls.Any(call => call is { Send.Source: not null, Reply.Source: null });

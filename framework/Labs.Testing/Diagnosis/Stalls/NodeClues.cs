@@ -39,8 +39,11 @@ internal sealed class NodeClues(StalledRun run, Wording words)
     private Evidence? Blocked(List<TraceEvent> others, TraceEvent wait)
     {
         var blocked = others.Find(other => other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
-            && other.Source != wait.Source && run.LengthOf(other) >= run.Long);
+            && other.Source != wait.Source && run.LengthOf(other) >= run.Long && !IsHeldByWaiter(other));
         return blocked is null ? null : new Evidence($"in other code, {words.Waits(blocked)}", blocked);
+
+        // Callers that queue behind the waiting code are a result of its wait.
+        bool IsHeldByWaiter(TraceEvent queued) => run.Index.Find(queued.Wait!.Event)?.Activity == wait.Activity;
     }
 
     // A loop that passes on exactly one item in each round, and never finds its queue empty, is the bottleneck.

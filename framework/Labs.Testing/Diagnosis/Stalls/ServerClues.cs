@@ -79,11 +79,11 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
 
         if (Array.FindLast(calls, call => silent.Contains(call.Target)) is not { } last)
         {
-            string never = $"{prefix}never sends anything to {words.Names(silent)}{words.AsFarAsKept}";
+            string never = $"{prefix}never sends a request to {words.Names(silent)}{words.AsFarAsKept}";
             return [new(never, run.AtEnd(node)!.Since) { Source = null }];
         }
 
-        string text = $"sends {Message(last.Send)}, and then nothing more to {words.Names(silent)}";
+        string text = $"sends {Message(last.Send)}, and then no more requests to {words.Names(silent)}";
         var outcome = _calls.Outcome([last]);
         if (last.Answer is not null)
             outcome = outcome.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });

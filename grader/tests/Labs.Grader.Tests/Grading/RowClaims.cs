@@ -21,17 +21,18 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         ("restart", "^restarts", (run, row, _) => run.Restarts(row)),
         ("timer", "^runs on a timer", (run, row, _) => run.HasNoInput(row)),
         ("step-down", "^steps down|stops leading", (run, row, _) => run.StepsDown(row)),
+        ("standing", @"^as \w+ in \w+ \d+, gets", (run, row, _) => run.HasShownLead(row.Node, row.Event.Id - 1)),
         ("election", $"begins an election while {Nodes} leads", (run, row, words) => run.Leads(run.NodesIn(words)[0], row.Event.Id)),
         ("count", @"sends (?<type>\w+).* (?<count>[\d,]+) times to", (run, row, words) => run.SendsSoOften(row, words)),
         ("series", $@"^as leader, sends .* (?<count>[\d,]+) times to {Nodes}", (run, row, words) => run.SendsExactly(row, words)),
         ("last request", $"^gets its last request from {Nodes}", (run, row, words) => run.Arrives(row, words)),
         ("together", $"^(?:restarts|crashes).*; so (?:do|does) {Nodes}", (run, row, words) => run.HappensAlsoAt(row, words)),
-        ("never", $"never sen(?:t|ds) (?:a request|anything) to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
+        ("never", $"never sen(?:t|ds) a request to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("left out", $"sends (?<type>\\w+).*, but never to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("unreached", $"no \\w+ with (?<value>.+) (?:has reached|was ever sent to) {Nodes}", (run, _, words) => run.Lacks(words)),
         ("down", $"{Nodes} (?:is|are) down", (run, _, words) => run.NodesIn(words).TrueForAll(node => run.AtEnd(node).IsDown)),
         ("cut", $"{Nodes} can't be reached", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
-        ("parted", $"{Nodes} (?:is|are) cut off from (?<others>{List})$", (run, _, words) => !run.Passes(words)),
+        ("parted", $"{Nodes} (?:is|are) cut off from (?<others>{List})(?:;|$)", (run, _, words) => !run.Passes(words)),
         ("one way", $"{Nodes} (?:is|are) cut off from (?<others>{List}) in at least one", (run, _, words) => run.Passes(words)),
         ("answer", @", and answers (?<type>\w+)", (run, row, words) => run.Answers(row.Event, words.Groups["type"].Value)),
         ("caught", "^throws ", (run, row, _) => row.Event.Event == EventKind.Throw && row.Event.Id < run.End.Id),
@@ -77,7 +78,15 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private bool HasNoInput(Evidence row) =>
         !HasGaps && !_index.Events.Any(happened => happened.Node == row.Node && happened.At == row.At && happened.Is(EventRoles.Input));
 
-    private bool StepsDown(Evidence row) => Leads(row.Node, row.Event.Id - 1) && !Leads(row.Node, row.Event.Id);
+    private bool StepsDown(Evidence row) => HasShownLead(row.Node, row.Event.Id - 1) && !Leads(row.Node, row.Event.Id);
+
+    // A role from before an empty disk is only the last one that the suite has seen.
+    private bool HasShownLead(string node, int number)
+    {
+        var own = _index.Events.Where(happened => happened.Node == node && happened.Id <= number);
+        var sinceEmptyDisk = own.Reverse().TakeWhile(happened => happened.Variant != EventVariant.WithEmptyDisk);
+        return Leads(node, number) && sinceEmptyDisk.Any(happened => happened.State?.Any(value => value.Role != StateRole.Cut) == true);
+    }
 
     private bool Leads(string node, int number) => _index.ConditionAt(node, number)?.Role == StateRole.Leads;
 
