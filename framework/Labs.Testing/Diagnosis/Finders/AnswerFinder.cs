@@ -32,7 +32,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         var marked = others.FindLast(other => other.IsWrong);
         if (marked is not null || !IsRead(wrong))
             return marked;
-        return others.FindLast(other => other.Begin.Type == wrong.Begin.Type && MayHaveWritten(other));
+        return others.FindLast(other => other.Begin.Type == wrong.Begin.Type && HasWritten(other, wrong));
     }
 
     public static bool IsRead(TracedOperation operation) => operation.Begin.Operation?.Kind == nameof(OperationKind.Get);
@@ -90,11 +90,14 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     private static Evidence OfSuiteExit(TraceEvent exit) => new($"its call of {exit.Type} {Returns(exit)}", exit);
 
-    private static bool MayHaveWritten(TracedOperation operation) => operation.End?.Operation is
+    // A write with an unknown result need not have happened, unless the read has got its value.
+    private static bool HasWritten(TracedOperation operation, TracedOperation read)
     {
-        Kind: nameof(OperationKind.Put) or nameof(OperationKind.Append),
-        Result: nameof(OperationResult.Ok) or nameof(OperationResult.Maybe),
-    };
+        if (operation.End?.Operation is not { Kind: nameof(OperationKind.Put) or nameof(OperationKind.Append) } write)
+            return false;
+        bool isSeen = write.Value is { } value && read.End?.Operation?.Value?.Contains(value, StringComparison.Ordinal) == true;
+        return write.Result == nameof(OperationResult.Ok) || (write.Result == nameof(OperationResult.Maybe) && isSeen);
+    }
 
     private List<TraceEvent> StepsOf(TracedOperation operation)
     {

@@ -74,13 +74,15 @@ internal sealed class KeyFinder
         return new Evidence(text, last.Send) { Kind = FactKind.LostRequest };
     }
 
-    // The text of the append that the check has marked, as it stands in a field; null if there is none.
+    // The text of the append that the check has marked, as it stands in a field; null if there is none, or if others write it, too.
     private string? AppendedText()
     {
         var write = AnswerFinder.EarlierWrite(_scene);
         if (write is not { IsWrong: true, Begin.Operation: { Kind: nameof(OperationKind.Append), Value: [_, ..] text } })
             return null;
-        return FieldText.Quote(text)[1..^1];
+        var others = _scene.Index.Operations.Where(other => other != write && other.Begin.Type == write.Begin.Type);
+        bool isAmbiguous = others.Any(other => other.Begin.Operation?.Value?.EndsWith(text, StringComparison.Ordinal) == true);
+        return isAmbiguous ? null : FieldText.Quote(text)[1..^1];
     }
 
     // The change that has appended that text for the second time. It may be long before the read.
@@ -190,11 +192,14 @@ internal sealed class KeyFinder
     private Evidence? Holders(List<EntryChange> changes)
     {
         string first = _scene.Reply?.Node ?? changes[^1].Node;
-        var groups = changes.Select(change => change.Node).Prepend(first).Select(TracedEvents.GroupOf).ToHashSet();
-        var nodes = _fields.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node)) && _scene.IsUp(node));
+        var running = _fields.Nodes.Where(_scene.IsUp).ToList();
         // A key may have entries in several tables, such as one for its value and one for its version.
-        var held = _entries.Where(entry => nodes.Any(node => _scene.StateOf(node).Has(entry)));
+        var held = _entries.Where(entry => running.Exists(node => _scene.StateOf(node).Has(entry)));
         List<int> entries = [.. held.DefaultIfEmpty(changes[^1].Entry).Take(EntriesMax)];
+        // Nodes of another kind, such as clients, don't have these tables.
+        var keepers = changes.Where(change => entries.Contains(change.Entry)).Select(change => change.Node).Append(_scene.Reply?.Node);
+        var groups = keepers.OfType<string>().Select(TracedEvents.GroupOf).ToHashSet();
+        var nodes = running.Where(node => groups.Contains(TracedEvents.GroupOf(node)));
         // A machine that has just restarted is still catching up.
         var settled = nodes.Where(node => node == first || changes.FindLast(one => one.Node == node) is not { } last || !IsAtRestart(last));
         var holders = settled.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax).ToList();

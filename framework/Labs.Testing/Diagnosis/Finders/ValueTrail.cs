@@ -35,11 +35,11 @@ internal sealed class ValueTrail
     /// <summary>The value as a report writes it.</summary>
     public string Name { get; }
 
-    /// <summary>Lists the items or fields of a node that hold the value.</summary>
+    /// <summary>Lists the items, objects or fields of a node that hold the value.</summary>
     public List<int> PlacesIn(NodeState state)
     {
         var holders = _paths.Where(path => _forms.Contains(state.TextOf(path)) || (IsKey(path) && state.Has(path)));
-        return [.. holders.Select(path => _fields.AncestryOf(path).FirstOrDefault(_fields.IsItem, defaultValue: path)).Distinct()];
+        return [.. holders.Select(PlaceOf).Distinct()];
     }
 
     public bool IsIn(NodeState state) => PlacesIn(state).Count > 0;
@@ -52,6 +52,13 @@ internal sealed class ValueTrail
     {
         var moments = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
         return [.. moments.Where(moment => moment <= state.Moment && IsIn(_fields.Before(moment)) != IsIn(_fields.After(moment)))];
+    }
+
+    // A member of an item is shown with its neighbours, such as a term. The description of an object further out would leave it out.
+    private int PlaceOf(int path)
+    {
+        bool isMemberInItem = !_fields.IsItem(path) && _fields.AncestryOf(path).Any(_fields.IsItem);
+        return isMemberInItem ? _fields.Paths[path].Parent : path;
     }
 
     private bool IsKey(int path) => _fields.IsItem(path) && _forms.Contains(_fields.Paths[path].Name[1..^1]);

@@ -1,3 +1,4 @@
+using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -44,6 +45,8 @@ public sealed class TimelineTruthTests
     [TestCase("raft", "no-heartbeats-while-commands-arrive", "lost")]
     [TestCase("raft", "back-up-off-by-one", "series")]
     [TestCase("raft", "snapshot-not-given-after-a-restart", "together")]
+    [TestCase("broadcast", "delivers-the-counter", "arrival")]
+    [TestCase("primary-backup", "refused-forward-counts-as-done", "standing")]
     [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "count")]
     public void A_known_claim_is_found_and_true(string lab, string name, string claim) =>
         Assert.That(Check(FailureOf(lab, name)), Has.Member(claim));
@@ -68,6 +71,92 @@ public sealed class TimelineTruthTests
         Assert.That(lead?.Source?.File, Does.EndWith("KeyValueServer.Reads.cs"));
     }
 
+    [TestCase("paxos", "min-leaves-the-unheard-out", "gets AcceptReply", "in ballot")]
+    [TestCase("paxos", "kv-paxos-waits-for-all-votes", "for Task.WhenAny", "(?m)^in other code|^answers AcceptReply")]
+    [TestCase("kv-raft", "length-of-a-key-in-one-byte", @"adds _waiters", "SubmitAsync.* at index")]
+    [TestCase("kv-server", "gets-under-way-are-shared", "removes _gets", "absent on clients")]
+    [TestCase("broadcast", "clocks-must-be-equal", "ends with _waiting", @"_waiting\[\d+\]\.Past")]
+    [TestCase("map-reduce", "maps-written-under-their-final-names", "becomes reduce", "(?m)^runs")]
+    public void A_timeline_has_a_fact_but_not_a_misleading_one(string lab, string name, string fact, string misleading) =>
+        Assert.That(TextOf(FailureOf(lab, name)), Does.Match(fact).And.Not.Match(misleading));
+
+    [Test]
+    public void A_worker_that_reduces_wrongly_is_not_blamed_on_the_coordinator() =>
+        Assert.That(Diagnosis.Of(FailureOf("map-reduce", "value-ends-at-its-first-space"))!.Lead, Is.Null);
+
+    [Test]
+    public void A_key_that_was_never_stored_is_not_blamed_on_another_change() => Assert.That(
+        Diagnosis.Of(FailureOf("primary-backup", "key-created-during-the-transfer-is-left-out"))!.Lead!.Kind, Is.EqualTo(FactKind.Result));
+
+    [Test]
+    public void A_primary_that_restarts_does_not_step_down()
+    {
+        var bug = new Edit("primary-backup", "ViewService.cs", "ping.Server == _view.Primary && ping.View", "ping.View");
+
+        var run = FailureOf(bug, "Search_in_the_service", seed: 4);
+
+        Assert.That(TextOf(run), Does.Contain("restarts").And.Not.Contain("steps down"));
+    }
+
+    [Test]
+    public void A_handler_that_polls_with_the_lock_is_the_end_of_the_chain()
+    {
+        var bug = new Edit("primary-backup", "Server.Primary.cs", "is not { } backup\n            ||", "is { } backup &&");
+
+        var run = FailureOf(bug, "A_primary_does_not_return_to_an_older_view", seed: 1);
+
+        Assert.That(Diagnosis.Of(run)!.Lead!.Text, Does.EndWith("again and again"));
+    }
+
+    [Test]
+    public void A_value_that_has_arrived_is_not_blamed_on_a_timer()
+    {
+        var bug = new Edit("broadcast", "BroadcastServer.cs", "relay.Holder", "relay.Post.Sender");
+
+        var run = FailureOf(bug, "A_server_that_was_cut_off_for_minutes_catches_up", seed: 1);
+
+        Assert.That(Diagnosis.Of(run)!.Lead!.Kind, Is.EqualTo(FactKind.Delivery));
+    }
+
+    [Test]
+    public void A_text_that_several_clients_append_is_not_taken_for_a_second_execution()
+    {
+        var bug = new Edit("paxos", "KeyValueServer.cs", "session.Number >= request.Number", "session.Number == request.Number");
+
+        var run = FailureOf(bug, "Search_in_the_service", seed: 2);
+
+        Assert.That(Diagnosis.Of(run)!.Lead!.Kind, Is.EqualTo(FactKind.LastWrite));
+    }
+
+    [Test]
+    public void A_value_that_is_lost_inside_an_item_is_shown()
+    {
+        var bug = new Edit("paxos", "Paxos.Proposer.cs", "MaxBy(accepted => accepted?.Ballot ?? 0)", "LastOrDefault()");
+
+        var run = FailureOf(bug, "Alternating_majorities_agree_on_every_instance", seed: 1);
+
+        Assert.That(TextOf(run), Does.Match(@"loses (""\w+""): \S+\.Accepted: \(Ballot=\d+, Value=\1\)"));
+    }
+
+    [Test]
+    public void A_wrong_snapshot_has_neither_the_line_of_Raft_nor_a_put_that_may_have_failed()
+    {
+        const string Replaces = "=> _values = Bytes.To<Dictionary<string, VersionedValue>>(snapshot);";
+        const string Merges =
+            "{ foreach (var (key, held) in Bytes.To<Dictionary<string, VersionedValue>>(snapshot)) _values.TryAdd(key, held); }";
+        var bug = new Edit("kv-raft", "KeyValueMachine.cs", Replaces, Merges);
+
+        var run = FailureOf(bug, "Clients_see_one_copy_with_snapshots_through_all_faults", seed: 1);
+
+        var lead = Diagnosis.Of(run)!.Lead!;
+        Assert.That(lead.Text, Does.StartWith("restores a snapshot"));
+        Assert.That(lead.Source?.File, Is.Null.Or.EndsWith("KeyValueMachine.cs"));
+        Assert.That(TextOf(run), Does.Not.Contain("OtherVersion"));
+    }
+
+    private static string TextOf(RunResult run) =>
+        string.Join('\n', Diagnosis.Of(run)!.Shown.SelectMany(row => row.Lines.Prepend(row.Text + row.Sequel)));
+
     // Returns the kinds of the claims that it has checked.
     private static List<string> Check(RunResult run)
     {
@@ -90,16 +179,30 @@ public sealed class TimelineTruthTests
     private static RunResult FailureOf(string lab, string name) =>
         FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(one => one.Name == name))!;
 
+    private static RunResult FailureOf(Edit bug, string scenario, int seed)
+    {
+        var files = MutantBank.Open(Catalog, Catalog.LabOf(bug.Lab)).Reference.Select(file => Path.GetFileName(file.Path) == bug.File
+            ? file with { Content = Encoding.UTF8.GetBytes(file.Text().Replace(bug.Old, bug.New, StringComparison.Ordinal)) }
+            : file);
+        return FailureOf(bug.Lab, new Mutant("edited", "", "", [], [.. files]), scenario, [seed])!;
+    }
+
+    private static RunResult? FailureOf(string lab, Mutant mutant) =>
+        FailureOf(lab, mutant, mutant.ShownIn!, Enumerable.Range(1, TrialsMax));
+
     // Few students write the optional probe, so the mutant has none.
-    private static RunResult? FailureOf(string lab, Mutant mutant)
+    private static RunResult? FailureOf(string lab, Mutant mutant, string name, IEnumerable<int> seeds)
     {
         var suite = Catalog.Open(lab);
         var files = mutant.Files.Where(file => !file.Path.EndsWith(".Probe.cs", StringComparison.Ordinal));
         var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(mutant with { Files = [.. files] });
-        var scenario = suite.Suite.Find(mutant.ShownIn!)!;
-        var trials = Enumerable.Range(1, TrialsMax).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed));
+        var scenario = suite.Suite.Find(name)!;
+        var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed));
         if (trials.FirstOrDefault(trial => trial.Verdict == Verdict.Failed) is not { } failed)
             return null;
         return TrialRunner.Run(scenario, subject, failed.Seed, new TrialOptions { KeepTrace = true, KeepFields = true }).Run;
     }
+
+    /// <summary>A bug that no mutant has, as a replacement in a file of the reference solution.</summary>
+    private sealed record Edit(string Lab, string File, string Old, string New);
 }
