@@ -131,6 +131,27 @@ public sealed class FieldRecordingTests
     }
 
     [Test]
+    [Category("Thorough")]
+    public void A_small_server_that_polls_fills_the_log_within_a_few_minutes()
+    {
+        const string Poller = """
+            public sealed class Toy : IToy
+            {
+                public Toy(INode node) => node.Every(1.Milliseconds(), () => { });
+                public string Ask(string question) => "";
+            }
+            """;
+
+        var run = FieldLab.Run(Subject.Load([FieldLab.Compile(Poller)]), trial =>
+        {
+            trial.World.AddGroup("toy", 1, (node, _) => trial.Subject.Create<IToy>(node));
+            return trial.World.Tester.Delay(160.Seconds());
+        }).Run;
+
+        Assert.That(run.Fields!.FullAt, Is.Not.Null);
+    }
+
+    [Test]
     public void Any_graph_of_objects_is_read_whole_without_running_its_code_or_changing_the_run()
     {
         string source = File.ReadAllText(Path.Combine(Submissions.Root, "framework/tests/Labs.Testing.Tests/States/Graphs.cs.txt"));

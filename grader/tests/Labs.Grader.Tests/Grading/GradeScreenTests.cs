@@ -24,6 +24,17 @@ public sealed partial class GradeScreenTests
     }
 
     [Test]
+    public void A_verbose_grade_reports_a_bug_once_and_counts_its_other_scenarios()
+    {
+        using var submission = EchoSubmission.Saying("throw new InvalidOperationException();");
+
+        var outcome = LabsProcess.RunIn(
+            submission.Folder, "grade", "echo", "--submission", EchoSubmission.Name, "--trials", "1", "--jobs", "1", "--verbose");
+
+        Assert.That(outcome.Output, Does.Contain("\n  the same in 1 other scenario\n").And.Not.Contain("Then: "));
+    }
+
+    [Test]
     [Category("Approved")]
     [Category("Thorough")]
     public void The_status_counts_only_the_parts_that_were_graded()
