@@ -94,7 +94,7 @@ internal sealed class MutantBank
         if (IsStub(nameOrFile)) return LoadStub(nameOrFile);
         if (IsSubmission(nameOrFile))
         {
-            string kind = IsAttack(nameOrFile) ? "an attack" : "a variant";
+            string kind = IsAttack(nameOrFile) ? "an attack" : $"a variant, because it is not in a folder '{StubsFolder}'";
             throw new InputException($"{nameOrFile} is {kind}: create a submission from it with --write DIR, and grade that");
         }
 
