@@ -223,6 +223,7 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync();
         }
 
+        await ReplaceTailWithoutEntriesAsync(cluster);
         await Demand.InstallAsync(cluster);
     }
 
@@ -261,6 +262,22 @@ public sealed class SnapshotFaultScenarios
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
         await Demand.CompactionAsync(cluster);
+    }
+
+    // The snapshot covers the leader's whole log, so no conflicting entry follows that would remove the former leader's tail. This tail
+    // doesn't fit into the limit of the saved state.
+    private static async Task ReplaceTailWithoutEntriesAsync(RaftCluster cluster)
+    {
+        cluster.SnapshotEvery(1);
+        cluster.SnapshotWithin(TimeSpan.Zero);
+        var cutOff = await cluster.LeaderAsync(Rules.Election);
+        cluster.Isolate(cutOff);
+        for (var i = 0; i < 20; i++)
+            await cutOff.ProposeAsync(cluster.NextCommand(200));
+        var last = await cluster.AgreeAsync(cluster.Except(cutOff));
+        cluster.Reconnect(cutOff);
+        await cluster.CommittedAsync(last, Rules.CatchUp, cluster.Servers, "a former leader to apply the command that it missed");
+        await Demand.ShortLogsAsync(cluster, [cutOff]);
     }
 
     // The leader restarts, and a follower takes part in the next election while its service creates a snapshot. The follower crashes when

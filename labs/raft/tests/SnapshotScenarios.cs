@@ -208,6 +208,8 @@ public sealed class SnapshotScenarios
         }
 
         await Demand.ShortLogsAsync(cluster, cluster.Except(late));
+        // A newer snapshot, which has data again, would help a server that ignores the empty one.
+        cluster.SnapshotEvery(0);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
