@@ -19,7 +19,7 @@ internal sealed class FrameStream(Stream stream, byte[] key, JsonSerializerConte
     /// <summary>Writes and flushes a message.</summary>
     public void Write<T>(T message)
     {
-        // The events of a long run take a large part of a worker's memory, so their text is never copied.
+        // The events of a long run take a large part of a worker's memory, so the head and the text share one buffer.
         using var buffer = new MemoryStream { Position = HeadLength };
         JsonSerializer.Serialize(buffer, message, json.Options);
         var frame = buffer.GetBuffer().AsSpan(0, (int)buffer.Length);
