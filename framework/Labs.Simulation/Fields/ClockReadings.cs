@@ -41,7 +41,7 @@ internal sealed class ClockReadings(SimulatedNode node)
     // The time of day stays, because servers may compare it with that of another clock.
     private string? DescribeDate(DateTime date)
     {
-        var ahead = date - node.Clock.GetUtcNow().UtcDateTime;
+        var ahead = date - node.Clock.TimeOfDay.UtcDateTime;
         if (ahead.Duration() > TimeSpan.FromDays(2))
             return null;
         return $"time {FieldText.Seconds(node.World.Now + ahead)} ({date:HH:mm:ss.fff})";

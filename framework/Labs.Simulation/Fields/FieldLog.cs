@@ -13,6 +13,9 @@ public sealed record FieldLog(IReadOnlyList<FieldPath> Paths, IReadOnlyList<Fiel
     /// <summary>The values that the code has read, oldest first. A long run has only some of them.</summary>
     public IReadOnlyList<FieldReads> Reads { get; init; } = [];
 
+    /// <summary>The addresses of the nodes whose code has read the time of day.</summary>
+    public IReadOnlyList<string> TimeOfDayReaders { get; init; } = [];
+
     /// <summary>The shard of each operation's key; empty if the lab has no shards.</summary>
     public IReadOnlyDictionary<string, int> Shards { get; init; } = new Dictionary<string, int>();
 

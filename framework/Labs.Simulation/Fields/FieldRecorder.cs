@@ -14,6 +14,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
     private readonly OrderedDictionary<SimulatedNode, NodeFields> _nodes = [];
     private readonly List<RecordedStep> _steps = [];
     private readonly HashSet<Type> _machineContracts = [];
+    private readonly SortedSet<string> _timeOfDayReaders = new(StringComparer.Ordinal);
     private readonly RunningCode _code = new();
     private readonly ReadLog _readLog = new();
     private long _reads;
@@ -55,6 +56,13 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
     {
         if (_fullAt is null && kernel.IsOnThread)
             Running?.Clock.Add(timestamp);
+    }
+
+    /// <summary>Records that the running node has read the time of day.</summary>
+    public void AddTimeOfDay()
+    {
+        if (kernel.IsOnThread && Running is { } fields)
+            _timeOfDayReaders.Add(fields.Life.Node.Address);
     }
 
     /// <summary>Records that the running code continues after an await.</summary>
@@ -121,6 +129,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         {
             FullAt = _fullAt,
             Reads = _readLog.ToList(numbers),
+            TimeOfDayReaders = [.. _timeOfDayReaders],
             Shards = ShardsIn(events),
             ShardCount = _shardCount,
         };

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the last jump of the time of day on a node that is late, and a long sleep or timer that has not ended.</summary>
+/// <summary>Finds the last jump of the time of day on a late node that reads it, and a long sleep or timer that has not ended.</summary>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
@@ -12,7 +12,8 @@ internal static class ClockFinder
         if (!scene.IsStall || scene.Chain is not { } chain)
             yield break;
         var nodes = scene.Nodes.Count > 0 ? scene.Nodes : scene.Index.Nodes;
-        var jumps = scene.Index.Events.Where(happened => happened.Event == EventKind.Clock).ToList();
+        var readers = scene.Fields.Log.TimeOfDayReaders;
+        var jumps = scene.Index.Events.Where(happened => happened.Event == EventKind.Clock && readers.Contains(happened.Node)).ToList();
         var jump = nodes.Select(node => jumps.FindLast(one => one.Node == node)).FirstOrDefault(one => one is not null);
         // Without a timeout, a jump can only explain what has followed it at once.
         if (jump is not null && (chain.Run.Expected is not null || scene.End.At - jump.At < TimeSpan.FromSeconds(1)))

@@ -181,13 +181,14 @@ public sealed class StallTests
     }
 
     [Test]
-    public void A_timeout_names_a_jump_of_the_clock([Values] bool hasJump)
+    public void A_timeout_names_a_jump_of_a_clock_that_the_code_reads([Values] bool hasJump, [Values] bool isRead)
     {
-        var traced = new TrialResult(1, Verdict.Failed, Run("sleeps", hasJump: hasJump));
+        var fields = new FieldLog([], []) { TimeOfDayReaders = isRead ? ["client/0"] : ["toy/0"] };
+        var traced = new TrialResult(1, Verdict.Failed, Run("sleeps", hasJump: hasJump) with { Fields = fields });
 
         string report = new FailureReport("A", "Numbers", "liveness", "timed out").WithEventsOf(traced).ToString();
 
-        Assert.That(report.Contains("client 0  its time of day jumps", StringComparison.Ordinal), Is.EqualTo(hasJump), report);
+        Assert.That(report.Contains("client 0  its time of day jumps", StringComparison.Ordinal), Is.EqualTo(hasJump && isRead), report);
     }
 
     [Test]

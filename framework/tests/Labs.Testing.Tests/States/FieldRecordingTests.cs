@@ -152,6 +152,27 @@ public sealed class FieldRecordingTests
     }
 
     [Test]
+    public void Only_a_node_whose_code_asks_for_the_time_of_day_has_read_it()
+    {
+        const string Reader = """
+            public sealed class Toy : IToy
+            {
+                private readonly DateTimeOffset _seen;
+                public Toy(INode node) => _seen = node.Id == 1 ? node.Clock.GetUtcNow() : new(node.Clock.GetTimestamp(), TimeSpan.Zero);
+                public string Ask(string question) => $"{_seen.Ticks}";
+            }
+            """;
+
+        var run = FieldLab.Run(Subject.Load([FieldLab.Compile(Reader)]), trial =>
+        {
+            trial.World.AddGroup("toy", 2, (node, _) => trial.Subject.Create<IToy>(node));
+            return trial.World.Tester.Delay(1.Seconds());
+        }).Run;
+
+        Assert.That(run.Fields!.TimeOfDayReaders, Is.EqualTo(["toy/1"]));
+    }
+
+    [Test]
     public void Any_graph_of_objects_is_read_whole_without_running_its_code_or_changing_the_run()
     {
         string source = File.ReadAllText(Path.Combine(Submissions.Root, "framework/tests/Labs.Testing.Tests/States/Graphs.cs.txt"));
