@@ -83,7 +83,7 @@ public sealed class AgreementFaultScenarios
     /// <remarks>Usual bugs: an AppendEntries removes all entries after its last one, although nothing conflicts; a late reply sets
     /// nextIndex or matchIndex back, or counts in the current term; the leader interprets a reply by its current log instead of the request
     /// that it answers.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Duplicated_and_late_messages_undo_nothing(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -103,6 +103,7 @@ public sealed class AgreementFaultScenarios
         }
 
         await cluster.ConvergeAsync();
+        await Demand.OldEntriesRefusedAsync(cluster, withRestart: false);
     }
 
     /// <summary>A leader that lost its leadership and won another one ignores replies to requests of the first (5.1, 5.3).</summary>

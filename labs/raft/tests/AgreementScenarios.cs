@@ -11,7 +11,7 @@ public sealed class AgreementScenarios
     /// <summary>All servers apply each command promptly, at the indexes 1, 2, 3 and so on (5.3).</summary>
     /// <remarks>6.5840: TestBasicAgree3B. Usual bugs: Raft adds its own entries to the log; indexes begin at 0; a command waits for several
     /// heartbeats; followers learn that a command is committed only with the next command.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task All_servers_apply_commands_in_the_order_of_their_indexes(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -24,6 +24,9 @@ public sealed class AgreementScenarios
                 $"Propose returned {proposal?.ToString() ?? "null"} for command number {index} of a group without faults");
             await cluster.CommittedAsync(proposal!, Rules.Commit, cluster.Servers);
         }
+
+        // Commands that arrive together are also committed together.
+        await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 10), Rules.Commit, cluster.Servers);
     }
 
     /// <summary>The leader sends a command to each follower only once (5.3).</summary>
@@ -97,7 +100,7 @@ public sealed class AgreementScenarios
     /// <summary>A follower that was cut off gets the commands that it missed (5.3).</summary>
     /// <remarks>6.5840: TestFailAgree3B. Usual bugs: the leader doesn't resend entries that were lost; the returning follower deposes the
     /// leader, and no other server is elected; the leader sends no heartbeats while commands arrive.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_follower_that_was_cut_off_catches_up(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -109,9 +112,12 @@ public sealed class AgreementScenarios
             for (var i = 0; i < 4; i++)
                 await cluster.AgreeAsync(cluster.Except(follower));
             await cluster.PassAsync(1.Seconds());
-            await cluster.AgreeAsync(cluster.Except(follower));
+            var missed = await cluster.AgreeAsync(cluster.Except(follower));
 
             cluster.Reconnect(follower);
+            // In the last round, no new command makes the leader send the missed ones.
+            if (round == 2)
+                await cluster.CommittedAsync(missed, Rules.CatchUp, cluster.Servers, "a follower to apply the commands that it missed");
             await cluster.AgreeAsync();
             await cluster.AgreeAsync();
         }
@@ -207,7 +213,7 @@ public sealed class AgreementScenarios
     /// <remarks>6.5840: TestRejoin3B. Usual bugs: a follower doesn't compare the previous entry's term; it keeps conflicting entries, or
     /// compares commands instead of terms; a longer but older log wins the election; the leader can't go back to before the first
     /// entry.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task Uncommitted_entries_of_an_old_leader_are_replaced(RaftCluster cluster)
     {
         // There is no agreement before, so in the first round the logs differ from their first entry on.
@@ -231,6 +237,8 @@ public sealed class AgreementScenarios
             cluster.Reconnect(second);
             await cluster.AgreeAsync();
         }
+
+        await ReplaceLongerTailAsync(cluster);
     }
 
     /// <summary>Logs that differ by more than a hundred entries are equal again within seconds, several times in a row (5.3: 'the protocol
@@ -381,5 +389,21 @@ public sealed class AgreementScenarios
         var leader = await cluster.LeaderAsync(Rules.Election, majority);
         var last = await cluster.ProposeAsync(leader, Many);
         await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {Many} commands");
+    }
+
+    // An old leader has more uncommitted entries than the new one sends. It helps to commit a command, and then meets the server that lacks
+    // this command. With an old entry at the end of its log, it would vote for that server.
+    private static async Task ReplaceLongerTailAsync(RaftCluster cluster)
+    {
+        var first = await cluster.LeaderAsync(Rules.Election);
+        cluster.Isolate(first);
+        await cluster.ProposeToLeadersAsync([first], 8);
+        await cluster.AgreeAsync(cluster.Except(first));
+        var second = await cluster.LeaderAsync(Rules.Election, cluster.Except(first));
+        cluster.ConnectOnly(first, second);
+        await cluster.AgreeAsync([first, second]);
+        cluster.ConnectOnly(cluster.Except(second));
+        await cluster.AgreeAsync(cluster.Except(second));
+        await cluster.ConvergeAsync();
     }
 }

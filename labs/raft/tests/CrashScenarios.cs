@@ -100,6 +100,7 @@ public sealed class CrashScenarios
         }
 
         await cluster.ConvergeAsync();
+        await Demand.OldEntriesRefusedAsync(cluster, withRestart: true);
         await Demand.PersistenceAsync(cluster);
     }
 

@@ -151,6 +151,7 @@ public sealed class ElectionFaultScenarios
             cluster.EndFaults();
         }
 
+        await VoteInKnownTermAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }
@@ -203,6 +204,7 @@ public sealed class ElectionFaultScenarios
             cluster.RestartAll();
         }
 
+        await MissTermAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }
@@ -333,5 +335,48 @@ public sealed class ElectionFaultScenarios
         leader.ClockDrift = -500_000;
         cluster.ConnectOnly([leader, candidate]);
         await cluster.PassAsync(1.Seconds());
+    }
+
+    // One server is down while the others restart and elect a leader.
+    private static async Task MissTermAsync(RaftCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        var (term, late) = (leader.Term, cluster.Except(leader)[0]);
+        var voters = cluster.Except(late);
+        cluster.CrashAll();
+        foreach (var voter in voters)
+            voter.Restart();
+        await cluster.LeaderAsync(Rules.Election, voters);
+        await StandAfterCrashAsync(cluster, late, term, voters);
+    }
+
+    // A leader learns of the next term from a candidate's reply, which overtakes the request for its vote. So it votes in a term that it
+    // has already saved. The third server is down, and misses this term.
+    private static async Task VoteInKnownTermAsync(RaftCluster cluster)
+    {
+        var voter = await cluster.LeaderAsync(Rules.Election);
+        var (term, candidate, late) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        late.Crash();
+        cluster.CutOneWay(voter, candidate);
+        cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());
+        await cluster.PassUntilAsync(2.Seconds(), () => candidate.Term > term);
+        cluster.ConnectOnly(voter, candidate);
+        await cluster.PassUntilAsync(1.Seconds(), () => candidate.Leads);
+        await StandAfterCrashAsync(cluster, late, term, [voter]);
+    }
+
+    // All servers restart. The voters' clocks are slow, so the server that is still in an old term is the first to start an election.
+    private static async Task StandAfterCrashAsync(RaftCluster cluster, RaftServer late, int oldTerm, IReadOnlyList<RaftServer> voters)
+    {
+        cluster.CrashAll();
+        cluster.ConnectOnly([late, .. voters]);
+        foreach (var voter in voters)
+            voter.ClockDrift = -500_000;
+        cluster.RestartAll();
+        await cluster.PassUntilAsync(2.Seconds(), () => late.Term > oldTerm);
+        await cluster.PassAsync(Waits.InFlight);
+        // A timer that was set by a slow clock keeps its time.
+        cluster.CrashAll();
+        cluster.EndFaults();
     }
 }

@@ -46,6 +46,7 @@ public sealed class ElectionStormScenarios
         }
 
         cluster.EndFaults();
+        await AskOneSlowVoterAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
         await Demand.FailoverAsync(cluster);
     }
@@ -126,5 +127,16 @@ public sealed class ElectionStormScenarios
             foreach (var voter in cluster.Except(candidate))
                 cluster.Network.SetLatency(voter.Node, candidate.Node, least, most);
         }
+    }
+
+    // Two of five servers reach only each other. Their link is so slow that a candidate may ask again, and get the same vote twice.
+    private static async Task AskOneSlowVoterAsync(RaftCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        var pair = cluster.Except(leader).Take(2).ToList();
+        cluster.ConnectOnly(pair);
+        cluster.SlowDown(60.Milliseconds(), 70.Milliseconds());
+        await cluster.HasNoLeaderAsync(2.Seconds(), pair, afterTerm: leader.Term);
+        cluster.EndFaults();
     }
 }

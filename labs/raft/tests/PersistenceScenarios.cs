@@ -146,6 +146,7 @@ public sealed class PersistenceScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Leaders_that_crash_during_a_command_leave_one_log(RaftCluster cluster)
     {
+        cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
         for (var round = 0; round < 250; round++)
         {
@@ -183,6 +184,7 @@ public sealed class PersistenceScenarios
 
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
+        await LoseRepliesAsync(cluster);
     }
 
     /// <summary>All servers agree on one log although leaders are cut off in the middle of a command, replies come seconds late, and each
@@ -223,6 +225,7 @@ public sealed class PersistenceScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Committed_commands_survive_churn(RaftCluster cluster)
     {
+        cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
         await new Churn(cluster).RunAsync(rounds: 20);
         await cluster.ConvergeAsync();
@@ -234,6 +237,7 @@ public sealed class PersistenceScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Committed_commands_survive_churn_on_an_unreliable_network(RaftCluster cluster)
     {
+        cluster.DemandCopies(onDisk: true);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
         await new Churn(cluster).RunAsync(rounds: 20);
@@ -266,5 +270,18 @@ public sealed class PersistenceScenarios
         await cluster.CommittedAsync(last, Rules.CatchUp, [next, late], "a restarted server to apply the earlier commands");
         leader.Restart();
         await cluster.AgreeAsync();
+    }
+
+    // A follower gets every request, but its replies are lost for a moment. The leader must go on sending, without the help of a new
+    // command or an election.
+    private static async Task LoseRepliesAsync(RaftCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        cluster.CutOneWay(cluster.Except(leader)[0], leader);
+        var proposal = await cluster.ProposeAsync(leader);
+        await cluster.PassAsync(150.Milliseconds());
+        cluster.EndFaults();
+        await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
+        await cluster.CommittedAsync(proposal, Rules.CatchUp, cluster.Servers, "all servers to apply a command after lost replies");
     }
 }

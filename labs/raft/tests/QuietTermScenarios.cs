@@ -8,7 +8,7 @@ public sealed class QuietTermScenarios
     /// 5.4.1).</summary>
     /// <remarks>In the newer term, no command was proposed. Usual bug: a candidate doesn't adopt the newer term from a reply that refuses
     /// its request. With a pre-vote (9.6 of Ongaro's thesis), it then asks forever.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task The_best_log_wins_although_its_term_is_older(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -29,6 +29,8 @@ public sealed class QuietTermScenarios
         }
 
         await cluster.AgreeAsync();
+        for (var round = 0; round < 2; round++)
+            await CommitBestLogAsync(cluster);
     }
 
     /// <summary>A committed command survives although the next leader doesn't know that it is committed, and is replaced before it has sent
@@ -91,5 +93,21 @@ public sealed class QuietTermScenarios
         }
 
         await cluster.AgreeAsync();
+    }
+
+    // Two servers miss a command, and enter newer terms while they are cut off. Then they meet one server that has the command. It is
+    // committed, so it would be lost if one of the two won.
+    private static async Task CommitBestLogAsync(RaftCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        var followers = cluster.Except(leader);
+        RaftServer[] behind = [followers[0], followers[1]];
+        RaftServer[] majority = [.. behind, followers[2]];
+        cluster.Isolate(behind);
+        await cluster.AgreeAsync(cluster.Except(behind));
+        await cluster.PassAsync(1.Seconds());
+        cluster.ConnectOnly(majority);
+        await cluster.AgreeAsync(majority);
+        await cluster.ConvergeAsync();
     }
 }

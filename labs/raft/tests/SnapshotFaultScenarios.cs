@@ -46,6 +46,7 @@ public sealed class SnapshotFaultScenarios
 
         await cluster.ConvergeAsync();
         await Demand.InstallAsync(cluster);
+        await CrashBetweenChunksAsync(cluster);
     }
 
     /// <summary>A server that crashes while its service creates a snapshot restarts without a gap between the snapshot and the log
@@ -153,6 +154,7 @@ public sealed class SnapshotFaultScenarios
 
         await cluster.ConvergeAsync();
         await Demand.InstallAsync(cluster);
+        await SlowFollower.AnswerNothingAsync(cluster);
     }
 
     /// <summary>The leader sends a large snapshot only to a server that needs it, and only once (7).</summary>
@@ -466,5 +468,25 @@ public sealed class SnapshotFaultScenarios
         await cluster.AgreeAsync([late, absent]);
         cluster.EndFaults();
         await cluster.AgreeAsync();
+    }
+
+    // A leader may send a large snapshot in chunks. The follower crashes after a reply, and is up again when the next request arrives.
+    private static async Task CrashBetweenChunksAsync(RaftCluster cluster)
+    {
+        cluster.SnapshotEvery(5, bytes: 10_000);
+        for (var replies = 1; replies <= 2; replies++)
+        {
+            var leader = await cluster.LeaderAsync(Rules.Election);
+            var victim = cluster.Except(leader)[0];
+            victim.Crash();
+            await cluster.ProposeToLeadersAsync([leader], 6);
+            await cluster.AgreeAsync(cluster.Except(victim));
+            cluster.Network.SetLatency(leader.Node, victim.Node, 20.Milliseconds(), 20.Milliseconds());
+            victim.Restart();
+            victim.CrashAt(EffectKind.Reply, replies, Boundary.After);
+            await cluster.PassUntilAsync(800.Milliseconds(), () => !victim.IsUp);
+            victim.Node.CancelPlannedCrash();
+            await cluster.ConvergeAsync();
+        }
     }
 }

@@ -24,6 +24,27 @@ internal static class Demand
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
     }
 
+    /// <summary>Demands that a command stays committed when an old leader's entry for the same index arrives late.</summary>
+    public static async Task OldEntriesRefusedAsync(RaftCluster cluster, bool withRestart)
+    {
+        var delay = 2.Seconds();
+        var old = await cluster.LeaderAsync(Rules.Election);
+        cluster.SlowDown(old, delay, delay);
+        await cluster.ProposeToLeadersAsync([old], 1);
+        // A leader may send the entry only with its next heartbeat.
+        await cluster.PassAsync(Waits.FirstHeartbeat);
+        cluster.Isolate(old);
+        if (withRestart)
+        {
+            old.Crash();
+            old.Restart();
+        }
+
+        await cluster.AgreeAsync(cluster.Except(old));
+        await cluster.PassAsync(delay);
+        await cluster.ConvergeAsync();
+    }
+
     /// <summary>Demands that the commands so far are on the disks.</summary>
     public static async Task PersistenceAsync(RaftCluster cluster)
     {

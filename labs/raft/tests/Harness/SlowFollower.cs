@@ -65,6 +65,22 @@ internal static class SlowFollower
         await cluster.ConvergeAsync();
     }
 
+    // The follower applies four commands, but its replies are lost. Then only the leader gets a snapshot, which covers three of them.
+    public static async Task AnswerNothingAsync(RaftCluster cluster)
+    {
+        cluster.SnapshotEvery(0);
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        var follower = cluster.Except(leader)[0];
+        var covered = cluster.LastCommitted + 3;
+        cluster.CutOneWay(follower, leader);
+        await cluster.ProposeToLeadersAsync([leader], 4);
+        await cluster.PassUntilAsync(1.Seconds(), () => follower.LastApplied > covered);
+        if (leader.LastApplied >= covered)
+            cluster.TakeSnapshot(leader, covered);
+        await cluster.PassAsync(Waits.FirstHeartbeat);
+        await cluster.ConvergeAsync();
+    }
+
     public static async Task ProposeSlowlyAsync(RaftCluster cluster, RaftServer leader, Random random, int commands)
     {
         for (var i = 0; i < commands; i++)
