@@ -59,6 +59,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
     public bool IsCited { get; init; }
 
+    /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
+    public bool IsPlainAnswer { get; init; }
+
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }
 }

@@ -20,12 +20,15 @@ internal static class Ranking
     public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsFor(scene);
-        var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null });
+        var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
+        // The run doesn't show whether the answer is wrong, or the request, or the state from which the handler answers.
+        bool isChainOpen = MostTelling(Wait, telling).Any(end => end.IsPlainAnswer);
+        var causes = isChainOpen ? kinds.Except([Wait]).ToArray() : kinds;
         var marked = telling.Select(fact => fact with { IsCause = IsCause(fact) }).ToList();
         var first = kinds.SelectMany(kind => MostTelling(kind, marked)).ToList();
         return [.. first, .. marked.Except(first).OrderBy(fact => fact.Relevance)];
 
-        bool IsCause(Evidence fact) => kinds.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At);
+        bool IsCause(Evidence fact) => causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At);
     }
 
     private static FactKind[] KindsFor(FailureScene scene)

@@ -260,7 +260,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             text += $"; the reply arrives {Span(last.Duration)} after the request";
         text += words.SoDo([.. targets.Except([last.Target])]);
         // The picture opens at this event, and what went wrong is usually just before the first round.
-        return new Evidence(text, first.Reply!) { Kind = KindOf(last) };
+        return new Evidence(text, first.Reply!) { Kind = KindOf(last), IsPlainAnswer = true };
     }
 
     private IEnumerable<Evidence> Handler(TracedCall[] link)

@@ -31,7 +31,7 @@ public sealed class StallTests
     public void A_chain_names_the_lines_that_wait_for_each_other_and_no_others(string bug, string lines) => Assert.That(
         Stall.In(Run(bug))!.Clues.Select(clue => clue.Source).OfType<SourceLine>(), Is.EqualTo(lines.Split(' ').Select(LineOf)));
 
-    [TestCase("declines", "declines")]
+    [TestCase("declines", null)]
     [TestCase("awaits-all", "all")]
     [TestCase("holds-lock", "holds")]
     [TestCase("forgets", "pushes")]
