@@ -213,8 +213,7 @@ public sealed class RetryScenarios
             var result = await clients[0].PutAsync(key, $"{version}", version);
             for (var maybes = 1; result == PutResult.Maybe; maybes++)
             {
-                Rules.Maybe.Check(
-                    maybes < MaybesInARow, $"{MaybesInARow} puts in a row returned Maybe, but most of them were sent only once");
+                Rules.Maybe.Check(maybes < MaybesInARow, $"{MaybesInARow} puts in a row returned Maybe");
 
                 // No other client puts, so the put was executed, and another one with the same version must fail.
                 result = await clients[0].PutAsync(key, $"{version} again", version);

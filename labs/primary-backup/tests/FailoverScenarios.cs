@@ -110,8 +110,7 @@ public sealed class FailoverScenarios
 
     /// <summary>No answered append is lost and none is executed twice if the backup crashes just before or after a request or reply that it
     /// sends.</summary>
-    /// <remarks>Usual bugs: the primary takes a missing reply for a confirmation; it executes an operation twice when the backup is
-    /// replaced.</remarks>
+    /// <remarks>Usual bug: the primary executes an operation twice when the backup is replaced.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task A_backup_can_crash_at_any_step(PbCluster cluster) => SweepAsync(cluster, isPrimary: false);
 

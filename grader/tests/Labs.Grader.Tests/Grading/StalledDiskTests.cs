@@ -47,7 +47,7 @@ public sealed class StalledDiskTests
         var outcome = Run("grade", lab, "--submission", "idle", "--scenario", scenario, "--trials", "1", "--jobs", "1");
 
         Assert.That(outcome.Error, Is.Empty);
-        Assert.That(outcome.Output, Does.Match(@"budget: .* saved state, .*; server \d has applied only .*; first find out why it is stuck"));
+        Assert.That(outcome.Output, Does.Match(@"budget: .* saved state, .*; server \d has applied only .* it is stuck"));
 
         LabsProcess.Outcome Run(params string[] arguments) => LabsProcess.RunWith([("LABS_ROOT", Root)], folder.Path, arguments);
     }

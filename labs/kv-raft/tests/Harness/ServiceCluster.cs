@@ -125,7 +125,7 @@ public abstract class ServiceCluster : Cluster<Server>
         foreach (var server in Servers)
         {
             var advice = applied - server.LastApplied > UsualLag
-                ? $"{server} has applied only up to index {server.LastApplied} of {applied}, so it can't compact its log; first find out why it is stuck"
+                ? $"{server} has applied only up to index {server.LastApplied} of {applied}; if it is stuck, it can't compact its log"
                 : $"look at the last save of {server}";
             rule.Check(World, server.Node.PersistedSize, "bytes of Raft's saved state", advice);
         }

@@ -170,7 +170,8 @@ internal sealed class JobWatch
         if (values.Count != right.Count)
         {
             var rule = values.Count < right.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
-            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} values, but the maps returned {right.Count}");
+            string noun = values.Count == 1 ? "value" : "values";
+            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {right.Count}");
         }
 
         string difference = TraceText.Difference(string.Join(", ", values), string.Join(", ", right));

@@ -3,6 +3,8 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Servers that agree on one value, for part A. Part B extends them to a sequence of values.</summary>
 public class PaxosCluster : PaxosGroup
 {
+    private const int InstancesListedMax = 8;
+
     private int _groups = 1;
     private int _values;
 
@@ -81,7 +83,13 @@ public class PaxosCluster : PaxosGroup
     private string Describe(PaxosServer server)
     {
         var decided = DecisionLog.Begun.Where(server.HasDecided).ToList();
-        return decided.Count == 0 ? "knows no decision"
-            : $"knows the decision of {(decided.Count == 1 ? "instance" : "instances")} {string.Join(' ', decided.TakeLast(8))}";
+        if (decided.Count == 0)
+            return "knows no decision";
+        if (decided.Count <= InstancesListedMax)
+            return $"knows the decision of {(decided.Count == 1 ? "instance" : "instances")} {string.Join(' ', decided)}";
+
+        var unknown = DecisionLog.Begun.Except(decided).ToList();
+        string gap = unknown.Count == 0 ? "" : $" (not that of instance {unknown[0]})";
+        return $"knows {decided.Count} decisions{gap}";
     }
 }
