@@ -302,9 +302,10 @@ public sealed class ServiceFaultScenarios
     /// <summary>Clients see one copy of the data while bare majorities take turns, mostly without the last leader, and clients can still
     /// reach all servers (5.4, 8).</summary>
     /// <remarks>Usual bugs: a caller gets the answer to another caller's command; a deposed leader answers.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
     {
+        Opening = ReplacedLeader.CutOffAsync,
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 2,
         Strike = random =>
@@ -336,9 +337,10 @@ public sealed class ServiceFaultScenarios
     /// <summary>Clients see one copy of the data while paused leaders resume after their successors' election, and clocks run at different
     /// speeds (8).</summary>
     /// <remarks>Usual bug: a leader relies on the time since it last heard from the others, and answers gets when it resumes.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_leaders_pause(KvCluster cluster) => new StressRun(cluster)
     {
+        Opening = ReplacedLeader.PauseAsync,
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 7,
         Strike = random =>

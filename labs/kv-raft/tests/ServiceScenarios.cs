@@ -134,11 +134,12 @@ public sealed class ServiceScenarios
     /// <summary>Clients that can reach only two servers of five get no answer until the servers are connected again, and then get it within
     /// three seconds.</summary>
     /// <remarks>6.5840: TestOnePartition4B, which doesn't wait for the get. The old leader is one of the two servers. Usual bugs: a server
-    /// answers a get from its own copy; the clerk gives up and returns Maybe; a deposed leader doesn't release its callers.</remarks>
+    /// answers a get, or refuses a put, by its own copy; the clerk gives up and returns Maybe; a deposed leader doesn't release its
+    /// callers.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_minority_completes_no_operation(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(4);
         await clients[0].PutsAsync("k", "before", 0, PutResult.Ok);
         var leader = await cluster.LeaderAsync();
         var minority = new[] { leader, cluster.Except(leader)[cluster.RandomFor(0).Next(4)] };
@@ -148,6 +149,7 @@ public sealed class ServiceScenarios
         clients[0].ReachOnly(minority);
         clients[1].ReachOnly(minority);
         clients[2].ReachOnly(majority);
+        clients[3].ReachOnly(minority);
         await cluster.PassAsync(Limits.InFlight);
 
         cluster.Patience = null;
@@ -160,14 +162,18 @@ public sealed class ServiceScenarios
         var isEarly = get.IsCompleted;
         for (var i = 0; i < 10; i++)
             await clients[2].PutAsync("k", $"after {i}", found.Version + i);
+        cluster.Patience = null;
         if (isEarly)
             get = clients[0].GetAsync("k");
+        // This version is right, but the old leader's copy has another one.
+        var newest = clients[3].PutAsync("k", "newest", found.Version + 10);
         await cluster.PassAsync(Limits.NoAnswer);
         Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}");
         Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
+        Rules.NeedsMajority.Check(!newest.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");
 
         cluster.EndFaults();
-        await cluster.RejoinAsync("two clients", Task.WhenAll(get, put));
+        await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, newest));
         await cluster.ConcludeAsync();
     }
 
@@ -180,9 +186,9 @@ public sealed class ServiceScenarios
     /// <summary>Five clients see one copy of the data while the servers are split into two random groups, with a new split every
     /// second.</summary>
     /// <remarks>6.5840: TestManyPartitionsManyClients4B.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_partitions_change(KvCluster cluster) =>
-        new StressRun(cluster) { HasPartitions = true, Least = 15 }.RunAsync();
+        new StressRun(cluster) { Opening = ReplacedLeader.CutOffAsync, HasPartitions = true, Least = 15 }.RunAsync();
 
     /// <summary>A client gets answers although all servers crash and restart every second.</summary>
     /// <remarks>6.5840: TestPersistOneClient4B.</remarks>

@@ -99,11 +99,13 @@ public sealed class SubmitFaultScenarios
     }
 
     /// <summary>Clients get only right answers while links fail in one direction, mostly those of a leader (5.2).</summary>
-    /// <remarks>Usual bug: a leader that receives no messages from other servers still answers.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    /// <remarks>Usual bugs: a leader that receives no messages from other servers still answers; one that can only receive gives its
+    /// callers the answers to its successor's commands.</remarks>
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Links_that_fail_one_way_do_not_mix_up_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
+        await HearOnlyTheResultAsync(cluster);
         await RunAsync(cluster, 10, random =>
         {
             cluster.Network.Heal();
@@ -139,6 +141,25 @@ public sealed class SubmitFaultScenarios
         cluster.EndFaults();
         await cluster.OverAsync([.. older, .. newer], Rules.Agreement, "both leaders");
         await cluster.AgreeAsync(cluster.Servers);
+    }
+
+    // A leader can't send, and hears the others only when its successor has committed entries at its callers' indexes. If it heard the
+    // election, it would release its callers before that.
+    private static async Task HearOnlyTheResultAsync(MachineCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync();
+        var others = cluster.Except(leader);
+        cluster.ConnectOnly(others);
+        await cluster.PassAsync(Limits.InFlight);
+        var lost = cluster.Submit(leader, 3);
+        var next = await cluster.LeaderAsync(others);
+        await cluster.OverAsync(cluster.Submit(next, lost.Count), Rules.Agreement, "the next leader");
+
+        foreach (var other in others)
+            cluster.Network.Join(other.Node, leader.Node);
+        await cluster.PassUntilAsync(Rules.Release.Limit, () => lost.All(command => command.IsOver));
+        cluster.EndFaults();
+        await cluster.OverAsync(lost, Rules.Agreement, "the leader that was cut off");
     }
 
     // Runs five clients with faults, each of which lasts for a while. Then it ends the faults, and waits until all clients get answers.

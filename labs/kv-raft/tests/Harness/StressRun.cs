@@ -27,6 +27,9 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>Whether all servers crash and restart in each round.</summary>
     public bool HasRestarts { get; init; }
 
+    /// <summary>Stages a situation before the clients begin, so that each trial has it.</summary>
+    public Func<KvCluster, Task>? Opening { get; init; }
+
     /// <summary>Injects another fault in each round.</summary>
     public Action<Random>? Strike { get; init; }
 
@@ -40,6 +43,8 @@ internal sealed class StressRun(KvCluster cluster)
     public async Task RunAsync()
     {
         var clients = await cluster.StartAsync(Clients);
+        if (Opening is not null)
+            await Opening(cluster);
         if (IsUnreliable || HasPartitions || HasRestarts || Strike is not null)
             cluster.Patience = null;
         if (IsUnreliable)
