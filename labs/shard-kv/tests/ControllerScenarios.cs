@@ -121,7 +121,7 @@ public sealed class ControllerScenarios
             var random = cluster.RandomFor(round);
             var (first, second) = (cluster.AddController(), cluster.AddController());
             var shard = random.Next(2);
-            var change = UnlessItCrashesAsync(MoveAsync(first, shard));
+            var change = UnlessItCrashesAsync(MoveOverAsync(cluster, first, shard));
             // The next order to one of the groups arrives late: freeze, install or delete. Each takes 1 ms, or longer while the controller
             // looks for the leader.
             await cluster.PassAsync(random.Next(random.Next(1, 60)).Milliseconds());
@@ -133,7 +133,7 @@ public sealed class ControllerScenarios
             await cluster.ChangedAsync($"{second}", second.RecoverAsync());
             // Mostly the shard comes back to its old owner.
             if (random.Next(4) > 0)
-                await cluster.ChangedAsync($"{second}", MoveAsync(second, shard));
+                await cluster.ChangedAsync($"{second}", MoveOverAsync(cluster, second, shard));
             if (random.Next(4) > 0)
                 await RestartFromSnapshotsAsync(cluster);
             await cluster.PassAsync(Limits.LateOrder);
@@ -143,13 +143,9 @@ public sealed class ControllerScenarios
 
         // Above, a controller may have died after its move, or the next move may have hidden that the recovery did nothing.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
-        await cluster.ConcludeAsync(load.StopAsync());
-
-        async Task MoveAsync(Controller controller, int shard)
-        {
-            var owner = (await controller.QueryAsync()).Owners[shard];
-            await controller.MoveAsync(shard, cluster.Groups[2 - owner]);
-        }
+        await cluster.FinishAsync("all clients", load.StopAsync());
+        await RepeatOrdersAsync(cluster, observer);
+        await cluster.ConcludeAsync();
     }
 
     /// <summary>The old owner removes the shards that have moved from its disks, even if their controller has crashed.</summary>
@@ -308,6 +304,39 @@ public sealed class ControllerScenarios
         }
 
         await cluster.ConcludeAsync();
+    }
+
+    /// <summary>Moves two shards, and lets each order arrive again when its controller is dead. By then, both shards have newer values,
+    /// and one of them has moved back.</summary>
+    /// <remarks>After duplicated requests, the history believes no refusal of a put. So this comes last in a scenario.</remarks>
+    private static async Task RepeatOrdersAsync(ShardCluster cluster, Client client)
+    {
+        var (first, second) = (cluster.AddController(), cluster.AddController());
+        string[] keys = [.. ShardCluster.Keys.DistinctBy(Shards.Of).Take(2)];
+        var late = 1500.Milliseconds();
+        cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(late, late) };
+        foreach (var key in keys)
+            await cluster.ChangedAsync($"{first}", MoveOverAsync(cluster, first, Shards.Of(key)));
+        cluster.Profile = cluster.Reliable;
+        first.Crash();
+
+        await cluster.ChangedAsync($"{second}", second.RecoverAsync());
+        await cluster.ChangedAsync($"{second}", MoveOverAsync(cluster, second, Shards.Of(keys[0])));
+        cluster.PatienceRule = Rules.AfterFaults;
+        foreach (var key in keys)
+            await client.PutAsync(key, "after the move", (await client.GetAsync(key)).Version);
+
+        await cluster.PassAsync(late);
+        cluster.Patience = null;
+        foreach (var key in keys)
+            await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, client.GetAsync(key));
+    }
+
+    /// <summary>Moves a shard to the other one of two groups.</summary>
+    private static async Task MoveOverAsync(ShardCluster cluster, Controller controller, int shard)
+    {
+        var owner = (await controller.QueryAsync()).Owners[shard];
+        await controller.MoveAsync(shard, cluster.Groups[2 - owner]);
     }
 
     /// <summary>Crashes a controller that has sent all of its orders, but couldn't store that the change is complete.</summary>

@@ -208,11 +208,12 @@ public sealed class MoveScenarios
 
     /// <summary>While a change waits for a group that is down, clients can use the shards that don't move without any delay.</summary>
     /// <remarks>6.5840: TestProgressShutdown5A, TestProgressJoin5A. Usual bugs: a group serves no requests while it hands over a shard; the
-    /// controller freezes more than the shards that move.</remarks>
-    [Scenario(Part = "A")]
+    /// controller freezes more than the shards that move; a clerk that needs the configuration waits for the end of the change.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Shards_that_stay_are_served_all_the_time(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 3);
+        var controller = await cluster.StartAsync(2, 5);
+        var regulars = cluster.Clients.Take(3).ToList();
         for (var round = 0; round < 2; round++)
         {
             var joining = cluster.AddGroup();
@@ -220,7 +221,7 @@ public sealed class MoveScenarios
             var next = now.With(joining.Contract);
             // Each clerk finds the leaders first, for which it has more time.
             cluster.PatienceRule = Rules.FirstOperation;
-            foreach (var client in cluster.Clients)
+            foreach (var client in regulars)
             {
                 foreach (var key in ShardCluster.Keys)
                     await client.GetAsync(key);
@@ -234,8 +235,15 @@ public sealed class MoveScenarios
                 Keys = [.. ShardCluster.Keys.Where(key => now.Owners[Shards.Of(key)] == next.Owners[Shards.Of(key)])],
                 PauseMax = 40.Milliseconds(),
             };
-            load.Start(cluster.Clients);
+            load.Start(regulars);
             await cluster.PassAsync(2.Seconds());
+            // This clerk begins during the change, so it has to read the configuration, and to find the leader.
+            var newcomer = cluster.Clients[regulars.Count + round];
+            await cluster.WithinAsync(
+                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit),
+                "a new clerk's get of a shard that doesn't move",
+                $"{newcomer}, while the change waits for {joining}",
+                newcomer.LookAsync(load.Keys[0]));
             controller.CheckUnfinished(change, $"{joining} has joined, but its servers are down, so it can't serve its shards");
             joining.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);

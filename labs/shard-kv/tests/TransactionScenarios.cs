@@ -124,22 +124,30 @@ public sealed class TransactionScenarios
         await WorkAsync(cluster, log, least: 15, _ => SlowDown(cluster));
     }
 
-    /// <summary>Five clients use all lists while messages get lost, or come twice or late.</summary>
+    /// <summary>A client reads two keys while the messages of their transaction are late. Then five clients use all lists while messages
+    /// get lost, or come twice or late.</summary>
     /// <remarks>DSLabs: 'Repeated MultiPuts and MultiGets', unreliable. Usual bug: a late message of the first phase locks a key again,
     /// forever.</remarks>
-    [Scenario(Part = "D")]
-    public Task Transactions_have_one_order_on_an_unreliable_network(ShardCluster cluster) => RunAsync(cluster, least: 5, random =>
-        cluster.Profile = random.Next(2) == 0 ? cluster.Unreliable : cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(50, 300)));
+    [Scenario(Part = "D", ChangedIn = "1.8.0")]
+    public async Task Transactions_have_one_order_on_an_unreliable_network(ShardCluster cluster)
+    {
+        var log = await StartAsync(cluster);
+        await SlowTransaction.CheckAsync(cluster, log);
+        await WorkAsync(cluster, log, least: 5, random => cluster.Profile = random.Next(2) == 0
+            ? cluster.Unreliable
+            : cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(50, 300)));
+    }
 
     /// <summary>Clients crash in the middle of a transaction. It is done or not, as a whole, and the others can use its keys
     /// again.</summary>
     /// <remarks>Usual bugs: the keys stay locked, or only gets release them; the client that finds them decides by itself.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_client_that_crashes_leaves_no_half_transaction(ShardCluster cluster)
     {
         var log = await StartAsync(cluster);
         await LockedKeys.UseInTransactionAsync(cluster);
         await LockedKeys.AskAgainAsync(cluster);
+        await AbandonedTransaction.ReadAsync(cluster, log);
         await WorkAsync(cluster, log, least: 15, random => CrashClients(cluster, random));
     }
 
@@ -222,16 +230,18 @@ public sealed class TransactionScenarios
         Task UseAsync(Task use) => UseLockedAsync(cluster, other, use);
     }
 
-    /// <summary>A leader crashes right after it has told a decision. Then leaders of all groups crash just before or after anything that
-    /// they do.</summary>
-    /// <remarks>Usual bugs: votes or locks are in the leader's memory alone; the decision is told before the group has agreed.</remarks>
-    [Scenario(Part = "D")]
+    /// <summary>A leader crashes right after it has told a decision, and all servers restart between a transaction's two puts. Then
+    /// leaders of all groups crash just before or after anything that they do.</summary>
+    /// <remarks>Usual bugs: locks or decisions are in the leader's memory alone, or are missing in the snapshot; the decision is told
+    /// before the group has agreed.</remarks>
+    [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Transactions_survive_crashes_of_leaders(ShardCluster cluster)
     {
         // A snapshot every few commands.
         cluster.LogLimit = 500;
         var log = await StartAsync(cluster);
         await HomeFaults.CrashHomeAsync(cluster, log);
+        await AbandonedTransaction.RestartAndReadAsync(cluster, log);
         await WorkAsync(cluster, log, least: 10, random =>
         {
             foreach (var group in cluster.Groups)
@@ -246,13 +256,14 @@ public sealed class TransactionScenarios
     /// <summary>Shards move all the time, also while their keys are locked, and some of the clients that have locked them crash.</summary>
     /// <remarks>DSLabs: 'Repeated MultiPuts and MultiGets; constant movement'. Usual bugs: locks or decisions stay behind when their shard
     /// moves; the second phase goes to the old owner; a frozen home still decides.</remarks>
-    [Scenario(Part = "D")]
+    [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Transactions_have_one_order_while_shards_move(ShardCluster cluster)
     {
         var controller = cluster.AddController();
         var log = await StartAsync(cluster);
         await HomeFaults.FreezeHomeAsync(cluster, log, controller);
         await HomeFaults.FreezeDecisionAsync(cluster, log, controller);
+        await AbandonedTransaction.MoveAndReadAsync(cluster, log, controller);
         var (moves, isOver) = (Task.CompletedTask, false);
         await WorkAsync(
             cluster,
@@ -391,9 +402,6 @@ public sealed class TransactionScenarios
                 await log.ReadAsync(client, keys);
         }
     }
-
-    private static async Task RunAsync(ShardCluster cluster, int least, Action<Random> strike) =>
-        await WorkAsync(cluster, await StartAsync(cluster), least, strike);
 
     private static async Task<TransactionLog> StartAsync(ShardCluster cluster)
     {
