@@ -132,13 +132,13 @@ public sealed class DecreeCrashScenarios
     }
 
     // The acceptor promises two ballots, and crashes right after the second reply. Then it is asked to accept both, the older one first.
-    private static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random)
+    internal static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random, int sequence = 0)
     {
         var late = 20.Milliseconds();
         var (older, newer, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var acceptor = others[0];
         await cluster.PassAsync(10.Milliseconds());
-        var ballot = new SplitBallot(cluster);
+        var ballot = new SplitBallot(cluster, sequence);
         await ballot.ProposeAsync(older, promising: others, voting: others, late);
         acceptor.CrashAt(EffectKind.Reply, 1, Boundary.After);
         var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, late));

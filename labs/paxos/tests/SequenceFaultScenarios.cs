@@ -117,11 +117,13 @@ public sealed class SequenceFaultScenarios
 
     /// <summary>Servers that crash at any effect keep their promises, accepted values and decisions of all instances under way.</summary>
     /// <remarks>Usual bugs: saving one instance overwrites another; a restarted server doesn't load everything that it saved.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task Servers_that_crash_at_any_step_keep_every_instance(SequenceCluster cluster)
     {
         cluster.DemandSaves();
-        await cluster.PassAsync(10.Milliseconds());
+        // Random crashes hardly ever hit a promise that matters. Part A has checked those of instance 0.
+        await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), cluster.Next(2)[1]);
+        await cluster.ConvergeAllAsync();
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);

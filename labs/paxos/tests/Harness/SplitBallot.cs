@@ -8,11 +8,13 @@ internal sealed class SplitBallot
     private static readonly TimeSpan Trip = 1.Milliseconds();
 
     private readonly PaxosCluster _cluster;
+    private readonly int _sequence;
 
-    /// <summary>Gives every message the same delay.</summary>
-    public SplitBallot(PaxosCluster cluster)
+    /// <summary>Gives every message the same delay. All ballots belong to one instance.</summary>
+    public SplitBallot(PaxosCluster cluster, int sequence = 0)
     {
         _cluster = cluster;
+        _sequence = sequence;
         cluster.SlowDown(Trip, Trip);
     }
 
@@ -25,7 +27,7 @@ internal sealed class SplitBallot
         PaxosServer proposer, IReadOnlyList<PaxosServer> promising, IReadOnlyList<PaxosServer> voting, TimeSpan delay)
     {
         Reach(proposer, promising, Trip);
-        await _cluster.StartAsync([proposer]);
+        await _cluster.StartAsync([proposer], _sequence);
         // The promises arrive after two trips.
         await _cluster.PassAsync(1500.Microseconds());
         Reach(proposer, voting, delay);
