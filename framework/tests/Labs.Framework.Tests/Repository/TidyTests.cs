@@ -31,7 +31,7 @@ internal sealed class TidyTests
     // These two files watch over the students' own use of System.Text.Json, and encode nothing.
     private static bool MayNameCodecs(RepositoryFile file) =>
         file.IsIn("framework/Labs.Wire")
-        || file.Path is "framework/Labs.Simulation/JsonContent.cs" or "framework/Labs.Simulation/UnixLineEnds.cs";
+        || file.Path is "framework/Labs.Simulation/Woven/JsonContent.cs" or "framework/Labs.Simulation/Woven/UnixLineEnds.cs";
 
     [Test]
     public void No_file_or_line_is_too_long()
