@@ -65,7 +65,7 @@ internal abstract class ReplicaSearch : PlanSearch
     protected abstract void DrawOperation();
 
     /// <summary>Draws a single step that adds an element or a key on a server.</summary>
-    protected abstract void DrawWrite(SimulatedNode server);
+    protected virtual void DrawWrite(SimulatedNode server) => DrawGrowth(server);
 
     /// <summary>Draws an operation that makes the data of a server grow. By default, it draws any operation.</summary>
     protected virtual void DrawGrowth(SimulatedNode server) => DrawOperation();

@@ -147,6 +147,28 @@ internal sealed class CommittedLog
         _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
     }
 
+    /// <summary>Checks that a snapshot has the state of the commands up to its index, whoever has made it.</summary>
+    public void ApplySnapshot(RaftServer server, SnapshotMessage message)
+    {
+        var (index, term, snapshot) = message;
+        CheckSnapshotEnd(server, index, term);
+        Rules.Snapshots.Check(
+            ServiceState.Snapshot(index, this[index].State, snapshot.Length).Span.SequenceEqual(snapshot.Span),
+            $"{server} applied a snapshot up to index {index} whose {snapshot.Length} bytes differ from the state at that index");
+    }
+
+    /// <summary>Checks that a snapshot ends with an applied entry.</summary>
+    public void CheckSnapshotEnd(RaftServer server, int index, int term)
+    {
+        Rules.Snapshots.Check(
+            index >= 1 && index <= Count,
+            $"{server} applied a snapshot up to index {index}, but the last index that any server has applied is {Count}");
+        var entry = this[index];
+        Rules.Snapshots.Check(
+            term == entry.Term,
+            $"{server} applied a snapshot up to index {index} with term {term}, but {entry.By} applied that index with term {entry.Term}");
+    }
+
     /// <summary>Sets the term in which the newest entries were known to be committed: the current term of the server that has just applied
     /// them.</summary>
     /// <param name="term">The term; <see langword="null"/> if the server has crashed since.</param>

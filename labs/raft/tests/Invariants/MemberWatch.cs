@@ -9,14 +9,14 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     // The members at each index, as far as they were asked for.
     private readonly List<IReadOnlyList<int>> _membersAt = [firstMembers];
 
-    // The first change that a leader accepted too early, as the message of a failure.
-    private string? _earlyChange;
-
     /// <summary>The members before the first change.</summary>
     public IReadOnlyList<int> First => _membersAt[0];
 
     /// <summary>The members by the last change that any server has applied.</summary>
     public IReadOnlyList<int> Committed => At(committedLog.Count);
+
+    /// <summary>The first change that a leader accepted too early, as the message of a failure; null if there is none.</summary>
+    public string? EarlyChange { get; private set; }
 
     public static string Show(IEnumerable<int> members) => $"{{{string.Join(", ", members.Order())}}}";
 
@@ -48,7 +48,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             raft.Members.Order().SequenceEqual(members.Order()),
             $"{server} accepted a change to {Show(members)}, but its Members are {Show(raft.Members)}; a change counts as soon as it is in the log");
         if (!hasAccepted)
-            _earlyChange ??= $"{server} accepted a change to {Show(members)} as its first entry in term {term}, so it had not committed an entry of its term";
+            EarlyChange ??= $"{server} accepted a change to {Show(members)} as its first entry in term {term}, so it had not committed an entry of its term";
         return answer;
     }
 
@@ -71,8 +71,8 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     /// change can do teaches more.</summary>
     public void CheckAtEnd()
     {
-        if (_earlyChange is not null)
-            throw Rules.SafeChange.Broken(_earlyChange);
+        if (EarlyChange is not null)
+            throw Rules.SafeChange.Broken(EarlyChange);
     }
 
     private IReadOnlyList<int> At(int index)

@@ -40,13 +40,7 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
     public void Check(RaftServer server, SnapshotMessage message)
     {
         var (index, term, snapshot) = message;
-        Rules.Snapshots.Check(
-            index >= 1 && index <= committedLog.Count,
-            $"{server} applied a snapshot up to index {index}, but the last index that any server has applied is {committedLog.Count}");
-        var entry = committedLog[index];
-        Rules.Snapshots.Check(
-            term == entry.Term,
-            $"{server} applied a snapshot up to index {index} with term {term}, but {entry.By} applied that index with term {entry.Term}");
+        committedLog.CheckSnapshotEnd(server, index, term);
         Rules.Snapshots.Check(
             WasMade(index, snapshot),
             $"{server} applied a snapshot up to index {index}, but no service has made these {snapshot.Length} bytes at that index");

@@ -25,6 +25,29 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
 
     /// <summary>Puts a value with a wrong version, without faults, after the clerk has got an answer from the key's group.</summary>
+    internal Task MismatchesAsync(string key, string value, long version) => _cluster.Asked is null
+        ? MismatchesAsync(key, value, version, requests: 1)
+        : MismatchesAsync(key, value, version, newOwner: null);
+
+    /// <summary>Puts a value with a wrong version. If the clerk answers <c>Maybe</c>, the number of its requests tells why.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="version">The wrong version.</param>
+    /// <param name="requests">The number of requests that a clerk needs if it asks no follower.</param>
+    internal async Task MismatchesAsync(string key, string value, long version, int requests = 1)
+    {
+        long before = Node.Calls;
+        var result = await PutAsync(key, value, version);
+        long sent = Node.Calls - before;
+        if (WrongMaybe(key, value, version, result) is not { } told)
+            return;
+
+        throw sent > requests
+            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests to the store and the groups, although the leader has not changed")
+            : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
+    }
+
+    /// <summary>Puts a value with a wrong version. If the clerk answers <c>Maybe</c>, <see cref="ShardCluster.Asked"/> tells why.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
     /// <param name="version">The wrong version.</param>
@@ -36,13 +59,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         asked.Clear();
         long unansweredBefore = UnansweredCalls;
         var result = await PutAsync(key, value, version);
-        if (result == PutResult.VersionMismatch)
-            return;
-
-        string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
-        Rules.RightAnswer.Check(result == PutResult.Maybe, told);
-        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
-        if (_cluster.IsReal || (mayWait && UnansweredCalls > unansweredBefore))
+        if (WrongMaybe(key, value, version, result) is not { } told || (mayWait && UnansweredCalls > unansweredBefore))
             return;
 
         var followers = _cluster.Groups.SelectMany(group => group.Servers)
@@ -61,4 +78,16 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <returns>Whether the puts were done.</returns>
     /// <exception cref="NodeDownException">The client crashed before the transaction returned.</exception>
     public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAllAsync([.. puts]));
+
+    /// <summary>Checks the result of a put with a wrong version. Returns the words for a suspect <c>Maybe</c>, or null.</summary>
+    private string? WrongMaybe(string key, string value, long version, PutResult result)
+    {
+        if (result == PutResult.VersionMismatch)
+            return null;
+
+        string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
+        Rules.RightAnswer.Check(result == PutResult.Maybe, told);
+        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
+        return _cluster.IsReal ? null : told;
+    }
 }
