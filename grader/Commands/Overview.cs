@@ -48,7 +48,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
         [
             "Tests your code in labs/LAB/src, and explains its failures.", "", $"Usage: {lab} COMMAND [options]", "",
             .. Table(audiences[0]), "",
-            .. Screen.Wrap($"Course staff also use: {string.Join(", ", others)}."), "",
+            .. ReportLine.Prose($"Course staff also use: {string.Join(", ", others)}."), "",
             "To begin, read labs/README.md. Then:",
             $"  {lab} watch LAB         runs your code each time you save",
             $"  {lab} grade LAB         shows your points, and the failure to fix first",

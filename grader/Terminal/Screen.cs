@@ -42,19 +42,7 @@ internal static class Screen
 
     /// <summary>Breaks a line between its words if the output is a terminal.</summary>
     public static string Fit(this IAnsiConsole console, string line) =>
-        console.Profile.Out.IsTerminal ? WordWrap.Fit(line, console.Profile.Width) : line;
-
-    /// <summary>Breaks prose at its spaces into lines for a small terminal. It must contain no path and no command.</summary>
-    public static IEnumerable<string> Wrap(string text)
-    {
-        while (text.Length > Width && text.LastIndexOf(' ', Width) is > 0 and var end)
-        {
-            yield return text[..end];
-            text = text[(end + 1)..];
-        }
-
-        yield return text;
-    }
+        console.Profile.Out.IsTerminal ? WindowLine.Fit(line, console.Profile.Width) : line;
 
     /// <summary>Runs work of unknown length behind a spinner if the output is a terminal.</summary>
     /// <param name="console">The console for the spinner.</param>

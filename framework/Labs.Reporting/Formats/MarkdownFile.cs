@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Testing;
 
 namespace Labs.Reporting;
 
@@ -94,7 +95,7 @@ public static class MarkdownFile
 
     private static string Fence(IEnumerable<string> lines)
     {
-        string text = string.Join('\n', lines.SelectMany(line => LineWrap.Rows(line, Width)));
+        string text = string.Join('\n', lines.SelectMany(line => WordWrap.RowsOfBlock(line, Width)));
         string fence = new('`', Math.Max(3, BackticksIn(text) + 1));
         return $"{fence}text\n{text}\n{fence}\n\n";
     }

@@ -132,7 +132,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         if (missing == SandboxFeatures.None) return;
         string text = $"This system lacks parts of the sandbox: {SandboxFeatureNames.Of(missing)}. This matters only if you grade other people's code.";
-        foreach (string line in Screen.Wrap(text)) Print(line);
+        foreach (string line in ReportLine.Prose(text)) Print(line);
     }
 
     private FailureOverview? Overview(LabResult result)

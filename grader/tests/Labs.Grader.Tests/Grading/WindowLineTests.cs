@@ -3,7 +3,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
-public sealed class WordWrapTests
+public sealed class WindowLineTests
 {
     private const string Prose =
         "  why      server 0 hasn't replied, and its handler's wait began at 1.234 s (labs/raft/src/Raft.Log.cs:12).";
@@ -18,12 +18,12 @@ public sealed class WordWrapTests
         {
             foreach (string line in (string[])[Prose, Command])
             {
-                var rows = WordWrap.Fit(line, width).Split(Environment.NewLine).SelectMany(part => part.Chunk(width));
+                var rows = WindowLine.Fit(line, width).Split(Environment.NewLine).SelectMany(part => part.Chunk(width));
                 Assert.That(rows.SelectMany(row => WordsOf(new string(row))), Is.EqualTo(WordsOf(line)), $"{width} columns");
             }
 
-            Assert.That(WordWrap.Fit(Command, width), Does.Not.Contain("\n").And.EndWith("'my own labs'"));
-            Assert.That(WordsOf(WordWrap.Fit(Command, width)), Is.EqualTo(WordsOf(Command)));
+            Assert.That(WindowLine.Fit(Command, width), Does.Not.Contain("\n").And.EndWith("'my own labs'"));
+            Assert.That(WordsOf(WindowLine.Fit(Command, width)), Is.EqualTo(WordsOf(Command)));
         }
     }
 

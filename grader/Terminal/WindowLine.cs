@@ -5,7 +5,7 @@ using Labs.Testing;
 namespace Labs.Grader.Terminal;
 
 /// <summary>Fits a line of a report into a window, so that the terminal breaks no word, path or seed.</summary>
-internal static partial class WordWrap
+internal static partial class WindowLine
 {
     /// <summary>Breaks a line between its words, and indents the rest. A word that is wider than the window stays whole.</summary>
     /// <remarks>A command must stay one line, so that it can be pasted into any shell. It gets spaces up to the window's edge
