@@ -73,8 +73,11 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
         var report = new ReplayReport(Screen.Open(Context), events, submission) { IsVerbose = parsed.GetValue(_verbose) };
-        var shown = ShownFailure.OfRun(scenario, traced, submission.InTerminal(Catalog));
-        shown.Attempt = attempt;
+        string again = plan is not null
+            ? submission.Replay.Plan(plan.Path.Shown)
+            : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
+        var place = submission.InTerminal(Catalog).Offering(shrunk is null ? again : submission.Replay.ForLast("replay"));
+        var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(attempt));
         report.Print(scenario, graded, traced, shown, field);
         string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
         {
@@ -88,16 +91,11 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
                 (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
         if (html is not null)
         {
-            string again = plan is not null
-                ? submission.Replay.Plan(plan.Path.Shown)
-                : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
-            shown.Report = shown.Report with { Commands = [shrunk is null ? again : submission.Replay.ForLast("replay")] };
             OutputFile.Write(html, shown.Page() ?? throw new GraderException($"the picture {html.Shown} could not be made"));
-            shown.PicturePath = html.Full;
             report.PrintPicture(html.Shown);
         }
 
-        shown.Keep();
+        shown.Keep(html?.Full);
         if (graded.Verdict != Verdict.Passed || !ShownFailure.IsSameRun(scenario, graded, traced)) return ExitStatus.PointsLost;
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }

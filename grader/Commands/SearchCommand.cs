@@ -42,10 +42,8 @@ internal sealed class SearchCommand(CommandContext context)
         var graded = FailureReport.WithoutEvents(found.Scenario, found.Result);
         var shown = graded is { CanShrink: true, IsUnwritten: false }
             ? Shrink(submission, found, jobs)
-            : ShownFailure.Of(found.Scenario, graded, replay: null, submission.InTerminal(Catalog));
-        shown.Attempt ??= found.Attempt;
-        shown.Draw();
-        shown.Keep();
+            : ShownFailure.Of(found.Scenario, graded, replay: null, submission.InTerminal(Catalog), new RunOrigin(found.Attempt));
+        shown.Keep(shown.Draw());
         Screen.Open(Context).Print(shown.Lines(FailureOverview.StartHere));
         return ExitStatus.PointsLost;
     }
@@ -97,10 +95,11 @@ internal sealed class SearchCommand(CommandContext context)
         var report = new ShrinkReport(Screen.Open(Context), submission) { ShowsEvidence = false };
         var run = new ShrinkRun(submission.Job, scenario, jobs, TimeLimits.Shrink);
         var shrinker = report.Watch(scenario, found.Attempt.Seed, progressed => run.Run(found.Attempt, progressed, Context.Cancel));
-        var shown = run.Show(shrinker, submission.InTerminal(Catalog));
-        report.Print(scenario, shrinker, run, shown);
         var files = new ShrunkFiles(Catalog, scenario, submission.Replay);
-        files.Save(shrinker.Best, shown, files.DefaultPath(shrinker.Best.Attempt.Seed));
+        var path = files.DefaultPath(shrinker.Best.Attempt.Seed);
+        var shown = run.Show(shrinker, submission.InTerminal(Catalog).Offering(files.CommandFor(shrinker.Best, path)));
+        report.Print(scenario, shrinker, run, shown);
+        files.Save(shrinker.Best, path, shown.Run);
         return shown;
     }
 }

@@ -59,32 +59,37 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var shrinker = report.Watch(
             scenario, seed, progressed => run.Run(failing, progressed, Context.Cancel, first => plan?.Check(first)));
 
-        var shown = run.Show(shrinker, submission.InTerminal(Catalog));
+        string command = files.CommandFor(shrinker.Best, path);
+        var shown = run.Show(shrinker, submission.InTerminal(Catalog).Offering(command));
         report.Print(scenario, shrinker, run, shown);
-        files.Save(shrinker.Best, shown, path);
-        report.PrintPicture(Draw(shown, html));
-        shown.Keep();
-        report.PrintSaved(path.Shown, shown.Report.Commands[0]);
+        files.Save(shrinker.Best, path, shown.Run);
+        var picture = Draw(shown, html);
+        report.PrintPicture(picture?.Shown);
+        shown.Keep(picture?.Kept);
+        report.PrintSaved(path.Shown, command);
 
         if (shrinker.Other is { } other)
-            report.PrintOther(other, files.Beside(path).Shown, files.Save(other, files.Beside(path)));
+        {
+            var beside = files.Beside(path);
+            files.Save(other, beside);
+            report.PrintOther(other, beside.Shown, files.CommandFor(other, beside));
+        }
 
         Context.Cancel.ThrowIfCancellationRequested();
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
-    // Returns the picture's path for the terminal; null if there is none.
-    private static string? Draw(ShownFailure shown, UserPath? html)
+    // Returns the picture's paths for the terminal and for the kept trial; null if there is no picture.
+    private static (string Shown, string Kept)? Draw(ShownFailure shown, UserPath? html)
     {
         if (html is null)
         {
-            shown.Draw();
-            return shown.Report.Picture;
+            string? drawn = shown.Draw();
+            return drawn is null ? null : (shown.Report.Picture!, drawn);
         }
 
         if (shown.Page() is not { } page) return null;
         OutputFile.Write(html, page);
-        shown.PicturePath = html.Full;
-        return html.Shown;
+        return (html.Shown, html.Full);
     }
 }

@@ -58,7 +58,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
             return;
         }
 
-        ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(isLast: false);
+        ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
         if (alike is null)
             test.SetResult(ResultState.Failure, $"{brief.Kind}: {brief.ReasonText}\nRun this test alone for its whole report.");
         else if (brief.IsUnwritten)
@@ -92,9 +92,9 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     {
         var shown = ShownFailure.Of(failed.Scenario, brief, () => replay.Run(failed.Scenario, failed.Shown), place);
         bool comesFirst = ComesFirst(brief);
-        shown.Draw();
-        shown.Keep(isLast: comesFirst);
-        if (shown.PicturePath is { } picture)
+        string? picture = shown.Draw();
+        shown.Keep(picture, isLast: comesFirst);
+        if (picture is not null)
             TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");
         test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLines()));
         _reported.Add(brief);

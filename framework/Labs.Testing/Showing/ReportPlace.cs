@@ -42,6 +42,9 @@ internal sealed record ReportPlace(string Lab)
     /// <inheritdoc cref="ShownTrial.References"/>
     public IReadOnlyList<string> References { get; init; } = [];
 
+    /// <summary>Returns this place with one command for any failure, such as the one that repeats a saved run.</summary>
+    public ReportPlace Offering(string command) => this with { CommandsFor = (_, _) => [command] };
+
     /// <summary>Gives a report the paths and the commands of this place.</summary>
     public FailureReport Adapt(Scenario scenario, FailureReport report) => report with
     {

@@ -11,31 +11,21 @@ internal sealed class ShownFailure
 
     private readonly Scenario _scenario;
     private readonly ReportPlace _place;
+    private readonly RunOrigin? _origin;
 
-    private ShownFailure(Scenario scenario, FailureReport graded, ReportPlace place)
+    private ShownFailure(Scenario scenario, FailureReport graded, ReportPlace place, RunOrigin? origin)
     {
         _scenario = scenario;
         _place = place;
+        _origin = origin;
         Report = place.Adapt(scenario, graded);
     }
 
     /// <summary>The report. To lay it out, call <see cref="Lines"/> or <see cref="Body"/>.</summary>
-    public FailureReport Report { get; set; }
+    public FailureReport Report { get; private set; }
 
     /// <summary>The run that repeated the failure; null if none did.</summary>
     public TrialResult? Run { get; private set; }
-
-    /// <summary>The shrunk or planned run; null for the trial of the seed.</summary>
-    public Attempt? Attempt { get; set; }
-
-    /// <inheritdoc cref="ShownTrial.ShrunkFrom"/>
-    public ulong? ShrunkFrom { get; set; }
-
-    /// <inheritdoc cref="RunPage.Passing"/>
-    public PassingRun? Passing { get; set; }
-
-    /// <inheritdoc cref="ShownTrial.Picture"/>
-    public string? PicturePath { get; set; }
 
     /// <summary>Whether there are events to draw.</summary>
     public bool HasEvents => Run is { Run.Trace.Count: > 0 };
@@ -45,13 +35,15 @@ internal sealed class ShownFailure
     /// <param name="graded">The failure that counts, without events.</param>
     /// <param name="replay">Runs the trial again with its events; null to show it without them.</param>
     /// <param name="place">The place where it is read.</param>
-    public static ShownFailure Of(Scenario scenario, FailureReport graded, Func<TrialResult>? replay, ReportPlace place)
+    /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
+    public static ShownFailure Of(
+        Scenario scenario, FailureReport graded, Func<TrialResult>? replay, ReportPlace place, RunOrigin? origin = null)
     {
-        var shown = new ShownFailure(scenario, graded, place);
+        var shown = new ShownFailure(scenario, graded, place, origin);
         if (replay is null || graded.IsUnwritten || !FailureReport.IsRepeatable(graded.Kind))
             return shown;
         var replayed = shown.Guarded(TimelinePart, replay);
-        return replayed is null ? shown : OfReplay(scenario, graded, replayed, place);
+        return replayed is null ? shown : OfReplay(scenario, graded, replayed, place, origin);
     }
 
     /// <summary>Shows a failure that was repeated with its events.</summary>
@@ -59,13 +51,14 @@ internal sealed class ShownFailure
     /// <param name="graded">The failure that counts, without events.</param>
     /// <param name="replayed">The second run.</param>
     /// <param name="place">The place where it is read.</param>
-    public static ShownFailure OfReplay(Scenario scenario, FailureReport graded, TrialResult replayed, ReportPlace place)
+    /// <param name="origin">The origin of the run; null for the trial of the seed.</param>
+    public static ShownFailure OfReplay(Scenario scenario, FailureReport graded, TrialResult replayed, ReportPlace place, RunOrigin? origin)
     {
         // The second run has found a worse failure than the first.
         if (replayed.Run.Failure?.Kind == FailureKind.Nondeterministic)
             graded = FailureReport.WithoutEvents(scenario, replayed) with { Count = graded.Count, Share = graded.Share };
 
-        var shown = new ShownFailure(scenario, graded, place);
+        var shown = new ShownFailure(scenario, graded, place, origin);
         if (IsSameRun(scenario, graded, replayed))
             shown.Explain(replayed);
         else if (replayed.Run.Trace.Count == 0)
@@ -76,8 +69,8 @@ internal sealed class ShownFailure
     }
 
     /// <summary>Shows a run that has kept its events. It may have passed.</summary>
-    public static ShownFailure OfRun(Scenario scenario, TrialResult traced, ReportPlace place) =>
-        OfReplay(scenario, FailureReport.WithoutEvents(scenario, traced), traced, place);
+    public static ShownFailure OfRun(Scenario scenario, TrialResult traced, ReportPlace place, RunOrigin? origin) =>
+        OfReplay(scenario, FailureReport.WithoutEvents(scenario, traced), traced, place, origin);
 
     /// <summary>Whether a second run of a trial has repeated the first.</summary>
     public static bool IsSameRun(Scenario scenario, TrialResult graded, TrialResult replayed) =>
@@ -86,8 +79,9 @@ internal sealed class ShownFailure
     /// <summary>Returns the whole report.</summary>
     /// <param name="prefix">The words before the title.</param>
     /// <param name="isVerbose">Whether to show all that is known.</param>
-    public List<ReportLine> Lines(string prefix = "", bool isVerbose = false) =>
-        LayOut(report => new ReportLayout(report) { Prefix = prefix, IsVerbose = isVerbose }.Lines());
+    /// <param name="count">The number of failed trials, if more have run since the failure was found.</param>
+    public List<ReportLine> Lines(string prefix = "", bool isVerbose = false, string? count = null) => LayOut(report =>
+        new ReportLayout(report with { Count = count ?? report.Count }) { Prefix = prefix, IsVerbose = isVerbose }.Lines());
 
     /// <summary>Returns the report without its reason and its commands, for a command that prints these itself.</summary>
     public List<ReportLine> Body(bool isVerbose = false) =>
@@ -110,24 +104,27 @@ internal sealed class ShownFailure
     public byte[]? Page() => PageIn(_place.Folder);
 
     /// <summary>Writes the picture into the repository, if the run has events, and names it in the report.</summary>
-    public void Draw()
+    /// <returns>The picture's path in the repository; null if there is none.</returns>
+    public string? Draw()
     {
         if (_place.Root is not { } root || !HasEvents || PageIn(root) is not { } page)
-            return;
-        string path = PictureFile.PathOf(_place.Lab, _scenario, isShrunk: ShrunkFrom is not null);
-        PicturePath = PictureFile.Write(root, path, file => file.Write(page));
-        if (PicturePath is not null)
-            Report = Report with { Picture = _place.FileFor(PicturePath) };
+            return null;
+        string path = PictureFile.PathOf(_place.Lab, _scenario, isShrunk: _origin?.ShrunkFrom is not null);
+        string? written = PictureFile.Write(root, path, file => file.Write(page));
+        if (written is not null)
+            Report = Report with { Picture = _place.FileFor(written) };
+        return written;
     }
 
     /// <summary>Makes this trial the one that a debugger runs for its scenario.</summary>
+    /// <param name="picture">The path of its picture, either full or in the repository; null if there is none.</param>
     /// <param name="isLast">Whether it also becomes the last failure, which commands take if they are given no scenario.</param>
-    public void Keep(bool isLast = true)
+    public void Keep(string? picture, bool isLast = true)
     {
         if (_place.Root is not { } root)
             return;
         var trials = new ShownTrials(root);
-        var kept = trials.Keep(Trial());
+        var kept = trials.Keep(Trial() with { Picture = picture });
         if (isLast)
             trials.StartWith(kept);
     }
@@ -135,8 +132,7 @@ internal sealed class ShownFailure
     /// <summary>Makes this the failure that a student starts with: draws it, keeps it, and lets the next grade run it first.</summary>
     public void StartHere()
     {
-        Draw();
-        Keep();
+        Keep(Draw());
         if (_place.Root is not { } root || _scenario.Plan is not null || Report.IsUnwritten)
             return;
         if (_place.Submission is null)
@@ -198,7 +194,7 @@ internal sealed class ShownFailure
         {
             Diagnosis = Report.Diagnosis,
             Replays = Report.Commands,
-            Passing = Passing,
+            Passing = _origin?.Passing,
             PathFor = _place.Folder is { } here ? source => Path.GetFullPath(_place.PathFor(source), here) : _place.PathFor,
             SourceFolder = folder,
             MayQuote = _place.IsOwn,
@@ -210,16 +206,16 @@ internal sealed class ShownFailure
 
     private ShownTrial Trial()
     {
-        var trial = Guarded("stop for a debugger", () => Run is null ? null : ShownTrial.Of(_place.Lab, _scenario, Run, Attempt));
-        trial ??= new ShownTrial(_place.Lab, _scenario.Name, Attempt ?? ShownTrial.AttemptOf(_scenario, Report.Seed), Report.TraceHash ?? 0)
+        var attempt = _origin?.Attempt;
+        var trial = Guarded("stop for a debugger", () => Run is null ? null : ShownTrial.Of(_place.Lab, _scenario, Run, attempt));
+        trial ??= new ShownTrial(_place.Lab, _scenario.Name, attempt ?? ShownTrial.AttemptOf(_scenario, Report.Seed), Report.TraceHash ?? 0)
         {
             IsMine = _scenario.IsMine,
             SlowSince = Report.SlowSince,
         };
         return trial with
         {
-            Picture = PicturePath,
-            ShrunkFrom = ShrunkFrom,
+            ShrunkFrom = _origin?.ShrunkFrom,
             Submission = _place.Submission,
             References = _place.References,
             Models = _place.Models,

@@ -147,8 +147,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             return new FailureOverview(lost) { First = lost.First(report => report.Scenario == first) };
         }
 
-        _early.Report = _early.Report with { Count = lost[shown].Count };
-        lost[shown] = _early.Report;
+        lost[shown] = _early.Report with { Count = lost[shown].Count };
         return new FailureOverview(lost) { First = lost[shown] };
     }
 
@@ -174,8 +173,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             return shown.Lines(FailureOverview.StartHere, IsVerbose);
         }
 
-        var lines = _early.Lines(FailureOverview.StartHere, IsVerbose);
-        return IsTerminal ? [.. lines.Take(LinesOfReminder), new("  ", $"{_early.Report.Count}. Its whole report is above.")] : lines;
+        var lines = _early.Lines(FailureOverview.StartHere, IsVerbose, Rate(test));
+        return IsTerminal ? [.. lines.Take(LinesOfReminder), new("  ", $"{Rate(test)}. Its whole report is above.")] : lines;
     }
 
     private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialOrder, TrialResult>? replay)

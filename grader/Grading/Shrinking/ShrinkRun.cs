@@ -92,11 +92,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <summary>Explains the smallest failing run.</summary>
     public ShownFailure Show(Shrinker shrinker, ReportPlace place)
     {
-        var shown = ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, shrinker.Best.Result), _traced!, place);
-        shown.Attempt = shrinker.Best.Attempt;
-        shown.ShrunkFrom = shrinker.Original!.Result.Run.TraceHash;
-        shown.Passing = _passing;
-        return shown;
+        var origin = new RunOrigin(shrinker.Best.Attempt) { ShrunkFrom = shrinker.Original!.Result.Run.TraceHash, Passing = _passing };
+        return ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, shrinker.Best.Result), _traced!, place, origin);
     }
 
     private PassingRun? FindPassing(WorkerPool pool, Attempt smallest, CancellationToken cancel)

@@ -28,23 +28,23 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
     public UserPath Beside(UserPath first) =>
         first.Change(path => Path.ChangeExtension(path, $".other{(IsPlan(path) ? PlanFile.Extension : ScheduleExtension)}"));
 
-    /// <summary>Saves the smallest run, and makes its report offer the command that repeats it.</summary>
-    public void Save(Finding smallest, ShownFailure shown, UserPath path)
-    {
-        // Only a run with events has the descriptions of its faults.
-        string command = Save(smallest with { Result = shown.Run ?? smallest.Result }, path);
-        shown.Report = shown.Report with { Commands = [command] };
-    }
+    /// <summary>Returns the command that repeats a saved run.</summary>
+    public string CommandFor(Finding finding, UserPath path) => IsPlan(path)
+        ? replay.InTerminal(catalog).Plan(path.Shown)
+        : replay.InTerminal(catalog).For(scenario.Name, finding.Attempt.Seed, path.Shown);
 
     /// <summary>Saves a run.</summary>
-    /// <returns>The command that repeats it.</returns>
-    public string Save(Finding finding, UserPath path)
+    /// <param name="finding">The run.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="traced">The same run with its events, which describe its faults; null if there is none.</param>
+    public void Save(Finding finding, UserPath path, TrialResult? traced = null)
     {
+        finding = finding with { Result = traced ?? finding.Result };
         if (!IsPlan(path))
         {
             var schedule = ScheduleFile.Of(replay.Lab, scenario.Name, finding) with { CourseRelease = CourseRelease.Of(catalog.Root) };
             OutputFile.Write(path, schedule.Write);
-            return replay.InTerminal(catalog).For(scenario.Name, finding.Attempt.Seed, path.Shown);
+            return;
         }
 
         // A plan may be handed out later. The submission's path may name its author, and so may the plan's own path.
@@ -54,7 +54,6 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
             "You can remove, change and add steps; see labs/README.md#the-search. To run it:",
             $"  {command}");
         OutputFile.Write(path, Encoding.UTF8.GetBytes(text));
-        return replay.InTerminal(catalog).Plan(path.Shown);
     }
 
     private bool IsPlan(string path) => scenario.IsSearch && !path.EndsWith(ScheduleExtension, StringComparison.OrdinalIgnoreCase);

@@ -75,10 +75,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <param name="replay">Runs the trial again with its events.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
-        var shown = ShownFailure.Of(scenario, FailureReport.WithoutEvents(scenario, result), replay, submission.InTerminal(catalog));
-        shown.StartHere();
+        var graded = FailureReport.WithoutEvents(scenario, result);
+        var place = submission.InTerminal(catalog);
         // For missing code, the report would suggest this very command.
-        if (shown.Report.IsUnwritten) shown.Report = shown.Report with { Commands = [] };
+        if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
+        var shown = ShownFailure.Of(scenario, graded, replay, place);
+        shown.StartHere();
         ShowRows(console.Rows(shown.Lines()), NextStep);
     }
 

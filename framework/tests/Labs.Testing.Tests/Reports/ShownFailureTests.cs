@@ -80,8 +80,10 @@ public sealed class ShownFailureTests
     [Test]
     public void An_exception_in_the_layout_leaves_the_reason_and_a_note()
     {
-        var shown = Show(() => _traced);
-        shown.Report = shown.Report with { Diagnosis = shown.Report.Diagnosis! with { Evidence = [null!] } };
+        var report = FailureReport.Of(_scenario, _traced);
+        var broken = report with { Diagnosis = report.Diagnosis! with { Evidence = [null!] } };
+
+        var shown = ShownFailure.Of(_scenario, broken, replay: null, Place);
 
         Assert.That(TextOf(shown.Lines()), Does.Contain("no answer").And.Contain($"there is no timeline: {Guarded}"));
     }
@@ -89,8 +91,7 @@ public sealed class ShownFailureTests
     [Test]
     public void An_exception_in_the_page_costs_only_the_picture()
     {
-        var shown = Show(() => _traced);
-        shown.Passing = new PassingRun("a crash", null!);
+        var shown = ShownFailure.OfRun(_scenario, _traced, Place, new RunOrigin(null) { Passing = new PassingRun("a crash", null!) });
 
         Assert.That(shown.Page(), Is.Null);
         Assert.That(TextOf(shown.Lines()), Does.Contain($"there is no picture: {Guarded}").And.Not.Contain("no timeline"));
