@@ -75,4 +75,19 @@ public enum EventVariant
 
     /// <summary>A note says that a timer or a line's delay runs out for the last time, on such a node.</summary>
     LastTimer,
+
+    /// <summary>The failure is about this call of the scenario: the wait that has taken too long has waited for it.</summary>
+    Awaited,
+
+    /// <summary>A note says that the failure is about a worker's task. The note's cause is an event of that task.</summary>
+    FailedTask,
+
+    /// <summary>A message is lost because its link is cut.</summary>
+    AtCut,
+
+    /// <summary>A call is lost because its target is down, or has crashed before it replied.</summary>
+    AtCrash,
+
+    /// <summary>A write has stored only the first part of its text so far, or a read has found no file.</summary>
+    Incomplete,
 }

@@ -48,7 +48,8 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
 
     /// <summary>The number of the activity whose code made the event; 0 for a constructor's or a timer's code, and for no code.</summary>
     /// <remarks>An activity begins when a request arrives, when the scenario calls a node, and when a constructor calls
-    /// <c>INode.Start</c>. It includes the code after each await, and the code that it starts.</remarks>
+    /// <c>INode.Start</c>. It includes the code after each await, and the code that it starts. The event that begins a
+    /// client's operation has the activity that performs it.</remarks>
     public int Activity { get; init; }
 
     /// <summary>The number of the node's incarnation, from 1; 0 if the node itself did nothing.</summary>
@@ -57,6 +58,11 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>For a message, the number of the event that sent the request; for a client's operation, of the event that began it;
     /// otherwise 0.</summary>
     public int Call { get; init; }
+
+    /// <summary>The number of the event that wrote what this one reads; 0 if there is none.</summary>
+    /// <remarks>A read and a rename have the last change of their file. A request that arrives at a store of the suite has the arrival of
+    /// the request that wrote the value.</remarks>
+    public int WrittenIn { get; init; }
 
     /// <summary>For a message, the node at the other end.</summary>
     public string? Peer { get; init; }
@@ -90,7 +96,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     public bool Equals(TraceEvent? other) => other is not null
         && (At, Node, Kind, Text, Incarnation) == (other.At, other.Node, other.Kind, other.Text, other.Incarnation)
         && (Id, Iteration, Cause, Call, Activity, Wait) == (other.Id, other.Iteration, other.Cause, other.Call, other.Activity, other.Wait)
-        && (Peer, Type, Size, Content) == (other.Peer, other.Type, other.Size, other.Content)
+        && (Peer, Type, Size, Content, WrittenIn) == (other.Peer, other.Type, other.Size, other.Content, other.WrittenIn)
         && (Source, Caller, Variant, Value, Operation) == (other.Source, other.Caller, other.Variant, other.Value, other.Operation)
         && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])
         && (State ?? []).SequenceEqual(other.State ?? []);

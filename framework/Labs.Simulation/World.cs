@@ -224,6 +224,15 @@ public sealed partial class World
     /// <param name="what">The value that <see cref="WaitingFor"/> got when the wait began.</param>
     public void NoteTimeout(string what) => Kernel.Waits?.TimeOut(what);
 
+    /// <summary>Says which operation is late, so that the report shows its calls. It counts only if the run fails at this instant.</summary>
+    /// <remarks>A wait for a task, such as <c>WithinAsync</c>, doesn't need it.</remarks>
+    /// <param name="operation">The operation's task, or any task that awaits it. A task that has ended names no operation.</param>
+    public void NoteLate(Task operation)
+    {
+        ArgumentNullException.ThrowIfNull(operation);
+        Kernel.Waits?.NoteLate(operation);
+    }
+
     /// <summary>Adds a line about the scenario to the trace.</summary>
     public void Note(string text) => Kernel.Trace.Note(Kernel.Now, "tester", EventKind.Note, text);
 
@@ -252,7 +261,8 @@ public sealed partial class World
         int noted = trace.Note(step with { Call = step.Call == 0 ? trace.Next : step.Call });
         // The scenario may begin other operations in the same turn.
         trace.BeginPart(noted);
-        Kernel.Waits?.NoteOperation(noted);
+        if (step.Event == EventKind.Invoke)
+            Kernel.Waits?.NoteOperation(noted, step.Node);
         return noted;
     }
 

@@ -11,17 +11,25 @@ internal sealed class OpenWaits(Kernel kernel)
 
     private readonly Dictionary<Task, (Incarnation Node, TraceEvent Begin)> _calls = [];
     private readonly Dictionary<string, TraceEvent> _expected = new(StringComparer.Ordinal);
-    private readonly HashSet<int> _operations = [];
+    private readonly Dictionary<int, Task> _awaited = [];
+
+    // The node of each operation that the suite shows itself, by the event that began it, until the scenario has made its call.
+    private readonly Dictionary<int, string> _operations = [];
+    private readonly HashSet<Task> _shownCalls = [];
     private readonly Dictionary<Task, (TraceEvent Call, TraceEvent Return)> _returned = [];
     private readonly Dictionary<Exception, TraceEvent> _thrown = [];
     private TraceEvent? _overdue;
     private (long At, WaitDetail? Detail) _lacking;
+    private (long At, Task? Task) _late;
 
     /// <summary>The waits of the nodes' code.</summary>
     public CodeWaits Code { get; } = new(kernel);
 
     /// <summary>The ends of the nodes' timers and delays.</summary>
     public TimerEnds Ends { get; } = new(kernel);
+
+    /// <summary>The tasks of the scenario that wait for its calls.</summary>
+    public TaskWaiters Waiters { get; } = new();
 
     /// <summary>The event of the wait that the scenario has begun last; null if it has ended.</summary>
     public TraceEvent? Current { get; private set; }
@@ -38,6 +46,12 @@ internal sealed class OpenWaits(Kernel kernel)
         if (Current is not null)
             _expected[Current.Text] = Current;
     }
+
+    /// <summary>Records the task for which the wait that the scenario has just begun is waiting.</summary>
+    public void Await(Task task) => _awaited[Current!.Id] = task;
+
+    /// <summary>Records the task that a failure at this instant is about.</summary>
+    public void NoteLate(Task task) => _late = (kernel.Now, task);
 
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
     public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
@@ -67,13 +81,21 @@ internal sealed class OpenWaits(Kernel kernel)
     {
         const string Text = "the scenario calls this node, and never gets a result";
         kernel.Trace.BeginActivity();
+        int cause = kernel.Trace.Cause;
+        if (_operations.GetValueOrDefault(cause) == node.Node.Address)
+        {
+            _operations.Remove(cause);
+            _shownCalls.Add(returned);
+            kernel.Trace.Amend(cause, begin => begin with { Activity = Trace.Activity });
+        }
+
         var call = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
         _calls[returned] = (node, kernel.Trace.Reserve(call with { Incarnation = node.Node.Incarnation }));
         kernel.Trace.BeginPart(_calls[returned].Begin);
     }
 
-    /// <summary>Records a step of an operation that the suite shows itself, so that the call which follows needs no events.</summary>
-    public void NoteOperation(int step) => _operations.Add(step);
+    /// <summary>Records that an operation begins which the suite shows itself, so that the call which follows needs no events.</summary>
+    public void NoteOperation(int begin, string node) => _operations[begin] = node;
 
     /// <summary>Records that a call of the scenario ends, and makes that the cause of what follows.</summary>
     /// <param name="returned">The call's task.</param>
@@ -81,7 +103,8 @@ internal sealed class OpenWaits(Kernel kernel)
     public void Return(Task returned, bool hasWaited)
     {
         var now = TimeSpan.FromTicks(kernel.Now);
-        if (!_calls.Remove(returned, out var pending) || _operations.Contains(pending.Begin.Cause))
+        bool isShown = _shownCalls.Remove(returned);
+        if (!_calls.Remove(returned, out var pending) || isShown)
             return;
         var call = pending.Begin;
         var end = kernel.Trace.Reserve(TraceEvent.Of(now, call.Node, EventKind.Returned, "the scenario's call returns"));
@@ -111,9 +134,19 @@ internal sealed class OpenWaits(Kernel kernel)
     public void Note()
     {
         var expected = _overdue ?? (Current is null ? null : Current with { Wait = Lacking });
-        TraceEvent[] calls =
-            [.. _calls.Values.Where(call => call.Node.IsAlive).Select(call => call.Begin).OrderBy(call => call.Id).Take(CallsMax)];
+        var late = _late.At == kernel.Now ? _late.Task : null;
+        TraceEvent[] calls = [.. OpenCalls(late ?? _awaited.GetValueOrDefault(expected?.Id ?? 0)).Take(CallsMax)];
         var waits = Code.Events(expected?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
         kernel.Trace.Insert([.. calls, .. waits.Take(WaitsMax), .. Ends.Events(), .. expected is null ? [] : new[] { expected }]);
+    }
+
+    // Lists the calls for which a task waits, and then the others.
+    private IEnumerable<TraceEvent> OpenCalls(Task? waiter)
+    {
+        var open = _calls.Where(call => call.Value.Node.IsAlive).Select(call => Marked(call.Key, call.Value.Begin));
+        return open.OrderBy(call => call.Variant != EventVariant.Awaited).ThenBy(call => call.Id);
+
+        TraceEvent Marked(Task call, TraceEvent begin) =>
+            waiter is not null && Waiters.WaitsFor(waiter, call) ? begin with { Variant = EventVariant.Awaited } : begin;
     }
 }

@@ -121,6 +121,14 @@ internal sealed class Trace(bool isKept, int limit)
         return _noted;
     }
 
+    /// <summary>Adds facts to a recent event, unless it was dropped.</summary>
+    public void Amend(int number, Func<TraceEvent, TraceEvent> addFacts)
+    {
+        int index = _events.FindLastIndex(happened => happened.Id == number);
+        if (index >= 0)
+            _events[index] = addFacts(_events[index]);
+    }
+
     /// <summary>Gives an event its number and its cause, but leaves it out of the list until <see cref="Insert"/> adds it.</summary>
     /// <remarks>As long as it is left out, its effects count as those of its cause.</remarks>
     public TraceEvent Reserve(TraceEvent happened) =>
@@ -213,6 +221,7 @@ internal sealed class Trace(bool isKept, int limit)
                 : happened.Iteration,
             Cause = numbers.GetValueOrDefault(happened.Cause),
             Call = numbers.GetValueOrDefault(happened.Call),
+            WrittenIn = numbers.GetValueOrDefault(happened.WrittenIn),
             Wait = happened.Wait is { } wait ? wait with { Event = numbers.GetValueOrDefault(wait.Event) } : null,
         });
         if (_dropped == 0)

@@ -24,7 +24,11 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         var origin = owner.Kernel.Trail?.Take();
         await owner.Delay(folder.Latency);
         string? text = folder.Read(name);
-        owner.Note(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin);
+        owner.Note(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin, read => read with
+        {
+            Variant = text is null ? EventVariant.Incomplete : EventVariant.None,
+            WrittenIn = folder.LastChangeOf(name),
+        });
         owner.Kernel.Gate?.Did(owner.Node, effect: null);
         return text;
     }
@@ -35,9 +39,9 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         ArgumentNullException.ThrowIfNull(text);
         var origin = owner.Kernel.Trail?.Take();
         string part = text[..(text.LastIndexOf('\n', text.Length / 2) + 1)];
-        Change(EffectKind.Write, [name, part], $"a part of {name}", origin, () => folder.Write(owner.Node, name, part));
+        Write(name, part, EventVariant.Incomplete, origin);
         await owner.Delay(folder.Latency);
-        Change(EffectKind.Write, [name, text], name, origin, () => folder.Write(owner.Node, name, text));
+        Write(name, text, EventVariant.None, origin);
     }
 
     public async Task RenameAsync(string name, string newName)
@@ -48,16 +52,26 @@ internal sealed class OpenFolder(Incarnation owner, SharedFolder folder) : IShar
         await owner.Delay(folder.Latency);
         if (folder.Read(name) is null)
             throw SharedFileName.Missing(name);
-        Change(EffectKind.Rename, [name, newName], $"{name} to {newName}", origin, () => folder.Rename(owner.Node, name, newName));
+        if (!owner.BeginEffect(EffectKind.Rename))
+            return;
+        owner.Kernel.Trace.Add(TraceKind.Rename, owner.Node.Index, Content.Hash([name, newName]));
+        int written = folder.LastChangeOf(name);
+        int noted = owner.Note(EventKind.Rename, $"{name} to {newName}", origin, rename => rename with { WrittenIn = written });
+        folder.NoteChange(name, noted);
+        folder.NoteChange(newName, noted);
+        folder.Rename(owner.Node, name, newName);
+        owner.EndEffect(EffectKind.Rename);
     }
 
-    private void Change(EffectKind kind, IEnumerable<object> content, string text, Origin? origin, Action change)
+    private void Write(string name, string text, EventVariant variant, Origin? origin)
     {
-        if (!owner.BeginEffect(kind))
+        if (!owner.BeginEffect(EffectKind.Write))
             return;
-        owner.Kernel.Trace.Add(kind == EffectKind.Write ? TraceKind.Write : TraceKind.Rename, owner.Node.Index, Content.Hash(content));
-        owner.Note(kind == EffectKind.Write ? EventKind.Write : EventKind.Rename, text, origin);
-        change();
-        owner.EndEffect(kind);
+        owner.Kernel.Trace.Add(TraceKind.Write, owner.Node.Index, Content.Hash([name, text]));
+        string what = variant == EventVariant.Incomplete ? $"a part of {name}" : name;
+        int noted = owner.Note(EventKind.Write, what, origin, write => write with { Variant = variant });
+        folder.NoteChange(name, noted);
+        folder.Write(owner.Node, name, text);
+        owner.EndEffect(EffectKind.Write);
     }
 }

@@ -11,6 +11,9 @@ public sealed class SharedFolder(World world)
 {
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
+    // The event that has last changed each file, in a run that keeps its events.
+    private readonly Dictionary<string, int> _changes = new(StringComparer.Ordinal);
+
     /// <summary>The callback that runs after a node has changed a file, with the node and the file's name.</summary>
     /// <remarks>It can fail the run with <c>Expect</c>.</remarks>
     public Action<SimulatedNode, string>? Changed { get; set; }
@@ -30,6 +33,7 @@ public sealed class SharedFolder(World world)
     {
         SharedFileName.Check(name);
         _files[name] = text;
+        _changes.Remove(name);
     }
 
     /// <summary>Lets the current incarnation of a node use the folder.</summary>
@@ -39,6 +43,15 @@ public sealed class SharedFolder(World world)
     {
         ArgumentNullException.ThrowIfNull(node);
         return new OpenFolder(node.Live ?? throw new NodeDownException(node.Address), this);
+    }
+
+    /// <summary>Returns the number of the event that has last written, renamed or replaced a file; 0 if there is none.</summary>
+    internal int LastChangeOf(string name) => _changes.GetValueOrDefault(name);
+
+    internal void NoteChange(string name, int change)
+    {
+        if (change > 0)
+            _changes[name] = change;
     }
 
     internal void Write(SimulatedNode writer, string name, string text)

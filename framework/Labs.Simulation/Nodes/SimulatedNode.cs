@@ -194,6 +194,23 @@ public sealed partial class SimulatedNode
         Kernel.Trace.Note(note with { Variant = EventVariant.Citation, Cause = number, Value = value });
     }
 
+    /// <summary>Says that a failure is about the task on which this node is working, such as a worker's. Call it in the node's own turn,
+    /// just before the check fails.</summary>
+    /// <remarks>The report shows the call whose reply has begun the task, and the calls and files since then.</remarks>
+    public void CiteTask()
+    {
+        var note = TraceEvent.Of(World.Now, Address, EventKind.Note, "the check refers to the task of this node");
+        Kernel.Trace.Note(note with { Variant = EventVariant.FailedTask });
+    }
+
+    /// <summary>Says which request wrote the value that the suite's own handler on this node is reading. Reports then name it.</summary>
+    /// <param name="write">The value that <see cref="CurrentEvent"/> had in the handler of that request; 0 if there is none.</param>
+    public void NoteRead(int write)
+    {
+        if (write > 0)
+            Kernel.Trace.Amend(CurrentEvent, arrival => arrival with { WrittenIn = write });
+    }
+
     /// <summary>Says that the result of an earlier call is wrong, so that the report names the line that returned it.</summary>
     /// <remarks>Call it just before the failure. A check of safety that directly follows the call's await doesn't need it.</remarks>
     /// <param name="call">The task that <c>InvokeAsync</c> returned.</param>

@@ -159,6 +159,7 @@ public abstract partial class Cluster
         using var ended = new CancellationTokenSource();
         var start = World.Now;
         using var wait = BeginWait($"{what} ({of})", within, timedOut);
+        World.Kernel.Waits?.Await(task);
         // The trial may become large while this wait is under way.
         for (var left = Limit(within); await Task.WhenAny(task, World.Tester.Delay(left, ended.Token)) != task;)
         {

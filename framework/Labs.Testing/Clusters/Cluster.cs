@@ -113,7 +113,9 @@ public abstract partial class Cluster
         var done = new TaskCompletionSource();
         World.Tester.Start(async () =>
         {
-            await work();
+            var running = work();
+            World.Kernel.Waits?.Waiters.Promise(running, done.Task);
+            await running;
             done.SetResult();
         });
         return done.Task;

@@ -26,6 +26,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         DeliveryFinder.Find,
         scene => new EndStateFinder(scene).Find(),
         TurningPointFinder.Find,
+        scene => new SliceFinder(scene).OfCaller(),
     ];
 
     /// <summary>The type of the exception that a finder has thrown; null if all finders have ended.</summary>
@@ -33,6 +34,9 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
 
     /// <summary>The evidence that a report shows if it has room.</summary>
     public IEnumerable<Evidence> Shown => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
+
+    /// <summary>All evidence, with each folded call by itself.</summary>
+    public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
 
     /// <summary>The cause to read first; null if no cause is known.</summary>
     public Evidence? Lead => Evidence.FirstOrDefault(evidence => evidence.IsCause);

@@ -44,6 +44,12 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     public SourceLine? Caller { get; init; } = Event.Caller;
 
+    /// <summary>The number of handlers between it and the failure's operation. Its text is indented as far.</summary>
+    public int Depth { get; init; }
+
+    /// <summary>The rows that a verbose report has in its place; null if it folds nothing.</summary>
+    public IEnumerable<Evidence>? InFull { get; init; }
+
     /// <summary>Whether it is about a whole turn, so that <see cref="Source"/> is only one of the lines that ran.</summary>
     public bool IsOfTurn { get; init; }
 
@@ -61,6 +67,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
     public bool IsPlainAnswer { get; init; }
+
+    /// <summary>Whether it only tells what a single request says, so that a row about its arrival makes it needless.</summary>
+    public bool IsPlainRequest { get; init; }
 
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }

@@ -24,12 +24,15 @@ internal sealed class FailureScene
         if (IsStall)
         {
             Moment = End;
-            Operation = AwaitedOperation();
+            Followed = Chain?.Operation;
+            Operation = Followed?.Begin.Event == EventKind.Invoke ? Followed : null;
             Nodes = [.. StalledNodes().Distinct()];
             return;
         }
 
-        Breach = FindBreach();
+        Task = FailedOperation.CitedTask(Index, End);
+        Followed = Operation ?? Task ?? FailedOperation.UpTo(Index, Throw) ?? FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
+        Breach = Task?.End ?? FindBreach();
         var wrong = Operation?.End ?? Breach ?? End;
         var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
         if (Operation is not null)
@@ -77,6 +80,18 @@ internal sealed class FailureScene
     /// <summary>The operation whose result is wrong or missing; null if there is none.</summary>
     public TracedOperation? Operation { get; }
 
+    /// <summary>The worker's task that the check has cited; null if there is none.</summary>
+    public TracedOperation? Task { get; }
+
+    /// <summary>The work whose calls the report lists: that operation or task, a call of the scenario that doesn't return, or the work
+    /// of a client that has thrown or has sent too much. It is null if there is none.</summary>
+    public TracedOperation? Followed { get; }
+
+    /// <summary>The event that has thrown the failure's exception; null if there is none.</summary>
+    public TraceEvent? Throw => Run.Failure is { Kind: FailureKind.Exception, Place: { } place }
+        ? Index.Events.LastOrDefault(one => one.Event == EventKind.Throw && one.Source == new SourceLine(place.File, place.Line))
+        : null;
+
     /// <summary>The server's reply that led to the wrong result; null if there is none.</summary>
     public TraceEvent? Reply { get; }
 
@@ -110,9 +125,9 @@ internal sealed class FailureScene
     /// <summary>Returns the operations with wrong results, or the one that a stalled scenario waited for.</summary>
     public IEnumerable<TracedOperation> Suspects()
     {
-        if (!IsStall)
-            return Index.Operations.Where(operation => operation.IsWrong);
-        return Operation is null ? OpenOperations() : [Operation];
+        if (IsStall)
+            return Followed is null ? OpenOperations() : [Followed];
+        return Index.Operations.Where(operation => operation.IsWrong).Append(Followed).OfType<TracedOperation>().Distinct();
     }
 
     private IEnumerable<Citation> FindCitations() =>
@@ -173,14 +188,6 @@ internal sealed class FailureScene
 
     private IEnumerable<TracedOperation> OpenOperations() => Index.Operations.Where(operation => operation.End is null
         && !Index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id));
-
-    private TracedOperation? AwaitedOperation()
-    {
-        var first = Chain?.Links.ElementAtOrDefault(0)?.Event;
-        var open = OpenOperations().ToList();
-        return open.Find(operation => operation.Begin == first)
-            ?? open.FindLast(operation => operation.Begin.Node == first?.Node || operation.Begin.Node == first?.Peer);
-    }
 
     // The chain ends nearest to the cause.
     private IEnumerable<string> StalledNodes()

@@ -4,7 +4,12 @@ namespace Labs.Testing;
 internal static class RowMerge
 {
     /// <summary>Merges facts that are in the order of their relevance. A row has the place and the kind of its first fact.</summary>
-    public static List<Evidence> Of(IEnumerable<Evidence> facts) => [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
+    public static List<Evidence> Of(IEnumerable<Evidence> facts)
+    {
+        List<Evidence> rows = [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
+        var arrived = rows.Where(row => row is { IsOfTurn: true, Relevance: not Relevance.Aside }).Select(row => row.Input?.Call).ToHashSet();
+        return rows.ConvertAll(row => row.IsPlainRequest && arrived.Contains(row.Event.Id) ? row with { Relevance = Relevance.Aside } : row);
+    }
 
     private static object SubjectOf(Evidence fact)
     {

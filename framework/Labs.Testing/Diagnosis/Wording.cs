@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Labs.Checking;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -87,13 +88,29 @@ internal sealed class Wording(RunIndex index)
     };
 
     /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
-    public string Names(IEnumerable<string> nodes)
+    public string Names(IEnumerable<string> nodes) => NamesInOrder(nodes.Order(ByNumber));
+
+    /// <summary>Names several nodes in the given order, such as <c>servers 2 and 0</c>.</summary>
+    public string NamesInOrder(IEnumerable<string> nodes)
     {
-        string[] names = [.. nodes.Distinct().Order(ByNumber).Select(Name)];
+        string[] names = [.. nodes.Distinct().Select(Name)];
         string[][] words = [.. names.Select(name => name.Split(' '))];
         return names.Length > 1 && words.All(name => name.Length == 2 && name[0] == words[0][0])
             ? $"{words[0][0]}s {TraceText.List([.. words.Select(name => name[1])])}"
             : TraceText.List(names);
+    }
+
+    /// <summary>Names an operation from the side of its node, such as <c>its put of "k"</c>.</summary>
+    public string Operation(TracedOperation operation)
+    {
+        var begin = operation.Begin;
+        string key = TraceText.Excerpt(begin.Type ?? "", 0);
+        if (begin.Operation?.Kind is { } kind)
+            return kind == nameof(OperationKind.Append) ? $"its append to {key}" : $"its {kind.ToLowerInvariant()} of {key}";
+        string? method = index.ActivityOf(operation.Activity, begin.Node).FirstOrDefault(step => step.Event == EventKind.Enter)?.Type;
+        if (begin.Event != EventKind.Invoke)
+            return method ?? "a call of the scenario";
+        return $"{method ?? "its operation"}{(begin.Type is [_, ..] ? $" on {key}" : "")}";
     }
 
     /// <summary>Formats a number of rounds.</summary>

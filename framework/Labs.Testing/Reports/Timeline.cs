@@ -11,7 +11,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
     /// <summary>Returns all evidence, with its events, callers and code.</summary>
     public List<ReportLine> All() =>
-        Lines([.. diagnosis.Evidence.Select(evidence => new Entry(evidence, Detail.Everything, HasReads: true))]);
+        Lines([.. diagnosis.InFull.Select(evidence => new Entry(evidence, Detail.Everything, HasReads: true))]);
 
     /// <summary>Returns the most relevant evidence that fits into some rows of a small terminal. The first is always there.</summary>
     public List<ReportLine> Within(int rowsMax)
@@ -73,7 +73,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
             string head = $"{(isLead ? '>' : ' ')} {Wording.When(evidence.At).PadLeft(timeWidth)}  ";
             if (evidence.Node.Length > 0)
-                head += $"{NameOf(evidence).PadRight(nodeWidth)}  ";
+                head += $"{NameOf(evidence).PadRight(nodeWidth + (2 * evidence.Depth))}  ";
             string number = detail == Detail.Everything ? $" (event {evidence.Event.Id})" : "";
             lines.Add(new ReportLine(head, Safe(evidence.Text + evidence.Sequel) + number, isLead ? LineStyle.Lead : LineStyle.Plain));
 

@@ -53,6 +53,8 @@ public sealed class RunIndex
         .Where(pair => pair.Second.Events.All(happened => happened.State is null))
         .SelectMany(pair => pair.Second.Events, (_, happened) => happened.Id).ToHashSet();
 
+    private ILookup<(string Node, int Activity), TraceEvent> Activities => field ??= Events.ToLookup(one => (one.Node, one.Activity));
+
     /// <summary>Returns the index of a run. It is built only once.</summary>
     public static RunIndex Of(RunResult run) => Known.GetValue(run, static run => new RunIndex(run.Trace));
 
@@ -101,10 +103,10 @@ public sealed class RunIndex
 
     /// <summary>Returns the events of an activity, from one of them up to a later event.</summary>
     internal List<TraceEvent> StepsBetween(TraceEvent first, TraceEvent last) =>
-    [
-        .. Events.Skip(first.Id - Events[0].Id).TakeWhile(step => step.Id <= last.Id)
-            .Where(step => step.Node == first.Node && step.Activity == first.Activity),
-    ];
+        [.. ActivityOf(first.Activity, first.Node).Where(step => step.Id >= first.Id && step.Id <= last.Id)];
+
+    /// <summary>Returns the events of an activity at a node, in order.</summary>
+    internal IEnumerable<TraceEvent> ActivityOf(int activity, string node) => Activities[(node, activity)];
 
     private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);
 

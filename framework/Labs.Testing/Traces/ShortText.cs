@@ -37,6 +37,16 @@ internal static partial class ShortText
         return text.Length <= limit ? text : $"{text[..(limit - TailLength)]}...{text[^TailLength..]}";
     }
 
+    /// <summary>Leaves out the last fields of a short record, as far as they don't fit into a row.</summary>
+    public static string FirstFields(string record)
+    {
+        var fields = RecordText.Fields(record).Select(field => $"{field.Name}={field.Value}").ToList();
+        string text = record;
+        for (int count = fields.Count - 1; count > 0 && text.Length > LengthOfRow; count--)
+            text = $"{record.Split('(')[0]}({string.Join(", ", fields.Take(count))}, ...)";
+        return text;
+    }
+
     /// <summary>Leaves out the middle of numbers that can only be ids.</summary>
     public static string WithShortNumbers(string text) =>
         LongNumber().Replace(text, match => match.Groups["quoted"].Success ? match.Value : $"{match.Value[..3]}..{match.Value[^3..]}");

@@ -15,4 +15,7 @@ public sealed record TracedOperation(TraceEvent Begin)
 
     /// <summary>Whether a check has found that its result is wrong.</summary>
     public bool IsWrong { get; init; }
+
+    /// <summary>The activity whose code performs it.</summary>
+    internal int Activity { get; init; } = Begin.Activity;
 }

@@ -172,6 +172,7 @@ internal sealed class RunData(RunPage page)
             ["event"] = Place(EventOf(evidence)),
             ["source"] = _code.NumberOf(evidence.Source),
             ["paths"] = List(evidence.Paths, path => path),
+            ["depth"] = evidence.Depth,
             ["isLead"] = evidence == diagnosis.Lead,
         });
         // Nothing happens in the event of a timeout or of a broken budget.
@@ -187,8 +188,10 @@ internal sealed class RunData(RunPage page)
     // The step of a plan says what a call of the scenario is for.
     private string TitleOf(TraceEvent begin, RunIndex index)
     {
-        if (begin.Event != EventKind.Called)
+        if (begin.Event == EventKind.Invoke)
             return begin.Text;
+        if (begin.Event is not (EventKind.Called or EventKind.Pending))
+            return _words.In($"the work of {begin.Node}");
         return _words.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
     }
 

@@ -52,7 +52,11 @@ public sealed class MoveScenarios
             var gets = cluster.Clients.Select(client => client.GetAsync(ShardCluster.Keys[2 * client.Id])).ToList();
             await cluster.PassAsync(Limits.NoAnswer);
             for (var shard = 0; shard < Shards.Count; shard++)
+            {
+                cluster.World.NoteLate(gets[shard]);
                 CheckAnswer(gets[shard].IsCompleted, shard, configuration.Owners[shard], group);
+            }
+
             group.RestartAll();
             await cluster.FinishAsync("the clients of one group", gets);
         }

@@ -22,7 +22,8 @@ internal static class ClockFinder
         var sleeps = scene.Index.Events
             .Where(wait => wait is { Event: EventKind.Waits, Variant: EventVariant.ForDelay, Wait.Lasted: null });
         var longest = sleeps.Where(wait => nodes.Take(NodesMax).Contains(wait.Node) && chain.Run.IsCurrent(wait)).MinBy(wait => wait.At);
-        bool isKnown = chain.Links.Any(link => link.Event == longest);
+        // The chain has the delays that a late operation waits for.
+        bool isKnown = chain.Links.Any(link => link.Event == longest) || longest?.Node == chain.Operation?.Begin.Node;
         if (longest is not null && !isKnown && chain.Run.Expected is not null && !chain.Run.IsRecent(longest))
             yield return new Evidence(scene.Words.Waits(longest), longest);
     }

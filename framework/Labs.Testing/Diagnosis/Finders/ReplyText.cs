@@ -3,7 +3,7 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Describes a server's reply to a client: whom the server had asked before, and whether it had been replaced.</summary>
+/// <summary>Describes a server's reply to a client: whether the server had asked others before, and whether it had been replaced.</summary>
 internal sealed class ReplyText(FailureScene scene)
 {
     private readonly RunIndex _index = scene.Index;
@@ -25,30 +25,6 @@ internal sealed class ReplyText(FailureScene scene)
         };
     }
 
-    /// <summary>Tells whom the handler had asked before it replied; empty if that says nothing.</summary>
-    public string Handling(TracedCall call)
-    {
-        if (call is not { Receive: { } receive, Reply: { } reply })
-            return "";
-        var steps = _index.StepsBetween(receive, reply);
-        // If a method of a contract has done the asking, its messages say nothing.
-        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
-            return exit.Value == ValueText.Null ? $", when its {exit.Type} {Returns(exit)}" : "";
-        var asked = CallsOf(steps);
-        if (asked is not [.., var last])
-            return reply.At == receive.At && HasReplica(reply) ? ", without asking another server" : "";
-        // One call of a round says nothing about the others.
-        if (asked.Count(other => other.Send.At == last.Send.At) > 1)
-            return "";
-
-        string target = scene.Words.Name(last.Target);
-        if (last.Answer?.Id < reply.Id)
-            return $", after {Message(last.Answer)} from {target}";
-        if (last.Timeout?.Id < reply.Id)
-            return $", after its {last.Send.Type} to {target} got no reply";
-        return $", before {target} has answered its {last.Send.Type}";
-    }
-
     /// <summary>Whether the server has waited for the others before it replied, if there are any.</summary>
     public bool IsConfirmed(TracedCall call)
     {
@@ -57,11 +33,20 @@ internal sealed class ReplyText(FailureScene scene)
         var steps = _index.StepsBetween(call.Receive, call.Reply);
         if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
             return exit.Value != ValueText.Null;
-        return CallsOf(steps) is not [.., var last] || last.Answer?.Id < call.Reply.Id;
+        return new OperationSteps(_index).OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
 
-    private List<TracedCall> CallsOf(List<TraceEvent> steps) =>
-        [.. steps.Where(step => step.Event == EventKind.Send).Select(_index.CallOf).OfType<TracedCall>()];
+    // The handler's own calls have their rows. If a method of a contract has done the asking, only its null says something.
+    private string Handling(TracedCall call)
+    {
+        var steps = _index.StepsBetween(call.Receive!, call.Reply!);
+        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
+            return exit.Value == ValueText.Null ? $", when its {exit.Type} {Returns(exit)}" : "";
+        bool isAlone = !HasAsked(call) && call.Reply!.At == call.Receive!.At && HasReplica(call.Reply);
+        return isAlone ? ", without asking another server" : "";
+    }
+
+    private bool HasAsked(TracedCall call) => new OperationSteps(_index).OfHandlers(call).Any();
 
     // A role is only the server's own belief, so a later term or view of another leader says most.
     private IEnumerable<string> Standing(TraceEvent reply)

@@ -25,6 +25,9 @@ internal sealed class TurnFinder(FailureScene scene)
     {
         if (!scene.IsStall || scene.Chain is not { Run.Expected: not null, Links: var links } || scene.Demand is not null)
             return [];
+        // The slice tells what a server that refuses an operation has read.
+        if (scene.Followed is not null && links.Any(link => link.IsPlainAnswer))
+            return [];
         var reply = links.LastOrDefault(link => link.Event.Event == EventKind.Reply)?.Event;
         var call = reply is null ? null : scene.Index.CallOf(reply);
         if (call is not { IsWithinGroup: true, Receive: not null })

@@ -19,7 +19,61 @@ internal sealed class SliceFinder(FailureScene scene)
     private readonly TurnText _text = new(scene);
     private readonly ReadIndex _reads = new(scene);
 
-    public IEnumerable<Evidence> Find()
+    public IEnumerable<Evidence> Find() => [.. OfRefusal(), .. OfFailingTurn()];
+
+    private IEnumerable<Evidence> OfRefusal() => scene.Chain is { Operation: not null, Links: var links }
+        ? links.Where(link => link.IsPlainAnswer).TakeLast(1).SelectMany(answer => Decision(answer.Event, "for that reply"))
+        : [];
+
+    /// <summary>Finds the fields by which the failure's caller has decided what to send, whom to ask, and what to return.</summary>
+    public IEnumerable<Evidence> OfCaller()
+    {
+        if (scene.Followed is not { } operation || scene.Task is not null || !scene.IsJudged)
+            return [];
+        var own = new OperationSteps(scene.Index).EventsOf(operation);
+        var sends = own.FindAll(step => step.Event == EventKind.Send && scene.Index.CallOf(step) is { IsWithinGroup: false });
+        if (sends.Count == 0)
+            return [];
+        if (operation.End is null)
+            return Decision(sends[^1], $"for its last {sends[^1].Type}");
+
+        // If the first server has answered, it doesn't matter why the caller has chosen it.
+        string?[] route = sends is [{ Peer: var server }] ? [server, server!.Split('/')[1]] : [];
+        var exits = own.Where(step => step is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
+        var result = exits.SelectMany(exit => Decision(exit, "for its result", route));
+        return [.. Forgotten(sends[0]), .. Decision(sends[0], $"for its {sends[0].Type}", route), .. result];
+    }
+
+    // A caller may set a field back just before it sends it.
+    private IEnumerable<Evidence> Forgotten(TraceEvent send)
+    {
+        var turn = scene.Turns.Of(send);
+        var setbacks = FieldChange.In(turn, _fields).FindAll(change => change.GoesBack && !change.IsFlag);
+        return setbacks.Count == 0 ? [] : [_text.Of(turn, setbacks)];
+    }
+
+    // Tells what the code has read before an action, and who had set that. The last value that it has read has usually decided.
+    private IEnumerable<Evidence> Decision(TraceEvent action, string purpose, params string?[] needless)
+    {
+        var turn = scene.Turns.Of(action);
+        var reads = _reads.Before(action, turn).FindAll(read => !IsSetting(read) && !needless.Contains(read.State.TextOf(read.Path)));
+        var row = WithReads(new Evidence("", action), turn, reads, ReadsOfFailingTurn);
+        if (row.Reads is null)
+            return [];
+        var setters = new BackwardSlice(scene, _reads).Behind([action])
+            .Where(step => step.Distance == 1 && step.Paths.Intersect(row.Paths).Any())
+            .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
+            .Take(PlainMax)
+            .Select((step, rank) => Row(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
+        return setters.Prepend(row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab });
+    }
+
+    // A value that only constructors set is a setting, unless it is a flag or a small number that code may have forgotten to change.
+    private bool IsSetting(FieldRead read) =>
+        read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
+        && _fields.ChangesOf(read.State.Node, read.Path).TrueForAll(moment => _fields.Steps[moment].IsStart);
+
+    private IEnumerable<Evidence> OfFailingTurn()
     {
         var start = SliceStart.Of(scene);
         if (start.Actions.Count == 0)

@@ -12,11 +12,11 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.IsStall)
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
-            return From(SliceGoal.Action, [Throw(scene)]);
+            return From(SliceGoal.Action, [scene.Throw]);
         if (scene.Operation is { } operation && scene.Violation.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.Moment, FirstRequest(scene, operation)]);
         if (scene.Breach is { } breach)
-            return From(GoalFor(breach, scene), [breach, .. scene.Citations.Select(citation => citation.Event)]);
+            return From(scene.Task is null ? GoalFor(breach, scene) : SliceGoal.Guess, [breach, .. scene.Citations.Select(citation => citation.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 
@@ -40,14 +40,6 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         var links = (scene.Chain?.Links ?? []).Reverse().Select(link => link.Event);
         var messages = scene.Nodes.Select(node => scene.Index.Events.LastOrDefault(one => one.Node == node && one.Is(EventRoles.Output)));
         return [.. links, .. messages];
-    }
-
-    private static TraceEvent? Throw(FailureScene scene)
-    {
-        if (scene.Run.Failure?.Place is not { } place)
-            return null;
-        var line = new SourceLine(place.File, place.Line);
-        return scene.Index.Events.LastOrDefault(happened => happened.Event == EventKind.Throw && happened.Source == line);
     }
 
     private static bool HasEntriesForKey(FailureScene scene) =>

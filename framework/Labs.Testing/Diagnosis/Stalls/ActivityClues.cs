@@ -22,19 +22,23 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
     {
         if (!_followed.Add((begin.Node, begin.Activity)))
             return [];
-        TraceEvent[] events =
-            [.. run.ActivityOf(begin).Where(happened => happened.Id >= begin.Id && happened.Id <= (until ?? happened).Id)];
+        var events = EventsOf(begin, until);
         var calls = run.CallsOf(events);
         calls = calls.Any(run.IsDue) ? Array.FindAll(calls, run.IsDue) : calls;
-        var length = (until?.At ?? run.End) - (begin.At > run.Begin ? begin.At : run.Begin);
-        // A wait for a single reply is told with its call. The holder of a lock no longer waits for that lock.
-        var held = events.Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply && !IsOwnTurn(wait, begin)
-                && wait.At + run.LengthOf(wait) >= run.Begin && run.LengthOf(wait) * 8 >= length)
-            .OrderBy(run.LengthOf).LastOrDefault();
+        var held = LongWaits(begin, until).OrderBy(run.LengthOf).LastOrDefault();
         if (held is not null)
             return Wait(prefix, held, begin, calls);
         bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.IsRecent(last.End));
         return isCalling ? CallClues.Calls(prefix, calls) : Stopped(prefix, begin, events, calls);
+    }
+
+    /// <summary>Lists the waits of an activity that have used a large part of its time.</summary>
+    public IEnumerable<TraceEvent> LongWaits(TraceEvent begin, TraceEvent? until)
+    {
+        var length = (until?.At ?? run.End) - (begin.At > run.Begin ? begin.At : run.Begin);
+        // A wait for a single reply is told with its call. The holder of a lock no longer waits for that lock.
+        return EventsOf(begin, until).Where(wait => wait.Event == EventKind.Waits && wait.Variant != EventVariant.ForReply
+            && !IsOwnTurn(wait, begin) && wait.At + run.LengthOf(wait) >= run.Begin && run.LengthOf(wait) * 8 >= length);
     }
 
     public IEnumerable<Evidence> Wait(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
@@ -63,6 +67,9 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
             return [clue, .. CallClues.Calls("", during)];
         return [clue, .. batch.Length > 0 ? CallClues.Outcome(batch) : Handed(begin, wait)];
     }
+
+    private TraceEvent[] EventsOf(TraceEvent begin, TraceEvent? until) =>
+        [.. run.ActivityOf(begin).Where(happened => happened.Id >= begin.Id && happened.Id <= (until ?? happened).Id)];
 
     // An activity includes the tasks that it starts, and these may queue at the line at which one of them has got the lock.
     private static bool IsOwnTurn(TraceEvent wait, TraceEvent taken) => wait.Variant == EventVariant.ForLock && wait.Source == taken.Source;
@@ -104,7 +111,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
     }
 
     // The activity neither waits long nor calls any more. It looks again and again, or it has ended.
-    private IEnumerable<Evidence> Stopped(string prefix, TraceEvent begin, TraceEvent[] events, TracedCall[] calls)
+    public IEnumerable<Evidence> Stopped(string prefix, TraceEvent begin, TraceEvent[] events, TracedCall[] calls)
     {
         var told = calls.Length > 0 ? Earlier(prefix, calls) : [];
         string subject = calls.Length > 0 ? "" : prefix;

@@ -48,6 +48,41 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         return (heldUp ?? outcomes.SelectMany(outcome => outcome)).Prepend(clue);
     }
 
+    /// <summary>Names the servers that an operation should have asked; empty if there are none.</summary>
+    public IEnumerable<Evidence> NeverAsked(TracedCall[] calls) =>
+        from type in calls.Where(run.IsDue).GroupBy(call => call.Send.Type, (_, alike) => alike.ToArray())
+        let leftOut = LeftOut(type)
+        where leftOut.Length > 0
+        let asked = words.Names(type[(type.Length / 2)..].Select(call => call.Target))
+        select new Evidence($"sends {type[0].Send.Type} to {asked}{leftOut}", type[0].Send) { At = run.End };
+
+    /// <summary>Returns the last calls to the server that holds up an operation, or else refuses it; null if no server does.</summary>
+    /// <remarks>A group of several is the service itself, whereas a single server usually tells only whom to ask.</remarks>
+    public TracedCall[]? MostTellingLink(IEnumerable<TracedCall> calls) => calls.GroupBy(call => call.Send.Type, (_, type) => LinksOf(type))
+        .Select(MostTelling)
+        .Where(link => IsHeldUp(link[^1]) || (link[^1].Answer is not null && !IsToSuite(link)))
+        .OrderBy(link => (IsHeldUp(link[^1]), run.GroupOf(link[0].Target).Count() > 1, link[^1].Send.Id))
+        .LastOrDefault();
+
+    /// <summary>Follows the calls of a link into their handler. Other rows tell the calls themselves.</summary>
+    public IEnumerable<Evidence> Callee(TracedCall[] link)
+    {
+        var last = link[^1];
+        if (IsHeldUp(last))
+            return CutOff(last)?.Select(cut => cut with { At = run.End }) ?? Handler(link);
+        var answer = new Evidence($"{AsRole(last, last.Reply!)}answers the last {last.Send.Type}", last.Reply!) { IsPlainAnswer = true };
+
+        // A handler may only pass on the refusal of another server.
+        var own = new OperationSteps(run.Index).OfHandlers(last).Select(step => step.Call).OfType<TracedCall>();
+        var further = MostTellingLink(own.Where(call => call.Answer?.Id < last.Reply!.Id));
+        return [WithOrigin(answer, last), .. Result(last), .. further is null ? [] : Callee(further)];
+    }
+
+    private List<TracedCall[]> LinksOf(IEnumerable<TracedCall> calls) => [.. calls.GroupBy(call => call.Target, (_, link) => LastAlike([.. link]))];
+
+    private string AsRole(TracedCall call, TraceEvent reply) =>
+        IsToLeader(call) && run.LeadsSince(call.Target) < reply.Id ? $"as {run.AtEnd(call.Target)!.RoleName}, " : "";
+
     private static bool IsToSuite(TracedCall[] calls) => calls.Any(call => call is { Send.Source: not null, Reply.Source: null });
 
     private string Sent(TracedCall[] calls, bool isAlone)
@@ -87,7 +122,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     /// <summary>Tells what became of calls of one type. Of several targets, it follows the one that could have ended the wait.</summary>
     public IEnumerable<Evidence> Outcome(TracedCall[] calls)
     {
-        var links = calls.GroupBy(call => call.Target).Select(link => LastAlike([.. link])).ToList();
+        var links = LinksOf(calls);
         var link = MostTelling(links);
         var last = link[^1];
         if (last.Receive is null)
@@ -156,7 +191,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         _flags.TryGetValue(reply.Content, out string? flags) ? flags : _flags[reply.Content] = RecordText.Flags(reply.Value ?? "");
 
     // Whether the handler has needed most of the call's time, and so much that it matters.
-    private bool IsHeldUp(TracedCall call)
+    public bool IsHeldUp(TracedCall call)
     {
         if (call is not { Receive: { } receive, Reply: { } reply })
             return call.Receive is not null && run.IsCurrent(call.Receive);
@@ -252,8 +287,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         var last = link[^1];
         var equal = link[(Array.FindLastIndex(link, call => call.Content.Reply != last.Content.Reply) + 1)..];
         var first = equal.Length >= RoundsMin ? equal[0] : link[0];
-        bool hasLed = IsToLeader(last) && run.LeadsSince(last.Target) < first.Reply!.Id;
-        string text = $"{(hasLed ? $"as {run.AtEnd(last.Target)!.RoleName}, " : "")}answers {Message(first.Reply!)}";
+        string text = $"{AsRole(last, first.Reply!)}answers {Message(first.Reply!)}";
         if (link.Length > 1)
             text += first == equal[0] ? ", and keeps doing so" : $", and so on up to {Message(last.Reply!)}";
         if (last.Duration >= run.Long)

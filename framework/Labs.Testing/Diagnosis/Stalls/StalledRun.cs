@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>The facts of a stalled run: the time in which progress was due, its nodes at the end, and what their activities did.</summary>
 internal sealed class StalledRun
 {
-    private readonly ILookup<(string Node, int Activity), TraceEvent> _activities;
     private readonly HashSet<string> _talking;
 
     // The groups that only make calls, such as workers. Their roles are just colours in the picture.
@@ -16,12 +15,11 @@ internal sealed class StalledRun
         Index = index;
         Failure = index.Last(EventKind.Failure) ?? Events[^1];
         Expected = index.Last(EventKind.Expects);
-        Begin = (Expected ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
+        var awaited = Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited);
+        Begin = (Expected ?? awaited ?? index.Last(EventKind.Heal))?.At ?? TimeSpan.Zero;
         _talking = [.. Calls.Where(call => call.IsWithinGroup).Select(call => TracedEvents.GroupOf(call.Caller))];
         _clients = [.. Calls.Select(call => TracedEvents.GroupOf(call.Caller))];
         _clients.ExceptWith(Calls.Select(call => TracedEvents.GroupOf(call.Target)));
-        _activities = Events.Where(happened => happened.Incarnation > 0 && happened.Event is not (EventKind.Answer or EventKind.Timeout))
-            .ToLookup(happened => (happened.Node, happened.Activity));
     }
 
     public RunIndex Index { get; }
@@ -72,7 +70,8 @@ internal sealed class StalledRun
 
     /// <summary>Returns all events that the code of an event's activity has made in that incarnation, in order.</summary>
     public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
-        _activities[(happened.Node, happened.Activity)].Where(other => other.Incarnation == happened.Incarnation);
+        Index.ActivityOf(happened.Activity, happened.Node).Where(other =>
+            other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
 
     /// <summary>Returns the events that an event has led to at its own node.</summary>
     public IEnumerable<TraceEvent> EffectsAtNode(TraceEvent begin) => Index.EffectsOf(begin).Where(effect => effect.Node == begin.Node);

@@ -1,4 +1,3 @@
-using Labs.Checking;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -20,7 +19,10 @@ internal sealed class WaitChain
         var demand = run.Expected?.Wait;
         // If the suite has not said what the servers lack, a call of one of them is the first thing to be late.
         _pending = demand?.State is null && AwaitedCall() is { } call && demand?.Nodes?.Contains(call.Node) != false ? call : null;
-        string[] key = OperationOf(_pending)?.Type is { } name ? [name, $"\"{name}\""] : [];
+        var operation = _pending is null ? null : OperationOf(_pending);
+        string[] key = operation?.Begin.Type is { } name ? [name, $"\"{name}\""] : [];
+        // A call that has only just begun is one of many that are too slow together.
+        Operation = run.End - _pending?.At >= run.Long && demand?.Event is not > 0 ? operation : null;
         State = new AwaitedState(run, _words, demand?.State ?? key, demand?.Nodes is [var first, ..] ? first : null);
         _activities = new ActivityClues(run, _words);
         _servers = new ServerClues(run, _words, _activities, State);
@@ -28,6 +30,9 @@ internal sealed class WaitChain
     }
 
     public StalledRun Run { get; }
+
+    /// <summary>The operation that doesn't return; null if something else is late.</summary>
+    public TracedOperation? Operation { get; }
 
     /// <summary>The links of the chain, beginning with what was late; none if that is not known.</summary>
     public IReadOnlyList<Evidence> Links { get; }
@@ -48,48 +53,54 @@ internal sealed class WaitChain
         var demand = Run.Events.FirstOrDefault(happened => happened.Id == Run.Expected?.Wait?.Event);
         if (demand is not null && Run.Expected?.Wait is { Event: > 0, Nodes: [var late] })
             return FromDemand(demand, late);
-        if (_pending is not null && Run.End - _pending.At >= Run.Long)
-            return FromCall(_pending);
+        if (Operation is not null)
+            return [.. new OperationClues(Run, _words, _activities).Of(Operation, _pending!), .. OutOfReach(_pending!.Node)];
         if (Run.Expected is not { } expected)
             return new LeaderClues(Run, _words).FromEndedLeadership();
         if (expected.Wait is null && (_pending?.Node ?? LastAsked()) is { } asked)
-            return _servers.FromQuestions(expected, asked);
+            return [.. _servers.FromQuestions(expected, asked), .. OutOfReach(asked)];
         return _servers.FromServers(expected);
     }
 
-    // If the scenario waits for several calls, it waits for the oldest. A client that can reach no server is excused.
-    private TraceEvent? AwaitedCall() => Run.Events.Where(call => call.Event == EventKind.Pending && Run.IsRunning(call.Node))
-        .OrderByDescending(call => OperationOf(call) is { } operation && operation.Id == Run.Expected?.Cause)
+    // If the scenario waits for several calls, or for a condition, it waits for the oldest. A client that can reach no server is excused.
+    private TraceEvent? AwaitedCall() => Candidates()
+        .OrderByDescending(call => call.Variant == EventVariant.Awaited)
         .ThenByDescending(call => Run.End - call.At >= Run.Long)
         .ThenByDescending(call => call.At >= Run.Expected?.At)
         .ThenByDescending(call => Run.Calls.Any(any => any.Target != call.Node && Run.AreConnected(call.Node, any.Target)))
         .FirstOrDefault();
 
-    private TraceEvent? OperationOf(TraceEvent? call) =>
-        call is not null && Run.Index.CauseOf(call) is { Event: EventKind.Invoke } begin && begin.Node == call.Node ? begin : null;
+    // A check without a wait may be about any of several open calls, so the suite must name the one that it means.
+    private List<TraceEvent> Candidates()
+    {
+        var open = Run.Events.Where(call => call.Event == EventKind.Pending && Run.IsRunning(call.Node)).ToList();
+        return Run.Expected is null && open.Count > 1 ? open.FindAll(call => call.Variant == EventVariant.Awaited) : open;
+    }
+
+    private TracedOperation OperationOf(TraceEvent call) =>
+        Run.Index.Operations.FirstOrDefault(operation => operation.Activity == call.Activity) ?? new TracedOperation(call);
 
     private string? LastAsked() =>
         Run.Index.CauseOf(Run.Failure) is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } last && Run.IsRecent(last)
             ? last.Node
             : null;
 
-    private IEnumerable<Evidence> FromCall(TraceEvent call)
+    // A client's calls may hide that it can't reach a server, for example if another one answers, or if it never tries that one.
+    private IEnumerable<Evidence> OutOfReach(string caller)
     {
-        var operation = OperationOf(call);
-        string what = operation switch
+        var called = Run.Calls.Where(call => call.Caller == caller).Select(call => call.Target).ToList();
+        var targets = called.Count > 0 ? called : Run.Calls.Select(call => call.Target);
+        var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.GroupOf).Where(server => !Run.AreConnected(caller, server));
+        var reasons = servers.GroupBy(server => Run.AtEnd(server) switch
         {
-            { Operation.Kind: nameof(OperationKind.Append) } => $"its append to {TraceText.Excerpt(operation.Type ?? "", 0)}",
-            { Operation.Kind: { } kind } => $"its {kind.ToLowerInvariant()} of {TraceText.Excerpt(operation.Type ?? "", 0)}",
-            { Type: [_, ..] key } => $"its operation on {TraceText.Excerpt(key, 0)}",
-            _ => "its operation",
-        };
-        var entry = Run.Index.EffectsOf(call).FirstOrDefault(step => step.Event == EventKind.Enter && step.Iteration == call.Iteration);
-        string text = $"begins {(operation is null ? entry?.Type ?? "a call of the scenario" : what)}, which never returns";
-        Evidence[] chain = [.. _activities.Activity("", call)];
-        // The calls often come from a shared method. The pause between two of them shows the loop that doesn't end.
-        var pause = Run.ActivityOf(call).LastOrDefault(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null }
-            && Run.IsRecent(wait) && chain.All(clue => clue.Source != wait.Source));
-        return chain.Prepend(new Evidence(text, operation ?? call) { Source = pause?.Source, Caller = pause?.Caller });
+            { IsDown: true } => "down",
+            { IsPaused: true } => "paused",
+            _ => "cut off",
+        });
+        string text = string.Join(", or ", reasons.Select(alike => $"{_words.Names(alike)} ({alike.Key})"));
+        if (text.Length == 0 || !Run.IsRunning(caller))
+            return [];
+        return [new($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance, Origin = EvidenceOrigin.Suite, IsCited = true }];
     }
 
     // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.

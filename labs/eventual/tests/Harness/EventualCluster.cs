@@ -123,7 +123,8 @@ public sealed class EventualCluster : Cluster<Server>
 
     internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
-    internal Task AgreeOnSetAsync(TimeRule rule) => AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"));
+    internal Task AgreeOnSetAsync(TimeRule rule) =>
+        AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"), findLate: LackingElements);
 
     internal Task AgreeOnTotalAsync(TimeRule rule) =>
         AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), ExpectedTotal);
@@ -141,14 +142,24 @@ public sealed class EventualCluster : Cluster<Server>
     // It is enough if one link works after the other.
     protected override bool NeedsMajority => false;
 
-    private Task AgreeAsync(TimeRule rule, string what, Func<(string? Problem, string State)> look, Func<string>? expected = null)
+    private Task AgreeAsync(
+        TimeRule rule, string what, Func<(string? Problem, string State)> look, Func<string>? expected = null, Func<Server[]>? findLate = null)
     {
         _expected = expected;
         return UntilAsync(rule, what, Name(Servers), () =>
         {
             (_problem, string state) = look();
-            return AllHave(Servers, _ => _problem is null, state);
+            // Only a report needs to know which servers are late.
+            var late = _problem is not null && World.Tester.IsLogging ? findLate?.Invoke() : null;
+            return AllHave(Servers, server => _problem is null || (late is [_, ..] && !late.Contains(server)), state);
         });
+    }
+
+    private Server[] LackingElements()
+    {
+        var sets = Servers.ToDictionary(server => server, server => (server.Elements ?? []).ToHashSet());
+        int all = Servers.SelectMany(server => sets[server]).Union(_confirmed).Count();
+        return [.. Servers.Where(server => sets[server].Count < all)];
     }
 
     private string? ProblemOfSet()

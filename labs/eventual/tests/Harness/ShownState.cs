@@ -10,7 +10,7 @@ internal static class ShownState
     public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting)
     {
         if (Try(() => server.Elements) is { Count: > 0 } elements)
-            yield return new("set", $"{elements.Count}: {string.Join(", ", elements.TakeLast(ElementsMax).Select(Shorten))}");
+            yield return new("set", SetText(elements));
         if (Try(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
         foreach (var key in keys.TakeLast(ElementsMax))
@@ -23,6 +23,12 @@ internal static class ShownState
 
     /// <summary>Returns the name of a key's state.</summary>
     public static string NameOf(string key) => $"\"{Shorten(key)}\"";
+
+    private static string SetText(IReadOnlyCollection<string> elements)
+    {
+        var last = elements.TakeLast(ElementsMax).Select(element => $"\"{Shorten(element)}\"");
+        return $"of {elements.Count} {(elements.Count == 1 ? "element" : "elements")}: {string.Join(", ", last)}";
+    }
 
     private static string Shorten(string text) => text.Length <= CharsMax ? text : $"{text[..CharsMax]}...";
 

@@ -229,7 +229,7 @@ internal sealed class JobWatch
 
     private FailureException Unsafe(Rule rule, SimulatedNode worker, string what)
     {
-        worker.Cite(worker.CurrentEvent);
+        worker.CiteTask();
         return rule.Fail(_world, $"worker {worker.Id} {what}");
     }
 }

@@ -21,7 +21,7 @@ public sealed class ShardCluster : Cluster
     {
         _trial = trial;
         PatienceRule = Rules.Operation;
-        Store = World.AddGroup("store", 1, (node, _) => new StoreProgram(node))[0];
+        Store = World.AddGroup("store", 1, (node, self) => new StoreProgram(node, self))[0];
         History = new VersionedHistory(World, Rules.OfHistory);
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)

@@ -7,8 +7,16 @@ internal sealed class StoreProgram : IClerk
 {
     private readonly Dictionary<string, (string Value, long Version)> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<long, StoreReply> _puts = [];
+    private readonly SimulatedNode? _simulated;
 
-    public StoreProgram(INode node) => node.Handle((StoreRequest request) => Answer(request));
+    // The event in which each key has got its value, for reports.
+    private readonly Dictionary<string, int> _writes = new(StringComparer.Ordinal);
+
+    public StoreProgram(INode node, SimulatedNode? simulated = null)
+    {
+        _simulated = simulated;
+        node.Handle((StoreRequest request) => Answer(request));
+    }
 
     public Task<GetReply> GetAsync(string key)
     {
@@ -28,6 +36,9 @@ internal sealed class StoreProgram : IClerk
     private StoreReply Answer(StoreRequest request)
     {
         var (value, version) = _entries.GetValueOrDefault(request.Key, ("", 0));
+        // A put that succeeds has already seen the value that it replaces.
+        if (request.Value is null || request.Version != version)
+            _simulated?.NoteRead(_writes.GetValueOrDefault(request.Key));
         if (request.Value is null)
             return new StoreReply(value, version, IsDone: false);
         if (_puts.TryGetValue(request.Sending, out var known))
@@ -35,7 +46,11 @@ internal sealed class StoreProgram : IClerk
 
         var isDone = version == request.Version;
         if (isDone)
+        {
             _entries[request.Key] = (request.Value, version + 1);
+            _writes[request.Key] = _simulated?.CurrentEvent ?? 0;
+        }
+
         return _puts[request.Sending] = new StoreReply(value, version, isDone);
     }
 }

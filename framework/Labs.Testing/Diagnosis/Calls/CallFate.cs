@@ -1,0 +1,41 @@
+namespace Labs.Testing;
+
+/// <summary>What became of a call: its reply, or the reason why none came.</summary>
+internal enum CallFate
+{
+    /// <summary>The step is no call, or another row tells its reply.</summary>
+    None,
+
+    /// <summary>The caller has got the reply.</summary>
+    Answered,
+
+    /// <summary>The network has lost the request.</summary>
+    Lost,
+
+    /// <summary>The link to the target is cut.</summary>
+    Cut,
+
+    /// <summary>The target is down.</summary>
+    Down,
+
+    /// <summary>The target has got the request, and has crashed before it replied.</summary>
+    Crashed,
+
+    /// <summary>The network has lost the reply.</summary>
+    ReplyLost,
+
+    /// <summary>The link back to the caller is cut.</summary>
+    ReplyCut,
+
+    /// <summary>The target has replied, but the caller's timeout was over first.</summary>
+    Late,
+
+    /// <summary>The caller's operation or handler has ended while the call was open.</summary>
+    NotAwaited,
+
+    /// <summary>The request has arrived, but its handler has not replied.</summary>
+    Unanswered,
+
+    /// <summary>The request or the reply is still on its way, or waits at a paused node.</summary>
+    UnderWay,
+}

@@ -1,0 +1,160 @@
+using Labs.Simulation;
+using static Labs.Testing.Wording;
+
+namespace Labs.Testing;
+
+/// <summary>Writes the rows of folded steps. It writes each request only once, so it is used for one operation, in order.</summary>
+internal sealed class StepText(Wording words, Folding folding)
+{
+    private const int FatesMax = 4;
+    private const int FilesMax = 3;
+    private const int ResultMax = 64;
+    private const int ResultTail = 14;
+    private static readonly TimeSpan Noticeable = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(100);
+
+    // The content of the request that the last row has written in full.
+    private ulong? _written;
+
+    /// <summary>Whether each message keeps only the first fields that fit into a row.</summary>
+    public bool IsBrief { get; init; }
+
+    /// <summary>Returns the row of a fold. It has the time of the first step, and the line of the last.</summary>
+    public Evidence Of(Fold fold)
+    {
+        var last = fold.Steps[^1];
+        List<string> texts = fold.Lines is [var only]
+            ? Of(only, Until(only))
+            : [$"repeats this round until {When(last.Event)}:", .. fold.Lines.SelectMany(line => Of(line, until: ""))];
+        return new Evidence(texts[0], fold.Steps[0].Event)
+        {
+            Details = texts[1..],
+            Source = last.Source,
+            Caller = last.Event.Caller,
+            IsPlainRequest = fold.Steps is [{ Fate: CallFate.None, Call: not null }] && Arrivals(fold.Steps).Length == 0,
+        };
+    }
+
+    /// <summary>Returns a row that only counts some steps.</summary>
+    public Evidence Summary(List<OperationStep> steps)
+    {
+        var kinds = steps.GroupBy(step => (step.Event.Kind, step.Event.Type), (kind, alike) => kind.Type is null
+            ? $"{kind.Kind}s {Count(alike.Count(), "file")}"
+            : $"sends {kind.Type} {words.Times(alike.Count())}");
+        int unanswered = steps.Count(step => step is { Call.Receive: not null, Call.Answer: null });
+        string remark = unanswered == 0 ? "" : $"; {unanswered} {(unanswered == 1 ? "arrives, but gets" : "arrive, but get")} no reply";
+        return new Evidence($"{TraceText.List([.. kinds])}{Until(steps)}{remark}", steps[0].Event) { Source = steps[^1].Source };
+    }
+
+    private static string Count(int count, string noun) => count == 1 ? $"a {noun}" : $"{count} {noun}s";
+
+    private static string Until(List<OperationStep> steps) =>
+        When(steps[^1].Event) == When(steps[0].Event) ? "" : $" until {When(steps[^1].Event)}";
+
+    private static string Files(List<OperationStep> steps)
+    {
+        List<string> names = [.. steps.Select(step => step.Event.Text)];
+        string files = names.Count > FilesMax ? $"{names.Count} files: {names[0]}, ..., {names[^1]}" : TraceText.List(names);
+        return $"{steps[0].Event.Kind}s {files}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
+    }
+
+    private static string Pauses(List<OperationStep> steps)
+    {
+        List<TimeSpan> pauses = [.. steps.Select(step => step.Pause).OfType<TimeSpan>()];
+        return pauses.Exists(pause => pause >= Noticeable) ? $"; pauses {Range(pauses)}" : "";
+    }
+
+    private static string Range(List<TimeSpan> times)
+    {
+        var (least, most) = (times.Min(), times.Max());
+        if (Span(least) == Span(most))
+            return Span(most);
+        return $"{(10 * least > 9 * most ? "about" : "up to")} {Span(most)}";
+    }
+
+    // A request that arrives late, or twice, may be executed after its caller has gone on.
+    private static string Arrivals(List<OperationStep> steps)
+    {
+        var arrivals = steps.SelectMany(step => step.Call!.Events.Where(arrival => arrival.Event == EventKind.Receive), (step, arrival) =>
+            (Arrival: arrival, IsCopy: arrival != step.Call!.Receive, IsLate: arrival.Id > step.Call.End?.Id));
+        var (last, isCopy, _) = arrivals.LastOrDefault(one => one.IsCopy || one.IsLate);
+        if (last is null)
+            return "";
+        return isCopy ? $"; a copy arrives at {When(last)}" : $"; {(steps.Count == 1 ? "it" : "one")} arrives only at {When(last)}";
+    }
+
+    // The end of a store's result has the version.
+    private static string Results(List<OperationStep> steps)
+    {
+        string text = MessageSeries.Text(steps.Select(step => step.Result!));
+        return text.Length <= ResultMax ? text : $"{text[..(ResultMax - ResultTail)]}...{text[^ResultTail..]}";
+    }
+
+    private static string Patience(List<OperationStep> steps)
+    {
+        List<TimeSpan> times = [.. steps.Where(step => step.Call!.End is not null).Select(step => step.Call!.Duration)];
+        if (times.Count > 0)
+            return $" after {Range(times)}";
+        return steps[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {Span(timeout)})" : " yet";
+    }
+
+    private List<string> Of(List<OperationStep> steps, string until)
+    {
+        if (steps[0].Call is null)
+            return [Files(steps)];
+        bool isBroadcast = steps.Count == steps.DistinctBy(step => step.Event.Peer).Count();
+        string times = isBroadcast ? "" : $", {words.Times(steps.Count)}{until}";
+        string sent = $"sends {Request(steps)} to {Targets(steps)}{times}";
+        var fates = steps.GroupBy(folding.FateOf, (_, alike) => alike.ToList()).ToList();
+        if (fates.Count == 1)
+            return [$"{sent}{(steps[0].Fate == CallFate.None ? "" : $"; {Fate(steps)}")}{Arrivals(steps)}{Pauses(steps)}"];
+
+        var latest = fates.OrderBy(alike => alike[^1].Event.Id).TakeLast(FatesMax).ToList();
+        int others = steps.Count - latest.Sum(alike => alike.Count);
+        var lines = latest.Select(alike => $"- {alike.Count} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
+        return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {others} with other results")];
+    }
+
+    private string Messages(IEnumerable<TraceEvent> messages) =>
+        IsBrief ? ShortText.FirstFields(MessageSeries.Text(messages)) : MessageSeries.Text(messages);
+
+    private string Replies(List<OperationStep> steps) => Messages(steps.Select(step => step.Reply!));
+
+    private string Request(List<OperationStep> steps)
+    {
+        var first = steps[0].Event;
+        bool isConstant = steps.TrueForAll(step => step.Event.Content == first.Content);
+        if (isConstant && _written == first.Content)
+            return $"the same {first.Type}";
+        _written = isConstant ? first.Content : null;
+        return Messages(steps.Select(step => step.Event));
+    }
+
+    private string Targets(List<OperationStep> steps) => words.NamesInOrder(steps.Select(step => step.Event.Peer!));
+
+    private string Fate(List<OperationStep> steps)
+    {
+        if (steps[0].Result is { } result)
+            return $"{result.Type} returns {Results(steps)}".TrimEnd();
+        if (steps[0].Fate == CallFate.NotAwaited)
+            return "goes on before a reply comes";
+        if (steps[0].Fate != CallFate.Answered)
+            return $"no reply{Patience(steps)}: {Reason(steps)}";
+        bool isSlow = steps.Exists(step => step.Call!.Duration >= Slow);
+        return $"gets {Replies(steps)}{(isSlow ? Patience(steps) : "")}";
+    }
+
+    private string Reason(List<OperationStep> steps) => steps[0].Fate switch
+    {
+        CallFate.Lost => "the request is lost",
+        CallFate.Cut => "the link is cut",
+        CallFate.Down => "the target is down",
+        CallFate.Crashed => "the target crashes before it answers",
+        CallFate.ReplyLost => $"{Replies(steps)} is lost",
+        CallFate.ReplyCut => $"{Replies(steps)} is lost, because the link back is cut",
+        CallFate.Late when steps[^1].Call!.Late is { } late => $"{Replies(steps)} arrives after {Span(late.At - steps[^1].Event.At)}",
+        CallFate.Late => $"{Replies(steps)} is too late",
+        CallFate.Unanswered => "the handler doesn't answer",
+        _ => steps[^1].Reply is null ? "the request has not arrived" : "the reply has not arrived",
+    };
+}
