@@ -15,12 +15,12 @@ internal sealed class OpenWaits(Kernel kernel)
 
     // The node of each operation that the suite shows itself, by the event that began it, until the scenario has made its call.
     private readonly Dictionary<int, string> _operations = [];
-    private readonly HashSet<Task> _shownCalls = [];
+    private readonly Dictionary<Task, int> _shownCalls = [];
     private readonly Dictionary<Task, (TraceEvent Call, TraceEvent Return)> _returned = [];
     private readonly Dictionary<Exception, TraceEvent> _thrown = [];
     private TraceEvent? _overdue;
     private (long At, WaitDetail? Detail) _lacking;
-    private (long At, Task? Task) _late;
+    private (long At, Predicate<Task>? Has) _late;
 
     /// <summary>The waits of the nodes' code.</summary>
     public CodeWaits Code { get; } = new(kernel);
@@ -50,8 +50,14 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>Records the task for which the wait that the scenario has just begun is waiting.</summary>
     public void Await(Task task) => _awaited[Current!.Id] = task;
 
-    /// <summary>Records the task that a failure at this instant is about.</summary>
-    public void NoteLate(Task task) => _late = (kernel.Now, task);
+    /// <summary>Records that a failure at this instant is about the calls for which a task waits.</summary>
+    public void NoteLate(Task task) => _late = (kernel.Now, call => Waiters.WaitsFor(task, call));
+
+    /// <summary>Records that a failure at this instant is about the operation that an event has begun.</summary>
+    public void NoteLate(int begin) => _late = (kernel.Now, call => _shownCalls.GetValueOrDefault(call) == begin);
+
+    /// <summary>Records that a failure at this instant is about all open calls, because too few have returned.</summary>
+    public void NoteAllLate() => _late = (kernel.Now, _ => true);
 
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
     public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
@@ -85,7 +91,7 @@ internal sealed class OpenWaits(Kernel kernel)
         if (_operations.GetValueOrDefault(cause) == node.Node.Address)
         {
             _operations.Remove(cause);
-            _shownCalls.Add(returned);
+            _shownCalls[returned] = cause;
             kernel.Trace.Amend(cause, begin => begin with { Activity = Trace.Activity });
         }
 
@@ -133,20 +139,23 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>Adds the scenario's wait to the trace, with its calls that have not returned, and the waits of the nodes' code.</summary>
     public void Note()
     {
-        var expected = _overdue ?? (Current is null ? null : Current with { Wait = Lacking });
-        var late = _late.At == kernel.Now ? _late.Task : null;
-        TraceEvent[] calls = [.. OpenCalls(late ?? _awaited.GetValueOrDefault(expected?.Id ?? 0)).Take(CallsMax)];
+        var late = _late.At == kernel.Now ? _late.Has : null;
+        // A check that names its operation has nothing to do with what the scenario is waiting for.
+        var expected = _overdue ?? (Current is null || late is not null ? null : Current with { Wait = Lacking });
+        if (late is null && _awaited.TryGetValue(expected?.Id ?? 0, out var awaited))
+            late = call => Waiters.WaitsFor(awaited, call);
+        TraceEvent[] calls = [.. OpenCalls(late).Take(CallsMax)];
         var waits = Code.Events(expected?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
         kernel.Trace.Insert([.. calls, .. waits.Take(WaitsMax), .. Ends.Events(), .. expected is null ? [] : new[] { expected }]);
     }
 
-    // Lists the calls for which a task waits, and then the others.
-    private IEnumerable<TraceEvent> OpenCalls(Task? waiter)
+    // Lists the calls that the failure is about, and then the others.
+    private IEnumerable<TraceEvent> OpenCalls(Predicate<Task>? isLate)
     {
         var open = _calls.Where(call => call.Value.Node.IsAlive).Select(call => Marked(call.Key, call.Value.Begin));
         return open.OrderBy(call => call.Variant != EventVariant.Awaited).ThenBy(call => call.Id);
 
         TraceEvent Marked(Task call, TraceEvent begin) =>
-            waiter is not null && Waiters.WaitsFor(waiter, call) ? begin with { Variant = EventVariant.Awaited } : begin;
+            isLate?.Invoke(call) == true ? begin with { Variant = EventVariant.Awaited } : begin;
     }
 }

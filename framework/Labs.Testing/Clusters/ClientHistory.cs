@@ -150,6 +150,13 @@ public class ClientHistory
         return $"{last} and is told {last.ResultText}";
     }
 
+    /// <summary>Says that an operation is late, so that the report shows its calls. Call it just before the check fails.</summary>
+    public void NoteLate(ClientOperation operation)
+    {
+        ArgumentNullException.ThrowIfNull(operation);
+        _world.Kernel.Waits?.NoteLate(operation.Events.Began);
+    }
+
     /// <summary>Returns the handout's section that explains a failure.</summary>
     internal string See(string anchor) => _see(anchor);
 

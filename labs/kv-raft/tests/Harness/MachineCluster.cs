@@ -90,7 +90,7 @@ public sealed class MachineCluster : ServiceCluster
     /// <summary>Waits for the answer to a command that was submitted to the leader without faults.</summary>
     public async Task AnsweredAsync(Command command, string what)
     {
-        await UntilAsync(Rules.Answer, what, "the leader", () => command.IsOver);
+        await UntilAsync(Rules.Answer, what, "the leader", () => AreOver([command]));
         if (command.Answer is null)
             throw RefusedWithoutFaults(command);
     }
@@ -123,8 +123,8 @@ public sealed class MachineCluster : ServiceCluster
         OverAsync(commands, Rules.Release.Plus(within - Rules.Release.Limit), of);
 
     /// <inheritdoc cref="OverAsync(IReadOnlyList{Command}, TimeSpan, string)"/>
-    public Task OverAsync(IReadOnlyList<Command> commands, TimeRule rule, string of) => UntilAsync(
-        rule.WithHints(Rules.Release.Hints), "every submitted command to return", of, () => commands.All(command => command.IsOver));
+    public Task OverAsync(IReadOnlyList<Command> commands, TimeRule rule, string of) =>
+        UntilAsync(rule.WithHints(Rules.Release.Hints), "every submitted command to return", of, () => AreOver(commands));
 
     /// <summary>Ends all faults, and waits until a new command is answered and executed by every server, and so all commands before
     /// it.</summary>
@@ -186,6 +186,14 @@ public sealed class MachineCluster : ServiceCluster
 
     private protected override string DescribeProgress(Server server) =>
         $"{base.DescribeProgress(server)}; commands executed: {Count(server)}";
+
+    private bool AreOver(IReadOnlyList<Command> commands)
+    {
+        var late = commands.FirstOrDefault(command => !command.IsOver);
+        if (late?.Call is { } call)
+            World.NoteLate(call);
+        return late is null;
+    }
 
     private FailureException RefusedWithoutFaults(Command command)
     {
