@@ -105,7 +105,7 @@ internal static class Rules
             + "before.");
 
     public static readonly Rule Behind = Rule.Safety(
-        "behind", "C", "A session that stays with its server always gets a result from it, and never `Behind`.");
+        "behind", "C", "A session that stays with its server always gets a result from it, and never `Behind`, even after a restart.");
 
     // 1.0 s, which is the reference's own timeout
     public static readonly TimeRule Answer = Rule.Within(
@@ -114,7 +114,7 @@ internal static class Rules
     public static readonly TimeRule CatchUp = Rule.Within(
         "catch-up",
         "C",
-        "Once the others can reach a server, it catches up and gives each session results within {}.",
+        "Once the others can reach a server, it catches up and gives each session results within {}. It may take six times as long if one message in ten is lost each way.",
         5.Seconds(),
         "no-answer");
 

@@ -93,7 +93,7 @@ public sealed class SessionScenarios
     /// server.</summary>
     /// <remarks>Usual bugs: each put has a separate message, and the question's is lost; a server passes on only its own clients' puts; a
     /// server accepts the answer although it lacks the question.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task No_answer_is_shown_without_its_question(EventualCluster cluster)
     {
         var clients = cluster.StartClients(3);
@@ -157,7 +157,7 @@ public sealed class SessionScenarios
     /// fail.</summary>
     /// <remarks>Usual bugs: a restarted server lacks a value that it had shown; a session takes a put without an answer for a successful
     /// one.</remarks>
-    [Scenario(Part = "C", Servers = 5)]
+    [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Sessions_keep_their_guarantees_in_a_storm(EventualCluster cluster)
     {
         var clients = cluster.StartClients(5);
@@ -173,7 +173,14 @@ public sealed class SessionScenarios
         foreach (var client in clients)
             await client.GetsAsync(cluster.Servers[client.Id], "key 0");
         await cluster.AgreeOnKeysAsync();
-        cluster.History.Check(least: 30);
+        const int GetsMin = 30;
+        if (cluster.History.CheckAndCountGets() >= GetsMin)
+            return;
+
+        // Servers that spread changes slowly, or wait before they answer Behind, have given few results so far.
+        for (var get = 0; get < 2 * GetsMin; get++)
+            await clients[get % clients.Count].GetsAsync(cluster.Servers[get % 3], $"key {get % 4}");
+        cluster.History.Check(GetsMin);
     }
 
     // The second server must refuse the answer.

@@ -14,7 +14,7 @@ public sealed class RetryScenarios
     /// put from that of another client.</summary>
     /// <remarks>Usual bugs: the clerk returns VersionMismatch although the put was executed; it guesses, and returns Ok; it gives up before
     /// it has an answer; after one repeated request, it returns Maybe for all later puts.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_put_whose_reply_was_lost_returns_maybe(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
@@ -29,7 +29,9 @@ public sealed class RetryScenarios
             blind.CutReplies();
             cluster.Patience = null;
             var put = blind.PutAsync(key, "blind", 1);
-            await cluster.WithinAsync(Rules.Operation, "the put to arrive", $"{blind}, round {round}", ArrivesAsync(cluster, other, key));
+            // The put, a get that just misses it, and the next get.
+            var threeOperations = Rules.Operation.Plus(2 * Rules.Operation.Limit);
+            await cluster.WithinAsync(threeOperations, "the put to arrive", $"{blind}, round {round}", ArrivesAsync(cluster, other, key));
             cluster.PatienceRule = Rules.Operation;
             if (random.Next(2) == 0)
                 await other.PutsAsync(key, "over it", 2, PutResult.Ok);

@@ -35,7 +35,7 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
-        "Without faults, an operation takes at most {}, even while earlier operations of its clerk still wait.",
+        "On a fast link without faults, an operation takes at most {}, even while earlier operations of its clerk still wait.",
         1.Seconds(),
         "no-answer");
 
@@ -112,8 +112,8 @@ internal static class Rules
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",
-        "Without faults, each of these takes at most {}: acquiring a free lock that no other client wants, releasing a lock, and the time "
-            + "from a release until a waiting client has the lock.",
+        "On a fast link without faults, each of these takes at most {}: acquiring a free lock that no other client wants, releasing a "
+            + "lock, and the time from a release until a waiting client has the lock.",
         5.Seconds(),
         "no-lock");
 
@@ -121,7 +121,7 @@ internal static class Rules
     public static readonly TimeRule EverybodysTurn = Rule.Within(
         "every-turn",
         "C",
-        "Up to ten waiting clients get the lock once each within {}, even if messages are lost, or other waiting clients have crashed.",
+        "Up to ten waiting clients get the lock once each within {}, even if messages are lost, or other waiting clients have crashed. Each holder does up to four operations before it releases the lock.",
         60.Seconds(),
         "no-lock");
 

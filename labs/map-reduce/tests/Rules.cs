@@ -35,7 +35,7 @@ internal static class Rules
     public static readonly TimeRule Job = Rule.Within(
         "job-ends",
         "A",
-        "A job with a dozen tasks of a few seconds each ends within {}.",
+        "A job with a dozen tasks of a few seconds each ends within {}, even if a worker fails. So does its rest after all faults. Larger jobs get more time.",
         60.Seconds(),
         "the-job-never-ends");
 
@@ -43,7 +43,7 @@ internal static class Rules
     public static readonly TimeRule TwelveMaps = Rule.Within(
         "parallel-maps",
         "A",
-        "Four workers run maps at the same time, and do 12 maps of 2 s within {}.",
+        "All workers run maps at the same time, so four do 12 maps of 2 s within {}. After faults, they have a minute to go back to work.",
         12.Seconds(),
         "one-after-the-other");
 
@@ -63,7 +63,8 @@ internal static class Rules
         "no-needless-work",
         "all",
         "A task goes to {} worker, and to another one after each timeout of ten seconds. A task that is done is not given out again. After a "
-            + "crash, three more maps may run for each task that a worker does at a time.",
+            + "crash, three more maps may run for each task that a worker does at a time. A worker pauses for at most 200 ms between "
+            + "getting a task and reporting it.",
         1,
         "budget");
 

@@ -50,7 +50,7 @@ internal static class Rules
     public static readonly TimeRule DecisionAfterFaults = Rule.Within(
         "decision-after-faults",
         "A",
-        "Each server that has started an instance knows its decision within {} after the end of all faults. This also holds if a minority stays down or cut off, and while one message in ten is lost each way.",
+        "Each server that has started an instance knows its decision within {} after the end of all faults. This also holds if a minority stays down, is cut off or has bad links, and while one message in ten is lost each way.",
         20.Seconds(),
         "no-decision");
 
@@ -132,7 +132,7 @@ internal static class Rules
     public static readonly Rule Minority = Rule.Safety(
         "minority",
         "C",
-        "While a client can't reach a majority, its operations don't return. This includes gets. A write returns only after Paxos has decided it.");
+        "While none of the servers that a client reaches is connected with a majority, its operations don't return. This includes gets. A write returns only after Paxos has decided it.");
 
     // 0.005 s; 0.35 s while servers catch up
     public static readonly TimeRule Operation = Rule.Within(
@@ -173,7 +173,7 @@ internal static class Rules
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
         "C",
-        "After the end of all faults, each operation returns within {}, even one that was already under way. The same holds if a minority stays down or cut off.",
+        "After the end of all faults, each operation returns within {}, even one that was already under way. The same holds if a minority stays down or cut off, or if the client reaches only one server of a connected majority.",
         20.Seconds(),
         "no-answer");
 
@@ -231,7 +231,7 @@ internal static class Rules
         "service-state",
         "C",
         "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
-        + "{} bytes, without the snapshot. This also holds for a server that has just rejoined.",
+        + "{} bytes, without the snapshot. This also holds if another server has rejoined just before these operations.",
         20_000,
         "saved-state");
 

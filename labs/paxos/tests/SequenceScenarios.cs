@@ -9,7 +9,7 @@ public sealed class SequenceScenarios
     /// heard of.</summary>
     /// <remarks>Usual bugs: an instance waits for the previous one; Max counts only instances that this server started; the table has a
     /// fixed size.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task Instances_are_decided_in_any_order(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());

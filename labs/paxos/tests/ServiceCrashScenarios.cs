@@ -43,7 +43,7 @@ public sealed class ServiceCrashScenarios
     /// <remarks>The servers crash just after a save, often that of a snapshot. Usual bugs: the snapshot contains the values, but not the
     /// data that detects repeated requests, or not their answers; the two are from different moments; the instances are removed with one
     /// save, and the snapshot is written with the next.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(25);

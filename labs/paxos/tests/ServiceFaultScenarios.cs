@@ -151,7 +151,7 @@ public sealed class ServiceFaultScenarios
     /// <summary>Operations at three of five servers stay fast although messages from and to the other two take seconds.</summary>
     /// <remarks>Usual bugs: a server answers only when all servers have executed the operation; idle servers propose an empty operation in
     /// each instance that they hear of, and so take it from a server with slower links.</remarks>
-    [Scenario(Part = "C", Servers = 5)]
+    [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(3);
@@ -186,7 +186,12 @@ public sealed class ServiceFaultScenarios
 
         client.ReachOnly(far);
         for (var i = 0; i < 3; i++)
+        {
+            // In the first operation, the clerk must find this server.
+            cluster.PatienceRule = i == 0 ? Rules.AnswerAfterFaults : Rules.Operation;
             await client.AppendAsync("far", $"{i};");
+        }
+
         cluster.EndFaults();
     }
 

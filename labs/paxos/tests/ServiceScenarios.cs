@@ -107,10 +107,11 @@ public sealed class ServiceScenarios
     /// <summary>Servers free the memory of instances that they have executed, even if clients use only one server.</summary>
     /// <remarks>2015: TestDone. The other servers free theirs when clients have used them, too. Usual bugs: no server calls Done, or only
     /// the one that clients use; a proposer ignores the Done in replies that arrive after a majority.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Executed_instances_free_memory(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 2; round++)
         {
             var asked = cluster.Draw(cluster.RandomFor(round), 1);
@@ -138,10 +139,11 @@ public sealed class ServiceScenarios
     /// instances.</summary>
     /// <remarks>DSLabs: memory, with a server cut off. Usual bugs: a server learns only instances that a client's request needs; it waits
     /// for other servers to send what it missed.</remarks>
-    [Scenario(Part = "C")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_returning_server_catches_up_before_the_others_forget(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 2; round++)
         {
             var random = cluster.RandomFor(round);
@@ -194,7 +196,7 @@ public sealed class ServiceScenarios
     /// <summary>A snapshot does not grow with the number of operations, but has all data that a restart needs.</summary>
     /// <remarks>Usual bugs: a server keeps every request forever in order to detect repeated ones; a get of a missing key creates
     /// it.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_snapshot_is_as_small_as_the_data(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
@@ -202,6 +204,7 @@ public sealed class ServiceScenarios
         await clients[0].GetsAsync("missing".PadRight(2000, '.'), "");
         for (var i = 0; i < 60; i++)
             await clients[i % 2].PutAsync("k", $"{i}");
+        cluster.PatienceRule = Rules.AnswerAfterFaults;
         await ServiceLimits.SettleAsync(cluster, clients[0], cluster.Servers);
         await ServiceLimits.ForceSnapshotsAsync(cluster, clients[0]);
         foreach (var server in cluster.Servers)

@@ -9,7 +9,7 @@ public sealed class AsynchronousScenarios
     /// <summary>An asynchronous append is faster than a synchronous one by the round trip to the backup.</summary>
     /// <remarks>Each message between primary and backup takes 45 ms. Usual bugs: the asynchronous primary waits for its backup; the
     /// synchronous one doesn't, or has a timeout that is too short for a slow link.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.5.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Asynchronous_answers_save_a_round_trip(PbCluster cluster)
     {
         var waits = new List<TimeSpan>();
@@ -46,7 +46,7 @@ public sealed class AsynchronousScenarios
     /// nothing is lost.</summary>
     /// <remarks>The scenario passes only if the asynchronous append is really lost, and the earlier ones are not. Usual bug: the
     /// asynchronous primary waits for its backup before it answers.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task An_asynchronous_primary_can_lose_answered_appends(PbCluster cluster)
     {
         foreach (var mode in new[] { ReplicationMode.Asynchronous, ReplicationMode.Synchronous })
@@ -92,7 +92,7 @@ public sealed class AsynchronousScenarios
     /// <summary>A primary that doesn't know that it was replaced returns old values in asynchronous mode, and doesn't answer in synchronous
     /// mode.</summary>
     /// <remarks>Usual bug: the primary asks its backup before each get in asynchronous mode, too, so gets are not faster.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task An_asynchronous_old_primary_returns_old_values(PbCluster cluster)
     {
         foreach (var mode in new[] { ReplicationMode.Asynchronous, ReplicationMode.Synchronous })
@@ -152,7 +152,7 @@ public sealed class AsynchronousScenarios
     /// one; the backup executes a repeated message again; a new backup gets all data, and then again operations that they
     /// contain; the backup gets operations without their clients' numbers, or only the last one for each key, or nothing until no client
     /// asks.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.5.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Only_the_last_appends_can_be_lost(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
@@ -189,6 +189,7 @@ public sealed class AsynchronousScenarios
             if (last.Primary != view.Primary || last.Backup is null || !service.Node(last.Backup).IsUp)
                 continue;
             isShown = true;
+            await service.AcknowledgedAsync(last);
             primary.Crash();
             cluster.Profile = cluster.Reliable;
             await service.ViewAsync("the backup to become the primary", now => now.Primary == last.Backup);
@@ -275,7 +276,7 @@ public sealed class AsynchronousScenarios
     /// primary again.</summary>
     /// <remarks>Usual bugs: a server that becomes the primary again sends messages that were left from its earlier time as primary; a
     /// former primary keeps its own data, or the numbers of its clients' operations, when it becomes the backup.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.5.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Lost_appends_do_not_come_back(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
@@ -339,7 +340,7 @@ public sealed class AsynchronousScenarios
     /// <remarks>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer
     /// never reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup;
     /// a server doesn't wait long enough for the answer to a ping.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Nothing_is_lost_while_the_primary_stays_the_same(PbCluster cluster)
     {
         var isShown = false;

@@ -81,7 +81,7 @@ internal static class Rules
 
     // 1.05 s
     public static readonly TimeRule Failover = Rule.Within(
-        "failover", "B", "An operation during which a server dies, or is replaced, returns within {}.", 8.Seconds(), "no-answer");
+        "failover", "B", "An operation during which a server dies, is replaced or becomes the backup returns within {}.", 8.Seconds(), "no-answer");
 
     // 1.54 s
     public static readonly TimeRule AfterFaults = Rule.Within(
@@ -165,12 +165,12 @@ internal static class Rules
     public static readonly Rule OnlyLatestLost = Rule.Safety(
         "only-latest-lost",
         "C",
-        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. If an operation is lost, so are all later ones of that primary. While nothing is wrong, the backup has each operation a second after the answer.",
+        "A primary that is replaced loses the operations that it hasn't sent, and they don't come back. If an operation is lost, so are all later ones of that primary. While nothing is wrong, the backup has each operation a second after the answer. After faults, it has them all within 15 s.",
         "hole");
 
     public static readonly Rule SamePrimary = Rule.Safety(
         "same-primary",
         "C",
-        "Each operation is executed at most once. As long as the primary stays the same, all operations are linearizable.",
+        "Each operation is executed at most once. All operations are linearizable as long as the primary stays the same, or its backup has had time to get them all.",
         "not-linearizable");
 }

@@ -10,11 +10,15 @@ public sealed class SearchScenarios
 
     /// <summary>Operations are linearizable under any faults, and return when the faults end, unless crashes have stopped the
     /// service.</summary>
-    [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2, 2, 2, 4, 4, 1], AddedIn = "1.2.0")]
+    [Scenario(
+        Part = "B",
+        ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2, 2, 2, 4, 4, 1],
+        AddedIn = "1.2.0",
+        ChangedIn = "1.9.0")]
     public Task Search_in_the_service(PbCluster cluster) => ServiceSearch.RunAsync(cluster, ReplicationMode.Synchronous);
 
     /// <summary>Only the last operations of a primary that is replaced can be lost, and they don't come back.</summary>
     [Scenario(
-        Part = "C", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2, 2, 2, 2, 2, 4, 1], AddedIn = "1.2.0", ChangedIn = "1.8.0")]
+        Part = "C", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2, 2, 2, 2, 2, 4, 1], AddedIn = "1.2.0", ChangedIn = "1.9.0")]
     public Task Search_in_asynchronous_mode(PbCluster cluster) => ServiceSearch.RunAsync(cluster, ReplicationMode.Asynchronous);
 }

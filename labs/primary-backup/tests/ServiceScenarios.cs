@@ -57,7 +57,7 @@ public sealed class ServiceScenarios
     /// <summary>A new backup gets all existing data, and has them when the primary crashes.</summary>
     /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary pauses longer
     /// and longer if the backup doesn't answer.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_new_backup_gets_all_data(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -69,10 +69,10 @@ public sealed class ServiceScenarios
                 await client.AppendAsync($"key {key}", $"[{round}]");
             service.AddServers(1);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 300.Milliseconds()));
+            cluster.PatienceRule = Rules.Failover;
             await client.PutAsync("while it comes", $"{round}");
             var view = await service.SettleAsync();
             service.Node(view.Primary).Crash();
-            cluster.PatienceRule = Rules.Failover;
             for (var key = 0; key < 5; key++)
                 await client.GetsAsync($"key {key}", string.Concat(Enumerable.Range(0, round + 1).Select(n => $"[{n}]")), "lost");
             await client.GetsAsync("while it comes", $"{round}", "lost");
@@ -83,6 +83,7 @@ public sealed class ServiceScenarios
         service.AddServers(1);
         var last = await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(2.Seconds());
+        await service.AcknowledgedAsync(last);
         service.Node(last.Primary).Crash();
         cluster.PatienceRule = Rules.Failover;
         await client.GetsAsync("while it comes", "2", "lost");
@@ -109,7 +110,7 @@ public sealed class ServiceScenarios
     /// <summary>Clerks ask the view service only if something is wrong, and servers only ping it.</summary>
     /// <remarks>Usual bugs: the clerk asks for the view before each operation; a server does the same, to make sure that it is still the
     /// primary; a server tries forever to send its data to the backup of an old view.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task The_view_service_gets_few_requests(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -176,7 +177,7 @@ public sealed class ServiceScenarios
 
     /// <summary>The value contains each of 90 concurrent appends exactly once although messages are lost.</summary>
     /// <remarks>Usual bugs: those of the two previous scenarios; the primary executes an operation that its backup didn't get.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public Task Concurrent_appends_are_all_there_on_an_unreliable_network(PbCluster cluster) =>
         AppendAtOnceAsync(cluster, isUnreliable: true);
 
@@ -184,7 +185,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);
-        cluster.Patience = isUnreliable ? Rules.UnreliableOperation.Limit : Rules.Operation.Limit;
+        cluster.PatienceRule = isUnreliable ? Rules.UnreliableOperation : Rules.Operation;
         if (isUnreliable)
             cluster.Profile = cluster.Unreliable;
         var appends = new Appends(service, "k");

@@ -8,7 +8,7 @@ public sealed class TransferScenarios
     /// <remarks>A get whose answer was lost is repeated, too. Usual bugs: a new backup gets the data, but not the numbers of the clients'
     /// last operations, or not the answers that belong to them; the servers forget a client after some time, or if many others come; two
     /// clients have the same number.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.9.0")]
     public async Task A_new_backup_recognizes_a_retry(PbCluster cluster)
     {
         var service = cluster.NewService();
@@ -259,7 +259,7 @@ public sealed class TransferScenarios
     /// the primary crashes.</summary>
     /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after them; the primary counts the
     /// confirmation of a former backup, although the new one got the data without the operation.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.9.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
         await TakeInUnderLoadAsync(

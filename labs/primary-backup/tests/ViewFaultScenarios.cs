@@ -6,6 +6,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// cref="ViewWatch"/>).</remarks>
 public sealed class ViewFaultScenarios
 {
+    // Late pings can keep a dead server alive for a moment. Then one change can make up to two more necessary.
+    private static readonly TimeRule ThreeViews = Rules.NextView.Plus(2 * Rules.NextView.Limit);
+
     /// <summary>A primary that can't hear the view service stays in office as long as its pings arrive, and no view follows one that it
     /// can't acknowledge.</summary>
     /// <remarks>Usual bugs: a ping with the number of an older view counts as an acknowledgement; the service changes the view because time
@@ -68,7 +71,7 @@ public sealed class ViewFaultScenarios
     /// view ping.</summary>
     /// <remarks>Usual bugs: an old acknowledgement counts for a newer view; a view contains a server's earlier life, and the service waits
     /// until the primary has sent it the data; each ping ends the server's other life, even if that is the newer one.</remarks>
-    [Scenario(Part = "A")]
+    [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public async Task Pings_from_before_a_restart_do_no_harm(ViewCluster cluster)
     {
         var order = cluster.Servers.ToArray();
@@ -85,7 +88,7 @@ public sealed class ViewFaultScenarios
             // All late pings have arrived, and the service knows which servers are dead.
             await cluster.PassAsync(Durations.LateMessages);
             var view = await cluster.UntilAsync(
-                Rules.NextView, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view));
+                ThreeViews, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view));
             await cluster.StaysAsync(1.Seconds(), "all servers ping", Rules.Reason);
             var primary = cluster.Servers.Single(server => server.Id == view.Primary);
             var backup = cluster.Servers.Single(server => server.Id == view.Backup);
@@ -105,7 +108,7 @@ public sealed class ViewFaultScenarios
 
     /// <summary>The rules hold in a random mix of lost messages, silent and crashed servers, one-way cuts and pauses of the view service,
     /// and afterwards two living servers are in the view, and the backup can take over.</summary>
-    [Scenario(Part = "A", Servers = 4, ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", Servers = 4, ChangedIn = "1.9.0")]
     public async Task The_rules_hold_in_a_storm(ViewCluster cluster)
     {
         await cluster.StartAsync(cluster.Servers[0], cluster.Servers[1]);
@@ -145,7 +148,7 @@ public sealed class ViewFaultScenarios
         Calm(cluster);
         await cluster.PassAsync(Durations.LateMessages);
         var last = await cluster.UntilAsync(
-            Rules.NextView,
+            ThreeViews,
             "a view of servers that are alive",
             cluster.ViewAsync,
             view => IsAlive(cluster, view) || IsStuck(cluster, view));

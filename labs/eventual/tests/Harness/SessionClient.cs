@@ -17,6 +17,9 @@ public sealed class SessionClient : NodeHandle
 
     private long Session => First + Id;
 
+    // A server that asks the others once a second may lose several exchanges in a row.
+    private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
+
     /// <summary>Gets a key from a server, with a single attempt.</summary>
     public async Task<Answer> GetAsync(Server server, string key)
     {
@@ -45,7 +48,7 @@ public sealed class SessionClient : NodeHandle
 
     /// <summary>Asks a server repeatedly until it has everything that this session has seen.</summary>
     public Task<Answer> GetsAsync(Server server, string key, Func<Answer, bool>? isExpected = null) => _cluster.UntilAsync(
-        Rules.CatchUp,
+        CatchUp,
         "a server to answer a session",
         () => GetAsync(server, key),
         answer => answer.Status == AnswerStatus.Ok && isExpected?.Invoke(answer) != false,
@@ -57,7 +60,7 @@ public sealed class SessionClient : NodeHandle
         // A put without an answer may still be executed later, so the next attempt has another value.
         var lost = 0;
         await _cluster.UntilAsync(
-            Rules.CatchUp,
+            CatchUp,
             "a server to accept a put",
             () => PutAsync(server, key, lost == 0 ? value : $"{value}, again {lost}"),
             answer => IsDone(answer.Status),

@@ -95,11 +95,16 @@ internal sealed class StoreHistory
     /// <param name="least">The minimum number of gets that could have shown a violation.</param>
     public void Check(int least)
     {
-        if (Check([.. WithPendingPuts]) + _leftOut is var gets && gets >= least)
+        var gets = CheckAndCountGets();
+        if (gets >= least)
             return;
         string seen = $"only {gets} gets returned a result that can be checked, but this scenario needs at least {least}";
         throw new FailureException(FailureKind.Liveness, Rules.CatchUp.Describe(seen)) { DependsOnEarlierFaults = true };
     }
+
+    /// <summary>Checks that all sessions have kept their guarantees, and returns the number of gets that could have shown a
+    /// violation.</summary>
+    public int CheckAndCountGets() => Check([.. WithPendingPuts]) + _leftOut;
 
     /// <summary>Checks the values and stamps of each key separately, because only part C demands an order between keys.</summary>
     public void CheckKeys()

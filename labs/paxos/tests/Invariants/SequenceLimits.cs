@@ -51,6 +51,8 @@ internal static class SequenceLimits
         var max = unused + 1;
         await cluster.StartAsync([proposer], max);
         await cluster.PassAsync(100.Milliseconds());
+        // A proposer may begin with a pause, or ask only a majority at first.
+        await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Servers.All(server => server.Max == max));
         foreach (var server in cluster.Servers)
             Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer} proposes in instance {max}");
     }

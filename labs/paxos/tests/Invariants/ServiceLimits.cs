@@ -173,6 +173,8 @@ internal static class ServiceLimits
             }
         }
 
+        // As in part B, a server may remove forgotten instances a second later.
+        await cluster.PassUntilAsync(1.Seconds(), () => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit));
         foreach (var server in asked)
         {
             Rules.ServiceState.Check(

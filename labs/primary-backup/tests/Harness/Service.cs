@@ -9,6 +9,7 @@ public sealed partial class Service
     private readonly string _suffix;
     private readonly List<SimulatedNode> _servers = [];
     private readonly List<KvClient> _clients = [];
+    private readonly Dictionary<string, Ping> _lastPings = [];
     private int _values;
 
     internal Service(PbCluster cluster, Subject subject, SimulatedNode observer, ReplicationMode mode, int number)
@@ -44,8 +45,12 @@ public sealed partial class Service
     public void AddServers(int count)
     {
         var name = _servers.Count == 0 ? $"server{_suffix}" : $"server{_suffix}-added{_servers.Count}";
-        _servers.AddRange(World.AddGroup(
-            name, count, (node, handle) => _subject.Create<IServer>(node, handle.Address, ViewService.Address, _mode)));
+        _servers.AddRange(World.AddGroup(name, count, (node, handle) =>
+        {
+            _lastPings.Remove(handle.Address);
+            var watched = new WatchedNode(node, ViewService.Address, ping => _lastPings[handle.Address] = ping);
+            return _subject.Create<IServer>(watched, handle.Address, ViewService.Address, _mode);
+        }));
     }
 
     /// <summary>Starts the operator's client and others. <see cref="StartAsync"/> does this, too.</summary>
@@ -132,17 +137,28 @@ public sealed partial class Service
             {
                 // After three ping intervals, the primary knows the view; when it answers, its backup has the data; and three intervals
                 // later the view service knows that. An earlier answer may belong to the previous view. An asynchronous primary answers
-                // immediately, but has time to send the data.
+                // immediately, even if its backup is dead or has no data, so only the pings show that it has settled.
                 await Cluster.PassAsync(3 * Pace.Ping);
                 await Operator.PutAsync("settled", $"{++_values}");
                 await Cluster.PassAsync(3 * Pace.Ping);
-                if (view == await ViewAsync())
+                if (view == await ViewAsync() && (_mode == ReplicationMode.Synchronous || HasSettled(view)))
                     return view;
             }
 
             await Cluster.PassAsync(20.Milliseconds());
         }
     }
+
+    /// <summary>Waits until the primary has acknowledged a view. Before that, its crash would stop the service.</summary>
+    internal Task AcknowledgedAsync(View view) =>
+        Cluster.UntilAsync(Rules.Settled, "the primary to acknowledge its view", ViewWatch.Name(view), () => IsAcknowledged(view));
+
+    private bool HasSettled(View view) => IsAcknowledged(view) && (view.Backup is null || IsAlive(view.Backup));
+
+    private bool IsAcknowledged(View view) =>
+        view.Primary is { } primary && IsAlive(primary) && _lastPings[primary.Address].View >= view.Number;
+
+    private bool IsAlive(ServerId server) => Node(server).IsUp && _lastPings.GetValueOrDefault(server.Address)?.Server == server;
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 

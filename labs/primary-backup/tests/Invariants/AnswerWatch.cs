@@ -2,18 +2,33 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Checks that an asynchronous primary answers in time, whatever happens to the other servers and to the view service.</summary>
 /// <remarks>It judges only a client that certainly knows the primary: that primary has answered the client's previous operation, and no
-/// fault has come between the two nodes since that operation began.</remarks>
+/// fault has come between the two nodes since that operation began. A primary that has heard of a newer view may stop until it has learned
+/// that view, so this time doesn't count.</remarks>
 internal sealed class AnswerWatch(Service service)
 {
     private readonly Dictionary<NodeHandle, (ClientOperation? Previous, ClientOperation? Latest)> _operations = [];
     private readonly Dictionary<(SimulatedNode Client, SimulatedNode Server), TimeSpan> _lastFaults = [];
     private int _operationsSeen;
+    private View _view = View.None;
+
+    // The last time at which the primary may have lacked the current view through no fault of its own.
+    private TimeSpan _excusedUntil;
+    private bool _cannotLearnView;
 
     private World World => service.Cluster.World;
+
+    /// <summary>Records a view that the observer was told.</summary>
+    public void NoteView(View view)
+    {
+        if (view != _view)
+            (_view, _excusedUntil) = (view, World.Now);
+        NoteContact();
+    }
 
     /// <summary>Records that a fault of a node has begun or ended.</summary>
     public void NoteFault(Harm harm, SimulatedNode node)
     {
+        NoteContact();
         foreach (var client in service.Clients)
         {
             foreach (var server in service.Servers)
@@ -38,7 +53,7 @@ internal sealed class AnswerWatch(Service service)
         var limit = Rules.Operation.Limit + service.Cluster.Grace;
         foreach (var (previous, latest) in _operations.Values)
         {
-            var isLate = latest is { Returned: null } && to - latest.Called > limit;
+            var isLate = latest is { Returned: null } && to - latest.Called > limit && to - _excusedUntil > limit;
             if (isLate && previous?.Returned >= from && IsUndisturbedSince(previous, primary))
             {
                 var time = TraceText.Seconds(limit);
@@ -46,6 +61,18 @@ internal sealed class AnswerWatch(Service service)
                     World, $"{latest} and has no answer after {time}, although it can reach the primary {primary.Address}");
             }
         }
+    }
+
+    // A primary that could ping for half a second knows the view, whatever happens to its link afterwards.
+    private void NoteContact()
+    {
+        if (_cannotLearnView)
+            _excusedUntil = World.Now;
+        var primary = service.Servers.FirstOrDefault(server => server.Address == _view.Primary?.Address);
+        var isInContact = primary is null || (!service.ViewService.IsPaused && World.Network.IsConnected(primary, service.ViewService));
+        _cannotLearnView = !isInContact && World.Now - _excusedUntil < Pace.Death;
+        if (_cannotLearnView)
+            _excusedUntil = World.Now;
     }
 
     private bool IsUndisturbedSince(ClientOperation operation, SimulatedNode server)

@@ -43,6 +43,7 @@ internal sealed class AsynchronousWatch(Service service)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
             tenure.CopiedUntil = asked - Durations.Lag;
+        Answers.NoteView(view);
         if (tenure.From is { } from && view.Primary is not null)
             Answers.Check(service.Node(view.Primary), from, asked);
     }

@@ -24,9 +24,11 @@ internal static class ServiceLimits
             cluster.World, Math.Max(0, client.Node.Calls - before - 100), "extra requests from a client for 100 operations");
         var left = 10.Seconds() - (cluster.World.Now - start);
         await cluster.PassAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero);
+        // Slow operations take longer than 10 s, and the pings go on meanwhile.
+        var time = cluster.World.Now - start;
         Rules.ViewServiceWork.Check(
             cluster.World,
-            Math.Max(0, service.ViewService.Turns - turns - idle),
+            Math.Max(0, service.ViewService.Turns - turns - (idle * time.Ticks / 10.Seconds().Ticks)),
             "extra events on the view service during 100 operations");
         foreach (var server in service.Servers)
         {
@@ -34,7 +36,7 @@ internal static class ServiceLimits
             var own = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
             Rules.ServerRequests.Check(
                 cluster.World,
-                Math.Max(0, server.Calls - calls[server] - own),
+                Math.Max(0, server.Calls - calls[server] - own) * 10.Seconds().Ticks / time.Ticks,
                 "requests from a server in 10 s, not counting two per operation");
         }
     }

@@ -1,0 +1,57 @@
+namespace Labs.PrimaryBackupLab.Tests;
+
+/// <summary>A server's node that reports each ping to the tests.</summary>
+/// <param name="node">The node.</param>
+/// <param name="viewService">The address of the view service.</param>
+/// <param name="note">Gets each ping that the server sends.</param>
+internal sealed class WatchedNode(INode node, string viewService, Action<Ping> note) : INode
+{
+    public int Id => node.Id;
+
+    public IReadOnlyList<IPeer> Others => node.Others;
+
+    public int GroupSize => node.GroupSize;
+
+    public int Majority => node.Majority;
+
+    public TimeProvider Clock => node.Clock;
+
+    public Random Random => node.Random;
+
+    public IPersister Persister => node.Persister;
+
+    public bool IsLogging => node.IsLogging;
+
+    public IPeer Connect(string address) => address == viewService ? new WatchedPeer(node.Connect(address), note) : node.Connect(address);
+
+    public Task Delay(TimeSpan time, CancellationToken cancel = default) => node.Delay(time, cancel);
+
+    public void Start(Func<Task> activity) => node.Start(activity);
+
+    public void Handle<TRequest, TReply>(Func<TRequest, TReply> handler)
+        where TRequest : IRequest<TReply>
+        where TReply : class => node.Handle(handler);
+
+    public void Handle<TRequest, TReply>(Func<TRequest, Task<TReply>> handler)
+        where TRequest : IRequest<TReply>
+        where TReply : class => node.Handle(handler);
+
+    public void Log(string message) => node.Log(message);
+
+    public void Log(ref LogMessage message) => node.Log(ref message);
+
+    public void Show(string name, Func<object?> read) => node.Show(name, read);
+
+    private sealed class WatchedPeer(IPeer peer, Action<Ping> note) : IPeer
+    {
+        public int Id => peer.Id;
+
+        public Task<TReply?> CallAsync<TReply>(IRequest<TReply> request, TimeSpan? timeout = null)
+            where TReply : class
+        {
+            if (request is Ping ping)
+                note(ping);
+            return peer.CallAsync(request, timeout);
+        }
+    }
+}
