@@ -69,6 +69,7 @@ internal sealed class CourseCommand(CommandContext context)
         }
 
         Context.Print($"{totals} has the totals.");
+        foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
         return ExitStatus.Passed;
 
         void Write(string name, byte[] content)

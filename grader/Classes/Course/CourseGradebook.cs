@@ -17,8 +17,12 @@ internal sealed class CourseGradebook
     public CourseGradebook(IReadOnlyList<CourseLab> labs, int lateDays)
     {
         (_labs, _lateDays) = (labs, lateDays);
+        Repeats = RepeatedParts.In(labs);
         _lines = [.. Students().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
     }
+
+    /// <summary>The parts that the totals count more than once, on which the instructor has yet to decide.</summary>
+    public IReadOnlyList<RepeatedParts> Repeats { get; }
 
     /// <summary>The totals that are settled.</summary>
     public IReadOnlyList<FinalScore> Totals =>
@@ -55,7 +59,7 @@ internal sealed class CourseGradebook
         line.Member.Login, line.Member.Name, line.Member.Email, line.Member.Section,
         Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Days.Sum()),
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
-            .Select(lab => $"{lab.Second.Name}: {lab.First.Note}")),
+            .Select(lab => $"{lab.Second.Name}: {lab.First.Note}").Concat(Repeats.Select(repeat => repeat.Note))),
         .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.With(lab.Second)), Text(lab.Second)]),
         line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => Term(line, i)).OfType<string>())}",
     ];

@@ -15,6 +15,15 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The folder that the scores are from; null if they were not read from one.</summary>
     public ResultsFolder? Results { get; init; }
 
+    /// <summary>Its line in the course file.</summary>
+    public int Line { get; init; }
+
+    /// <summary>The parts for which its results give points; null if no result can be read.</summary>
+    public IReadOnlyList<string>? Parts { get; init; }
+
+    /// <summary>Whether the course file confirms that it counts parts of an earlier line again.</summary>
+    public bool IsRepeatMeant { get; init; }
+
     /// <summary>The submissions whose authors are not settled.</summary>
     public IReadOnlyList<string> Unresolved { get; init; } = [];
 
@@ -30,7 +39,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         bool IsExcused(LabScore score) => roster.Index.Find(score.Member.Person) is { IsCertain: true, Rows: [{ IsExcused: true }] };
     }
 
-    /// <summary>Reads a course file: a table with the columns <c>results</c> and, optionally, <c>weight</c> and <c>name</c>.</summary>
+    /// <summary>Reads a course file: a table with the column <c>results</c>, and some optional ones.</summary>
     /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
     public static IReadOnlyList<CourseLab> ReadAll(UserPath path)
     {
@@ -55,7 +64,8 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
                 throw Wrong($"the weight '{PlainText.Line(weight)}' is not one number; write one such as 20 or 12.5");
             var lab = Read(results, PlainText.Line(columns.Cell(row, "name")) is [_, ..] name ? name : results.Batches[0].Lab, given);
             if (labs.Any(other => other.Name == lab.Name)) throw Wrong($"{lab.Name} is listed twice; if that is right, add a column 'name' with different names");
-            labs.Add(lab);
+            bool isRepeatMeant = columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase);
+            labs.Add(lab with { Line = row.Line, IsRepeatMeant = isRepeatMeant });
         }
 
         return labs.Sum(lab => lab.Weight) > 0 ? labs : throw new InputException($"{path}: all weights are 0; give at least one lab a weight");
@@ -91,6 +101,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
         {
             Unresolved = [.. rows[false].Select(row => PlainText.Line(columns.Cell(row, "student")))],
             Notes = notes,
+            Parts = sample?.Tests.Where(test => test.Points > 0).Select(test => test.Part).Distinct().ToList(),
             Results = results,
         };
     }

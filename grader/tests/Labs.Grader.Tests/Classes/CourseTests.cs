@@ -1,5 +1,7 @@
+using System.Text;
 using CsCheck;
 using Labs.Grader.Classes;
+using Labs.Reporting;
 using static Labs.Grader.Tests.SampleGradebook;
 
 namespace Labs.Grader.Tests;
@@ -176,6 +178,29 @@ public sealed class CourseTests
         Assert.That(Run().Error, Does.StartWith("labs: in the gradebook of two, it is not clear which student has the e-mail address ben@example.edu and "));
     }
 
+    [TestCase("A B", "1,", null)]
+    [TestCase("A AB", "1,", "course.csv, line 3: part A of one counts more than once, in both week 1 and week 2.")]
+    [TestCase("AB ABC", "1,no", "course.csv, line 3: parts A and B of one count more than once, in both week 1 and week 2.")]
+    [TestCase("A AB", "1,Yes", null)]
+    [TestCase("A AB", "0,", null)]
+    [TestCase("A ", "1,", "course.csv, line 3: a part of one may be in both week 1 and week 2; ")]
+    public void A_part_counts_twice_only_with_a_warning_or_a_decision(string weeks, string cells, string? warning)
+    {
+        foreach (var (index, parts) in weeks.Split(' ').Index())
+        {
+            AddLab("one", new([], Submissions("ana")), folder: $"{index + 1}");
+            if (parts.Length > 0) AddResult($"{index + 1}/ana/result.json", parts);
+        }
+
+        _folder.Write("course.csv", $"results,name,weight,repeat\n1,week 1,1\n2,week 2,{cells}\n");
+
+        var outcome = Run();
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(outcome.Output, warning is null ? Does.Not.Contain("Warning") : Does.Contain(warning));
+        Assert.That(Totals("note").Single(), warning is null ? Is.Empty : Does.EndWith(" again, after week 1"));
+    }
+
     [TestCase("results,weight\none,", "course.csv, line 2: the weight '' is not one number; ")]
     [TestCase("results,weight\none,12,5", "course.csv, line 2: the weight '12' is not one number; ")]
     [TestCase("results,wieght\none,1", "course.csv has numbers in the column 'wieght'; ")]
@@ -207,11 +232,20 @@ public sealed class CourseTests
 
     private static ClassSubmission[] Submissions(string names) => [.. names.Split(' ').Select(name => Work(name))];
 
-    private void AddLab(string name, SampleGradebook gradebook)
+    // Like a result of a release before 1.8.0, it has no coverage.
+    private void AddResult(string path, string parts)
     {
-        Directory.CreateDirectory(Path.Combine(_folder.Path, name));
-        _folder.Write($"{name}/batch.txt", $"{new BatchSettings(name, "a", "1.2.0", "seed 0x1", "own", "3 a", "", "30", "a")}\n");
-        _folder.Write($"{name}/gradebook.csv", gradebook.Text);
+        var sample = SampleResult.Of("abc");
+        using var stream = new MemoryStream();
+        ResultFile.Write(stream, sample with { Tests = [.. sample.Tests.Zip(parts, (test, part) => test with { Part = $"{part}" })] });
+        _folder.Write(path, Encoding.UTF8.GetString(stream.ToArray()));
+    }
+
+    private void AddLab(string name, SampleGradebook gradebook, string? folder = null)
+    {
+        folder ??= name;
+        _folder.Write($"{folder}/batch.txt", $"{new BatchSettings(name, "a", "1.2.0", "seed 0x1", "own", "3 a", "", "30", "a")}\n");
+        _folder.Write($"{folder}/gradebook.csv", gradebook.Text);
     }
 
     private LabsProcess.Outcome Run(params string[] options) =>
