@@ -72,7 +72,13 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     private static ManifestEntry Describe(SourceFile file, Dictionary<string, Matcher> owned) =>
         EditorSettings.Contains(file.Path) || IsOwned(file.Path, owned)
             ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), FileContent.Text(file.Content))
-            : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content));
+            : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content))
+            {
+                Text = NamesDueParts(file.Path) ? FileContent.Text(file.Content) : null,
+            };
+
+    private static bool NamesDueParts(string path) =>
+        path == CourseSettings.FilePath || (path.Split('/') is [_, _, var lab, _] && path == CourseLayout.DuePartsOf(lab));
 }
 
 /// <summary>A file as it was handed out.</summary>
@@ -80,7 +86,12 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
 /// <param name="Owner">The owner.</param>
 /// <param name="Hash">The <see cref="FileContent.Hash"/> of its content.</param>
 /// <param name="Skeleton">The text of a student's file, which a later update compares with the new one; null for other files.</param>
-internal sealed record ManifestEntry(string Path, Owner Owner, string Hash, string? Skeleton = null);
+internal sealed record ManifestEntry(string Path, Owner Owner, string Hash, string? Skeleton = null)
+{
+    /// <summary>The text of a file that says which parts are due; null for other files.</summary>
+    /// <remarks>With it, an autograder that has only the manifest can grade a student who lacks this week's update.</remarks>
+    public string? Text { get; init; }
+}
 
 /// <summary>The owner of a file in a students' repository.</summary>
 internal enum Owner

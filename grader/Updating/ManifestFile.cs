@@ -90,7 +90,7 @@ internal static class ManifestFile
             _ => throw new FormatException($"the owner of {PlainText.Line(path)} is neither course nor student"),
         };
         return hash.Length == HashLength && IsHex(hash)
-            ? new ManifestEntry(path, owner, hash, OptionalText(file, "skeleton"))
+            ? new ManifestEntry(path, owner, hash, OptionalText(file, "skeleton")) { Text = OptionalText(file, "text") }
             : throw new FormatException($"the hash of {PlainText.Line(path)} is not {HashLength} hexadecimal digits");
     }
 
@@ -113,6 +113,7 @@ internal static class ManifestFile
 
     private static string Line(ManifestEntry file) =>
         $"{{ \"path\": {Quote(file.Path)}, \"owner\": \"{(file.Owner == Owner.Course ? "course" : "student")}\", \"hash\": \"{file.Hash}\""
+        + (file.Text is null ? "" : $", \"text\": {Quote(file.Text)}")
         + (file.Skeleton is null ? " }" : $", \"skeleton\": {Quote(file.Skeleton)} }}");
 
     private static string List(IEnumerable<string> lines) => $"[{string.Join(',', lines.Select(line => "\n    " + line))}\n  ]";

@@ -4,8 +4,9 @@ using System.Text.Json.Nodes;
 namespace Labs.Reporting;
 
 /// <summary>Writes the <c>result.json</c> that Classroom 50 expects from an autograder.</summary>
-/// <remarks>The schema is closed: an unknown member at the top makes a file invalid. Tests may have more members, so the reason why a
-/// submission was not run is the first test's message. The hashes that make a grade repeatable are in the Markdown report.</remarks>
+/// <remarks>The schema is closed: an unknown member at the top makes a file invalid. Tests may have more members. So the first test
+/// says which parts were graded, if not all were, and its message says why a submission was not run. The hashes that make a grade
+/// repeatable are in the Markdown report.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Classroom50File
 {
@@ -27,16 +28,25 @@ public static class Classroom50File
         ["datetime"] = submission.SubmittedAt.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
         ["score"] = report.Score,
         ["max-score"] = report.MaxScore,
-        ["tests"] = ReportJson.List(report.Tests.Select((test, i) => Test(report, test, saysWhy: i == 0 && report.Refusal is not null))),
+        ["tests"] = ReportJson.List(report.Tests.Select((test, i) => i == 0 ? FirstTest(report, test) : Test(report, test))),
     });
 
-    private static JsonObject Test(StudentReport report, TestResult test, bool saysWhy) => new()
+    private static JsonObject FirstTest(StudentReport report, TestResult test)
+    {
+        var first = Test(report, test);
+        if (report.Refusal is not null) first["message"] = $"{report.Outcome(test)}: {report.RefusalText}";
+        if (report.Result.Coverage is { } coverage)
+            first["coverage"] = coverage.Describe(report.Result.MaxScore + report.Result.HiddenPoints);
+        return first;
+    }
+
+    private static JsonObject Test(StudentReport report, TestResult test) => new()
     {
         ["test-name"] = $"{PlainText.Line(test.Part)}: {StudentReport.TitleOf(test)}",
         ["passed"] = report.IsPassed(test),
         ["score"] = StudentReport.ScoreOf(test),
         ["max-score"] = StudentReport.PointsOf(test),
-        ["message"] = saysWhy ? $"{report.Outcome(test)}: {report.RefusalText}" : report.Outcome(test),
+        ["message"] = report.Outcome(test),
         ["failures"] = ReportJson.List(report.FailureLines(test).Select(line => JsonValue.Create(line))),
     };
 }

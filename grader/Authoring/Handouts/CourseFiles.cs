@@ -145,7 +145,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
 
         // The workflow sees which files a push has changed, but not their old contents. This file makes it grade that lab again.
         foreach (var (lab, parts) in settings.DueParts ?? new Dictionary<string, string[]>())
-            yield return SourceFile.OfText($"{CourseLayout.Suites}/{lab}/due-parts.txt", string.Join(',', parts));
+            yield return SourceFile.OfText(CourseLayout.DuePartsOf(lab), string.Join(',', parts));
     }
 
     private static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);

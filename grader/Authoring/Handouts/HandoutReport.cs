@@ -16,7 +16,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
         var suite = catalog.Open(lab).Suite;
         foreach (string line in DroppedParts.Describe(catalog, suite)) yield return line;
         foreach (string lower in suite.Lab.WithModel) yield return $"{lab} runs on the model of {lower}.";
-        if (Due(lab) is { } due) yield return $"A push to {lab} grades {due}";
+        if (Due(lab) is { } due) yield return $"A push to {lab} grades {due.Text}";
         if (HiddenOf(suite) is not { } hidden) yield break;
         yield return suite.Lab.HandsOutHidden
             ? $"Students get {hidden}, because of \"releaseHidden\" in its lab.json."
@@ -27,7 +27,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     public IEnumerable<string> ForGradescope(string lab)
     {
         var suite = catalog.Open(lab).Suite;
-        if (Due(lab) is { } due) yield return $"It grades {due}";
+        if (Due(lab) is { } due) yield return $"It grades {due.Text} On Gradescope, enter {due.Points} as the Autograder Points.";
         if (HiddenOf(suite) is { } hidden) yield return $"It has {hidden}. {WhatStudentsSee(suite.Lab)}";
     }
 
@@ -60,8 +60,8 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
             : $"Students see these points after each upload, unless {CourseSettings.FilePath} has \"withholdHidden\": true.";
     }
 
-    // Returns the end of a sentence about the parts that are due; null if the whole lab is.
-    private string? Due(string lab)
+    // Returns the end of a sentence about the parts that are due, and their points; null if the whole lab is.
+    private (string Text, int Points)? Due(string lab)
     {
         if (settings.DueParts?.GetValueOrDefault(lab) is not { } parts) return null;
         var built = catalog.Open(lab);
@@ -69,7 +69,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
         if (built.CoverageOf(due) is not { } coverage) return null;
         int points = due.Sum(scenario => scenario.Points) + built.Suite.HiddenPointsBeside(due);
         string warning = points == 0 ? " So no submission can lose a point." : "";
-        return $"{coverage.Describe(points)}, because of \"dueParts\" in {CourseSettings.FilePath}.{warning}";
+        return ($"{coverage.Describe(points)}, because of \"dueParts\" in {CourseSettings.FilePath}.{warning}", points);
     }
 
     private static string? HiddenOf(Suite suite)

@@ -18,6 +18,9 @@ internal static class CourseLayout
     /// <summary>The solution file.</summary>
     public const string Solution = "Labs.sln";
 
+    /// <summary>Returns the path of the file that lists a lab's due parts.</summary>
+    public static string DuePartsOf(string lab) => $"{Suites}/{lab}/due-parts.txt";
+
     /// <summary>Reads the version of the packages; returns null if the repository has the sources of Labs instead.</summary>
     public static string? VersionIn(string root)
     {

@@ -5,7 +5,8 @@ student's checkout. The student may have changed the tool and the suites there, 
 
 - If the repository with your handout is public, set COURSE to its URL.
 - If it is private, the job can't clone it. Put the handout's handout.json beside this file instead, again after each release. The script
-  then takes those files from the student's checkout that have the right hashes, and asks a student with other files to update.
+  then takes those files from the student's checkout that have the right hashes. The due parts come from handout.json, and a student needn't
+  have the newest labs. A student with any other difference is asked to update.
 """
 
 import hashlib
@@ -24,6 +25,9 @@ TOTAL_TIME_LIMIT = 600
 
 # The report becomes the text of a release. GitHub refuses more than 125,000 characters, and then no score is published.
 REPORT_BYTES_MAX = 120_000
+
+# The first release of Labs whose grader has the option --due.
+LABS_MIN = (1, 8)
 
 # The beginnings of the paths that a grade depends on.
 NEEDED = ("lab", "course/", "global.json", "nuget.config")
@@ -50,13 +54,37 @@ def as_hashed(file):
         return content
 
 
+def refuse_old_handout(path: Path) -> None:
+    """Ends the script if the handout with this manifest has a grader that is too old for it."""
+    version = json.loads(as_hashed(path))["framework"] if path.exists() else None
+    if version and tuple(int(number) for number in version.split(".")[:2]) < LABS_MIN:
+        then = ", and put its handout.json beside autograder.py" if path == MANIFEST else ""
+        print(f"::error::Not graded: the course's template has Labs {version}, but this autograder.py needs "
+              f"{LABS_MIN[0]}.{LABS_MIN[1]} or later. Tell your instructor to publish a new handout to the template first{then}.")
+        sys.exit(1)
+
+
+def is_of_absent_lab(path: str, paths: set[str]) -> bool:
+    """Returns whether a file belongs to another lab of the handout, which the student doesn't have yet."""
+    for prefix in ("labs/", "course/suites/"):
+        if path.startswith(prefix):
+            lab = path[len(prefix):].split("/")[0]
+            definition = f"labs/{lab}/lab.json"
+            return lab != LAB and definition in paths and not Path(definition).exists()
+    return False
+
+
 def copy_course(course):
     """Copies the course's files from the student's checkout. Those that decide the grade must be as the manifest says."""
     manifest = json.loads(MANIFEST.read_text(encoding="utf-8-sig"))
     files = {MANIFEST.name: MANIFEST.read_bytes()}
+    paths = {entry["path"] for entry in manifest["files"]}
     for entry in manifest["files"]:
         path = entry["path"]
-        content = entry["skeleton"].encode() if "skeleton" in entry else as_hashed(Path(path))
+        if is_of_absent_lab(path, paths):
+            continue
+        text = entry.get("skeleton", entry.get("text"))
+        content = as_hashed(Path(path)) if text is None else text.encode()
         if hashlib.sha256(content).hexdigest() == entry["hash"]:
             files[path] = content
         elif path.startswith(NEEDED) and not path.endswith((".md", ".slnf", ".cmd")):
@@ -94,8 +122,19 @@ def shorten_report():
     """Cuts a long report at the end of a line. The notice comes first, because the cut may be inside a block of code."""
     report = REPORT.read_bytes() if REPORT.exists() else b""
     if len(report) > REPORT_BYTES_MAX:
-        notice = f"**This report is too long, so its end is missing.** To see all of it, run `./lab grade {LAB}`.\n\n"
+        notice = f"**This report is too long, so its end is missing.** To see all of it, run `./lab grade {LAB} --due`.\n\n"
         REPORT.write_bytes(notice.encode() + report[:report.rfind(b"\n", 0, REPORT_BYTES_MAX) + 1])
+
+
+def name_parts(status: int) -> None:
+    """Writes the text of the commit's status if only some parts were graded. The runner's own would say "all tests passed"."""
+    result = json.loads(RESULT.read_text(encoding="utf-8"))
+    tests = result.get("tests")
+    coverage = tests[0].get("coverage") if tests else None
+    if coverage and os.environ.get("GITHUB_OUTPUT"):
+        with open(os.environ["GITHUB_OUTPUT"], "a", encoding="utf-8") as output:
+            print(f"status={'success' if status == 0 else 'failure'}", file=output)
+            print(f"summary=classroom50 autograde: {result['score']}/{result['max-score']} ({coverage})", file=output)
 
 
 def main():
@@ -107,8 +146,11 @@ def main():
         os.environ["GIT_TERMINAL_PROMPT"] = "0"
         os.environ["LABS_CACHE"] = "off"
         if MANIFEST.exists():
+            refuse_old_handout(MANIFEST)
             copy_course(course)
-        elif run("git", "clone", "--quiet", "--depth", "1", COURSE, course) != 0:
+        elif run("git", "clone", "--quiet", "--depth", "1", COURSE, course) == 0:
+            refuse_old_handout(course / MANIFEST.name)
+        else:
             sys.exit(f"{COURSE} can't be cloned; if it is private, put its handout.json beside autograder.py")
         install_sdk(course)
         status = run(
@@ -121,6 +163,7 @@ def main():
     shorten_report()
     # Lost points (1) and a submission that does not compile (2) are results. Classroom 50 discards the result of any other status than 0.
     if status in (0, 1, 2) and RESULT.exists():
+        name_parts(status)
         return 0
     return status or 3
 

@@ -103,6 +103,16 @@ public sealed partial class HandoutScriptTests
     }
 
     [Test]
+    public void The_summary_begins_with_a_lab_that_loses_points_and_its_commands_keep_the_due_parts()
+    {
+        FakeDotnet("lab=$(basename \"$markdown\" .md); echo \"# $lab\" > \"$markdown\"; [[ $lab == one ]]");
+
+        Bash("repository/.github/grade one two", [.. Job(), ("GITHUB_EVENT_NAME", "push"), ("DEPENDENTS", "two")]);
+
+        Assert.That(_folder.Read("job-summary"), Does.StartWith("# two\n").And.EndWith("run `./lab grade two --due`.\n\n# one\n\n"));
+    }
+
+    [Test]
     public void A_job_gets_only_the_exit_status_if_the_grader_fails()
     {
         FakeDotnet("exit 3");
@@ -224,27 +234,59 @@ public sealed partial class HandoutScriptTests
     [Test]
     public void The_autograder_for_a_private_course_trusts_only_files_with_the_right_hashes()
     {
-        Write("bundle/autograder.py", File.ReadAllText(Path.Combine(Templates, "..", "..", "recipes", "classroom50", "autograder.py")));
         Write("bundle/handout.json", _folder.Read("repository/handout.json"));
         Write("repository/labs/one/src/A.cs", "// work");
         Write("repository/labs/one/tests/Suite.cs", "// suite\r\n");
         Write("repository/labs/one/tests/Added.cs", "// gives points");
-        FakeDotnet("[[ -z $classroom50 ]] || cat labs/one/*/*.cs > \"$classroom50\"");
-        string[] arguments = ["-c", "cd repository && python3 ../bundle/autograder.py"];
+        FakeDotnet("[[ -z $classroom50 ]] || { cat labs/one/*/*.cs > \"$markdown\"; echo {} > \"$classroom50\"; }");
 
-        var run = Run("bash", arguments, [("LABS_LAB", "one")]);
+        var run = RunBundle();
         Assert.That(run.Status, Is.Zero, run.Output + run.Error);
-        Assert.That(_folder.Read("repository/result.json"), Is.EqualTo("// skeleton\n// suite\n"));
+        Assert.That(_folder.Read("repository/release-body.md"), Is.EqualTo("// skeleton\n// suite\n"));
 
         Write("repository/labs/one/tests/Suite.cs", "// always passes");
-        run = Run("bash", arguments, [("LABS_LAB", "one")]);
+        run = RunBundle();
         Assert.That((run.Status, File.Exists(At("repository/result.json"))), Is.EqualTo((1, false)));
         Assert.That(run.Output, Does.Contain("your labs/one/tests/Suite.cs is not that of release 2"));
     }
 
-    private void HandOut(string notes)
+    [Test]
+    public void The_autograder_for_a_private_course_grades_a_student_who_lacks_only_the_due_parts_and_a_new_lab()
+    {
+        const string Result = """{"score": 3, "max-score": 3, "tests": [{"coverage": "only part B"}]}""";
+        string[] more = ["labs/course.json", "course/suites/one/due-parts.txt", "course/suites/three/Three.dll"];
+        HandOut("## 3", "bundle", [.. more.Select(path => (path, "B\n")), ("labs/three/lab.json", UpdateCourse.LabFile("three"))]);
+        Write("repository/labs/course.json", "A\n");
+        FakeDotnet($"[[ -z $classroom50 ]] && exit 0; cat labs/course.json course/suites/*/* > \"$markdown\"; echo '{Result}' > \"$classroom50\"");
+
+        var run = RunBundle();
+
+        Assert.That(run.Status, Is.Zero, run.Output + run.Error);
+        Assert.That(_folder.Read("repository/release-body.md"), Does.StartWith("**Update the course.**").And.EndWith("\n\nB\nB\n"));
+        Assert.That(_folder.Read("job-output"), Is.EqualTo("status=success\nsummary=classroom50 autograde: 3/3 (only part B)\n"));
+    }
+
+    [Test]
+    public void The_autograder_says_what_to_publish_if_the_template_is_too_old_for_it()
+    {
+        Write("bundle/handout.json", """{ "framework": "1.7.0" }""");
+
+        var run = RunBundle();
+
+        Assert.That(run.Status, Is.EqualTo(1), run.Error);
+        Assert.That(run.Output, Does.Contain("template has Labs 1.7.0").And.Contain("publish a new handout to the template first"));
+    }
+
+    private (int Status, string Output, string Error) RunBundle()
+    {
+        Write("bundle/autograder.py", File.ReadAllText(Path.Combine(Templates, "..", "..", "recipes", "classroom50", "autograder.py")));
+        return Run("bash", ["-c", "cd repository && python3 ../bundle/autograder.py"], [.. Job(), ("LABS_LAB", "one")]);
+    }
+
+    private void HandOut(string notes, string folder = "repository", params (string Path, string Text)[] more)
     {
         var files = new Dictionary<string, string> { ["lab"] = "exec dotnet labs.dll \"$@\"\n", ["labs/RELEASES.md"] = notes };
+        foreach (var (path, text) in more) files[path] = text;
         foreach (string lab in (string[])["one", "two"])
         {
             files[$"labs/{lab}/lab.json"] = UpdateCourse.LabFile(lab);
@@ -252,7 +294,7 @@ public sealed partial class HandoutScriptTests
             files[$"labs/{lab}/tests/Suite.cs"] = "// suite\n";
         }
 
-        UpdateCourse.HandOut(At("repository"), files);
+        UpdateCourse.HandOut(At(folder), files);
     }
 
     private string At(string path) => Path.Combine(_folder.Path, path);
