@@ -45,6 +45,8 @@ internal sealed class HandoutCommand(CommandContext context)
         var stated = CourseSettings.Load(Catalog.Course);
         var course = new CourseFiles(Catalog) { Settings = WithOptions(stated, parsed) };
         var labs = course.Choose(withOptIn: !hasHandout);
+        var earlier = students is null ? null : EarlierHandout.In(students);
+        if (earlier is not null && !earlier.MayEqual(labs)) throw Refusal(parsed, earlier, labs);
         var report = new HandoutReport(Catalog, course.Settings);
         var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
         IReadOnlyList<SourceFile> given = [];
@@ -55,6 +57,7 @@ internal sealed class HandoutCommand(CommandContext context)
             if (students is not null)
             {
                 given = files.ForStudents(labs);
+                if (earlier is not null && !earlier.IsSameAs(given)) throw Refusal(parsed, earlier, labs);
                 WriteStudents(students, given, labs, report);
             }
 
@@ -74,6 +77,16 @@ internal sealed class HandoutCommand(CommandContext context)
         if (course.Warnings.Count > 0) Context.Print("\nCheck before you publish:");
         foreach (string warning in course.Warnings) Context.Print($"  {warning}");
         return ExitStatus.Passed;
+    }
+
+    // An update removes the labs that its handout lacks, so the new one must have the earlier ones, too.
+    private InputException Refusal(ParseResult parsed, EarlierHandout earlier, IReadOnlyList<string> labs)
+    {
+        List<string> options = [$"--labs {string.Join(',', Catalog.Labs().Intersect(earlier.Labs.Concat(labs)))}"];
+        if (Inputs.FirstGiven(parsed, _noHints, _hints) is { } hints) options.Add(hints.Name);
+        if (parsed.GetValue(_feed) is { } feed) options.Add($"{_feed.Name} {ShellWord.Quote(feed)}");
+        bool hasLauncher = File.Exists(Path.Combine(Context.Folder, "lab"));
+        return earlier.Refusal(hasLauncher ? ShellWord.Launcher : "labs", string.Join(' ', options));
     }
 
     private CourseSettings WithOptions(CourseSettings settings, ParseResult parsed)

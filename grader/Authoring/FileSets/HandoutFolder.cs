@@ -51,15 +51,18 @@ internal static class HandoutFolder
         }
     }
 
+    /// <summary>Lists the paths of a folder's files, with slashes. Git's own files are left out.</summary>
+    public static IEnumerable<string> FilesIn(UserPath folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+        .Select(found => Path.GetRelativePath(folder, found).Replace(Path.DirectorySeparatorChar, '/'))
+        .Where(path => !path.StartsWith(".git/", StringComparison.Ordinal));
+
     private static void RefuseOthers(UserPath folder, IReadOnlyList<SourceFile> files)
     {
         if (!Directory.Exists(folder)) return;
         var wanted = files.ToDictionary(file => file.Path, file => file.Content, StringComparer.Ordinal);
-        foreach (string found in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
+        foreach (string path in FilesIn(folder))
         {
-            string path = Path.GetRelativePath(folder, found).Replace(Path.DirectorySeparatorChar, '/');
-            if (path.StartsWith(".git/", StringComparison.Ordinal)) continue;
-            if (!wanted.TryGetValue(path, out var content) || !content.AsSpan().SequenceEqual(File.ReadAllBytes(found)))
+            if (!wanted.TryGetValue(path, out var content) || !content.AsSpan().SequenceEqual(File.ReadAllBytes(folder.Combine(path))))
                 throw new InputException($"{folder} contains {path}, which is not part of this handout; name a new or empty folder");
         }
     }
