@@ -69,7 +69,8 @@ public static class Rules
     internal static readonly DiagnosticDescriptor HiddenInEditor = new(
         "LABS011",
         "An editor misreads a name",
-        "Your editor takes '{0}' for your {2}, but in a scenario it means {1}: write that full name, or rename yours",
+        "Your editor shows false errors, because it takes '{0}' for your {2}. In a scenario it means {1}. "
+        + "Write that full name, or rename yours.",
         "Naming",
         DiagnosticSeverity.Info,
         isEnabledByDefault: true);
