@@ -20,9 +20,14 @@ internal sealed class EventLines(string? servers, int? last)
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
             // Lost and late messages have separate events.
-            .Where(happened => happened.Event != EventKind.Deviates || happened.Type == "operation");
+            .Where(happened => happened.Event != EventKind.Deviates || happened.Type == "operation")
+            .Select(happened => happened.Event == EventKind.Deviates ? AsStep(happened) : happened);
         return Fold(shown, Foldable(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
     }
+
+    // An operation counts as a deviation only so that a run can shrink without it. For a reader, it is an ordinary step.
+    private static TraceEvent AsStep(TraceEvent operation) =>
+        new(operation.At, operation.Node, "step", operation.Text) { Id = operation.Id };
 
     // A call can look like the previous one, and still change the student's fields. If the timeline tells of it, all its events stay.
     private static HashSet<int> Foldable(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis)
