@@ -74,14 +74,14 @@ internal sealed partial class BatchCommand(CommandContext context)
         {
             if (folder is not null) matching.Write(results);
             if (results.HasBatch) report.Print($"{folder} already has results, so it won't remember the options of this dry run.");
-            else if (folder is not null) files.Warnings = Remember(parsed, results);
+            else if (folder is not null) files.DroppedOptions = Remember(parsed, results);
             report.PrintDryRun(matching, hasFolder: folder is not null, files.Plan(plan));
             foreach (string line in files.Incomplete(plan).Concat(files.Warnings)) report.Write(line);
             return StatusOf(parsed, matching.Questions.Count > 0, hasLostPoints: false);
         }
 
         kept.Open(parsed.GetValue(_resume) || request.Regrade || request.Only is not null);
-        files.Warnings = Remember(parsed, results);
+        files.DroppedOptions = Remember(parsed, results);
         foreach (string line in files.Warnings) report.Write(line);
         results.WriteShared(ResultsLayout.Inputs, BatchInputs.Unfinished);
         foreach (string line in matching.Facts.Concat(matching.Warnings()).Concat(matching.Cases(folder?.Shown))) report.Print(line);
@@ -176,7 +176,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         // An earlier release may have read the same file as another secret.
         if (PathOf(parsed, _out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;
-        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null);
+        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
         return new BatchRequest
         {
             Suite = suite,

@@ -17,7 +17,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private readonly Option<bool> _due = Inputs.Flag(
         "--due", $"Only the parts that {CourseSettings.FilePath} lists in dueParts; all parts if it doesn't list the lab");
 
-    private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
+    private readonly Option<string[]> _scenario = Inputs.ScenarioPatterns();
     private readonly Option<bool> _mine = Inputs.Mine();
     private readonly Option<int?> _trials = Inputs.Trials();
     private readonly Option<ulong?> _seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one");
@@ -83,7 +83,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
         try
         {
-            progress.Watch(run.Trials, () => run.Run(Context.Cancel));
+            progress.Watch(() => run.Run(Context.Cancel));
         }
         catch (OperationCanceledException)
         {
@@ -161,10 +161,10 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         using var compiler = Compiler.For(choice);
         var mine = parsed.GetValue(_mine) ? MyTestsBuild.Load(compiler, choice.Catalog, suite, Context.Cancel) : null;
         string? parts = PartsOf(parsed, suite);
-        string? pattern = parsed.GetValue(_scenario);
+        string[]? patterns = parsed.GetValue(_scenario);
         var selected = mine is not null
-            ? ScenarioChoice.Choose(mine.Require(), parts, pattern)
-            : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, pattern);
+            ? ScenarioChoice.Choose(mine.Require(), parts, patterns)
+            : check?.Scenarios ?? ScenarioChoice.ChooseWithoutMine(choice.Catalog, suite.Suite, parts, patterns);
         string? all = shard is null ? null : Shard.HashOf(selected, parsed.GetValue(_trials));
         var scenarios = shard?.Of(selected) ?? selected;
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
@@ -181,6 +181,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
                 HiddenPoints = suite.Suite.HiddenPointsBeside(selected),
                 Coverage = suite.CoverageOf(selected),
             });
+        if (parsed.GetValue(_due)) submission = submission with { Replay = submission.Replay with { DueParts = parts } };
         return new GradeRequest
         {
             Suite = suite,
@@ -188,6 +189,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Shard = shard,
             ShardOf = all,
             Selected = selected,
+            IsOnlyDue = parsed.GetValue(_due),
             Submission = mine?.AddTo(submission) ?? submission,
             BaseSeed = baseSeed,
             Secret = secret,

@@ -42,7 +42,7 @@ internal sealed class HuntCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var suite = OpenLab(parsed);
-        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), pattern: null);
+        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
         var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         var picture = PathOf(parsed, _html) ?? (UserPath)Path.Combine(Catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");

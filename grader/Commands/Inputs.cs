@@ -1,23 +1,21 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Labs.Grader.Grading;
+using Labs.Grader.Terminal;
 using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
 /// <summary>Arguments and options that several commands share, with their error messages.</summary>
-internal static partial class Inputs
+internal static class Inputs
 {
     /// <summary>Creates the argument for a lab: its name or a path in its folder, which is easier to complete in a shell.</summary>
-    public static Argument<string> Lab(string moreHelp = "", bool isOptional = false) => new("LAB")
+    public static Argument<string> Lab(CommandContext context, string moreHelp = "", bool isOptional = false) => new("LAB")
     {
         Arity = isOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
         Description = $"The name of the lab's folder in labs/, or a path into it{moreHelp}",
-        CustomParser = result => LabPath().Match(result.Tokens[0].Value) is { Success: true } path
-            ? path.Groups["lab"].Value
-            : result.Tokens[0].Value,
+        CustomParser = result => LabPath.NameIn(result.Tokens[0].Value, context.Folder),
     };
 
     /// <summary>Creates an option without a value.</summary>
@@ -79,8 +77,9 @@ internal static partial class Inputs
     /// <summary>Creates the option for the scenario to run.</summary>
     public static Option<string?> ScenarioName(string description = "The scenario's name") => Value("--scenario", "NAME", description);
 
-    /// <summary>Creates the option for a pattern of the names of the scenarios to run.</summary>
-    public static Option<string?> ScenarioPattern() => Value("--scenario", "PATTERN", "Only scenarios with this name; * matches any text");
+    /// <summary>Creates the option for patterns of the names of the scenarios to run.</summary>
+    public static Option<string[]> ScenarioPatterns() =>
+        Values("--scenario", "PATTERN", "Only scenarios with this name; * matches any text; can be repeated");
 
     /// <summary>Creates an option for a whole number.</summary>
     public static Option<int?> Count(string name, string description, int max, int min = 1) => Parsed<int?>(name, "N", description, text =>
@@ -150,8 +149,4 @@ internal static partial class Inputs
             return default;
         }
     }
-
-    // The clone's own folder may be called labs, too, so the last one counts.
-    [GeneratedRegex(@"\A(?:.*[\\/])?labs[\\/](?<lab>[^\\/]+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex LabPath();
 }

@@ -97,6 +97,8 @@ internal sealed class KeptOptions(CommandContext context, UserPath folder, IRead
     {
         // The word 'random' would draw another seed in each run.
         if (result is OptionResult { Option: Option<ulong?> seed }) return [Seeds.Format(result.GetValue(seed)!.Value)];
+        // A path into a lab, such as '.', may name another lab or none when the command is resumed elsewhere.
+        if (result is ArgumentResult { Argument: Argument<string> argument, Tokens.Count: 1 }) return [result.GetRequiredValue(argument)];
         return result.Tokens.Select(token => token.Value).DefaultIfEmpty("true");
     }
 

@@ -15,7 +15,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
 
     protected LabCatalog Catalog => field ??= LabCatalog.Find(context);
 
-    protected Argument<string> LabArgument { get; } = Inputs.Lab();
+    protected Argument<string> LabArgument { get; } = Inputs.Lab(context);
 
     protected Option<string?> SubmissionOption { get; } = Inputs.Value(
         "--submission", "PATH", "A repository, a folder of it or an archive; see grader/SUBMISSIONS.md (default: this repository)");

@@ -16,7 +16,7 @@ internal sealed class MutantsCommand(CommandContext context)
     private const int TrialsMax = 100_000;
     private const int BestMax = 1024;
 
-    private readonly Argument<string> _labs = Inputs.Lab("; or several names, separated by commas");
+    private readonly Argument<string> _labs = Inputs.Lab(context, "; or several names, separated by commas");
     private readonly Option<string?> _mutant = Inputs.Value("--mutant", "NAME|FILE", "Only this mutant or stub");
     private readonly Option<bool> _generated = Inputs.Flag(
         "--generated", "Use mutants that are generated from the reference; each runs only until it fails");
@@ -37,7 +37,7 @@ internal sealed class MutantsCommand(CommandContext context)
         "--expect", "KIND", "Only mutants whose file expects this kind of failure, such as safety");
 
     private readonly Option<string?> _part = Inputs.Part();
-    private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
+    private readonly Option<string[]> _scenario = Inputs.ScenarioPatterns();
     private readonly Option<int?> _trials = Inputs.Count(
         "--trials", "The number of trials for each scenario (default: the number in lab.json)", TrialsMax);
 

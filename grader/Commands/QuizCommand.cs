@@ -55,7 +55,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
         // Students see the runs of a quiz.
-        Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, pattern: null).Where(one => one.IsSearch && !one.IsHidden)];
+        Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, patterns: null).Where(one => one.IsSearch && !one.IsHidden)];
         if (searches.Length == 0)
             throw new InputException($"the questions come from the runs of a search, and {(parts is null ? "this lab" : $"part {parts}")} has none");
         return download is null

@@ -12,7 +12,7 @@ namespace Labs.Grader.Commands;
 /// <summary><c>labs replay LAB</c>: runs one trial again and prints its events.</summary>
 internal sealed class ReplayCommand(CommandContext context) : LabsCommand(context, "replay", "Repeats one trial and shows its events.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab(" (default: that of the last failure)", isOptional: true);
+    private readonly Argument<string> _lab = Inputs.Lab(context, " (default: that of the last failure)", isOptional: true);
     private readonly Option<string?> _scenario =
         Inputs.ScenarioName("The scenario's name (default: the one in the schedule, or the last failure)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The trial's own seed, as shown in a report (default: the one in the schedule)");

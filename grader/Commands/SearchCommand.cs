@@ -16,7 +16,7 @@ internal sealed class SearchCommand(CommandContext context)
     private static readonly TimeSpan DefaultTime = TimeSpan.FromMinutes(5);
 
     private readonly Option<string?> _part = Inputs.Part();
-    private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
+    private readonly Option<string[]> _scenario = Inputs.ScenarioPatterns();
     private readonly Option<TimeSpan?> _time = Inputs.Duration(
         "--time", "The time to search, such as 90s, 20m or 8h (default: 5m; with --exhaustive, until it is done)", hoursMax: 7 * 24);
 

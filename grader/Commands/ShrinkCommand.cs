@@ -11,7 +11,7 @@ namespace Labs.Grader.Commands;
 internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     context, "shrink", "Shrinks a failing trial: removes the faults that it doesn't need, and describes the run that remains.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab(" (default: that of the last failure)", isOptional: true);
+    private readonly Argument<string> _lab = Inputs.Lab(context, " (default: that of the last failure)", isOptional: true);
     private readonly Option<string?> _scenario = Inputs.ScenarioName("The scenario's name (default: the last failure)");
     private readonly Option<ulong?> _seed = Inputs.Seed("The failing trial's own seed, as shown in a report");
     private readonly Option<string?> _plan = Inputs.Value(

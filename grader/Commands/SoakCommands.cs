@@ -13,7 +13,7 @@ internal sealed class SoakCommands(CommandContext context)
     private const int CountMax = 100_000;
     private const int GradesMax = 1000;
 
-    private readonly Argument<string> _lab = Inputs.Lab();
+    private readonly Argument<string> _lab = Inputs.Lab(context);
     private readonly Argument<string> _file = new("FILE") { Description = "The file with the trace hashes" };
     private readonly Option<string?> _submission = Inputs.Value(
         "--submission", "PATH", "A solution that you trust, because it runs without a sandbox (default: the reference solution)");
@@ -27,7 +27,8 @@ internal sealed class SoakCommands(CommandContext context)
         var grades = Inputs.Count("--grades", "Instead of --trials: run each scenario as often as this many grades would", GradesMax);
         var seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one (default: 0x1)");
         var part = Inputs.Part();
-        var pattern = Inputs.Value("--scenario", "PATTERN", "Only scenarios whose name contains this; * matches any text");
+        var pattern = Inputs.Values(
+            "--scenario", "PATTERN", "Only scenarios whose name contains this; * matches any text; can be repeated");
         var subsets = Inputs.Count(
             "--subsets", "Repeat each trial this many times without some of its faults and delays; it must still pass", CountMax, min: 0);
         var servers = Inputs.Count(
@@ -41,7 +42,8 @@ internal sealed class SoakCommands(CommandContext context)
             var trialsOf = TrialsOf(parsed.GetValue(trials), parsed.GetValue(grades));
             var (suite, load) = Open(parsed);
             int? count = parsed.GetValue(servers);
-            var scenarios = ScenarioChoice.Choose(suite, parsed.GetValue(part), parsed.GetValue(pattern) is { } text ? $"*{text}*" : null)
+            string[] patterns = [.. (parsed.GetValue(pattern) ?? []).Select(text => $"*{text}*")];
+            var scenarios = ScenarioChoice.Choose(suite, parsed.GetValue(part), patterns)
                 .Where(scenario => count is null || count < scenario.Servers)
                 .ToList();
             if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");

@@ -11,7 +11,7 @@ namespace Labs.Grader.Commands;
 internal sealed class StatusCommand(CommandContext context)
     : LabsCommand(context, "status", "Shows your last points in each lab and part, and what to do next.")
 {
-    private readonly Argument<string> _lab = Inputs.Lab(isOptional: true);
+    private readonly Argument<string> _lab = Inputs.Lab(context, isOptional: true);
 
     protected override Symbol[] Symbols => [_lab];
 

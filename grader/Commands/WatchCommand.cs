@@ -9,20 +9,21 @@ internal sealed class WatchCommand(CommandContext context)
     : LabsCommand(context, "watch", "Compiles and runs your code each time you save, and shows what to look at next.")
 {
     private readonly Option<string?> _part = Inputs.Part();
-    private readonly Option<string?> _scenario = Inputs.ScenarioPattern();
+    private readonly Option<string[]> _scenario = Inputs.ScenarioPatterns();
     private readonly Option<bool> _mine = Inputs.Mine();
+    private readonly Option<int?> _jobs = Inputs.Jobs();
 
-    protected override Symbol[] Symbols => [LabArgument, _part, _scenario, SubmissionOption, ReferenceOption, ModelOption, _mine];
+    protected override Symbol[] Symbols => [LabArgument, _part, _scenario, SubmissionOption, ReferenceOption, ModelOption, _mine, _jobs];
 
     protected override int Run(ParseResult parsed)
     {
         var (suite, choice) = (OpenLab(parsed), ChoiceOf(parsed));
-        var (parts, pattern, isMine) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
-        var scenarios = isMine ? [] : ScenarioChoice.ChooseWithoutMine(Catalog, suite.Suite, parts, pattern);
+        var (parts, patterns, isMine) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
+        var scenarios = isMine ? [] : ScenarioChoice.ChooseWithoutMine(Catalog, suite.Suite, parts, patterns);
         var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name);
-        using var session = new WatchSession(suite, choice, scenarios, report)
+        using var session = new WatchSession(suite, choice, scenarios, report, parsed.GetValue(_jobs) ?? Environment.ProcessorCount)
         {
-            ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, pattern) : own.Suite.Scenarios,
+            ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, patterns) : own.Suite.Scenarios,
             Findings = choice.IsOwnWork
                 ? new WatchFindings(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
                 : null,

@@ -32,6 +32,9 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>The scenarios of all shares together.</summary>
     public IReadOnlyList<Scenario> Selected { get => field ?? Scenarios; init; }
 
+    /// <summary>Whether the course's due parts have selected the scenarios, so that the command line doesn't name them.</summary>
+    public bool IsOnlyDue { get; init; }
+
     /// <summary>The journal that stores finished trials, so that an interrupted grading can resume; null for none.</summary>
     public TrialJournal? Journal { get; init; }
 
@@ -44,13 +47,18 @@ internal sealed record GradeRequest : GradeSettings
     /// <summary>Whether a scenario may end before all its trials have run.</summary>
     public bool MayEndEarly(Scenario scenario) => EndsLostScenarios || EarlyEnds.ContainsKey(scenario.Name);
 
-    /// <summary>Whether such a scenario ends after some failures.</summary>
-    public bool EndsAfter(Scenario scenario, IReadOnlyList<TrialResult> failures)
+    /// <summary>Whether such a scenario ends after some failures, which are in the order of their trials.</summary>
+    public bool EndsAfter(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> failures)
     {
+        TrialResult[] results = [.. failures.Select(failure => failure.Result)];
         bool areEnough = EarlyEnds.ContainsKey(scenario.Name)
             ? failures.Count >= EarlyEnds[scenario.Name]
-            : LostScenario.HasFailedEnough(failures);
-        return areEnough && HasLost(scenario, TrialTally.Of(failures));
+            : LostScenario.HasFailedEnough(results);
+        if (!areEnough) return false;
+        var tally = TrialTally.Of(results);
+        // The trials that have run give the verdict, and a very tolerant scenario must not get its points for them.
+        bool isGivenUp = LostScenario.IsHopeless(failures) && VerdictRule.OfGrade(scenario).Judge(tally) == Verdict.Failed;
+        return isGivenUp || HasLost(scenario, tally);
     }
 
     /// <summary>Whether some trials cost a scenario its points, even if all others pass.</summary>

@@ -6,6 +6,10 @@ namespace Labs.Grader.Grading;
 /// <summary>Decides how long a student's own grade goes on with a scenario whose points are lost.</summary>
 internal static class LostScenario
 {
+    /// <summary>The number of first trials whose costly failures end a scenario, even if it tolerates more failures.</summary>
+    /// <remarks>Code that fails one trial in a hundred fails all of these once in a million times.</remarks>
+    public const int FirstTrials = 3;
+
     // A staged scenario takes about this much work with all its trials if the code is right.
     private const long WorkMax = 100_000;
 
@@ -13,8 +17,24 @@ internal static class LostScenario
     public static bool HasFailedEnough(IReadOnlyList<TrialResult> failures) =>
         failures.Count >= TestResult.FailuresMax || failures.Sum(WorkOf) >= WorkMax;
 
-    /// <summary>Whether a trial has failed after so much work that it shouldn't run a second time.</summary>
-    public static bool IsCostlyFailure(TrialResult trial) => trial.Verdict == Verdict.Failed && WorkOf(trial) >= WorkMax;
+    /// <summary>Estimates how many more failures like some earlier ones will be enough.</summary>
+    public static long FailuresLeft(IReadOnlyList<TrialResult> failures)
+    {
+        if (HasFailedEnough(failures)) return 0;
+        long work = Math.Max(1, failures.Sum(WorkOf));
+        return Math.Min(TestResult.FailuresMax - failures.Count, 1 + ((WorkMax - work) * failures.Count / work));
+    }
+
+    /// <summary>Whether the first trials have all failed at a high cost, so that the scenario counts as lost.</summary>
+    /// <param name="failures">The failures, in the order of their trials.</param>
+    public static bool IsHopeless(IReadOnlyList<(int Trial, TrialResult Result)> failures)
+    {
+        bool haveAllFailed = failures.Count >= FirstTrials && failures[FirstTrials - 1].Trial == FirstTrials - 1;
+        return haveAllFailed && failures.Take(FirstTrials).All(failure => IsCostlyFailure(failure.Result));
+    }
+
+    /// <summary>Whether a trial has failed after so much work that a few like it end a scenario.</summary>
+    public static bool IsCostlyFailure(TrialResult trial) => trial.Verdict == Verdict.Failed && WorkOf(trial) * FirstTrials >= WorkMax;
 
     private static long WorkOf(TrialResult trial) => WorkCap.UnitsOf(trial.Run.Events, trial.Run.Bytes);
 }

@@ -20,6 +20,9 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     /// <summary>Whether to repeat a trial, which applies to the first of each scenario and every 20th.</summary>
     public static bool IsDue(TrialOrder order) => order.Trial % Share == 0;
 
+    /// <summary>Returns how many of a scenario's trials are repeated.</summary>
+    public static int CountOf(int trials) => (trials + Share - 1) / Share;
+
     /// <summary>Repeats the trials, and marks those with a different result as nondeterministic.</summary>
     /// <remarks>If the host has to end a repetition, that becomes the trial's failure.</remarks>
     /// <param name="first">The trials with their results.</param>

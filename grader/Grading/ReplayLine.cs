@@ -13,6 +13,9 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     /// <summary>The hidden plans and the student's own, which commands name by their files.</summary>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
+    /// <summary>The parts that are due, separated by commas, if only these are graded; otherwise null.</summary>
+    public string? DueParts { get; init; }
+
     /// <summary>The lower labs that the suite's models replaced.</summary>
     public IReadOnlyList<string> Models { get; private init; } = [];
 
@@ -75,7 +78,7 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     public string Grade() => Complete($"grade {Lab}");
 
     /// <summary>Writes the command that runs the submission whenever a file is saved.</summary>
-    public string Watch() => Complete($"watch {Lab}");
+    public string Watch() => Complete(DueParts is null ? $"watch {Lab}" : $"watch {Lab} --part {DueParts}");
 
     /// <summary>Writes the command that lists all warnings.</summary>
     public string Check() => Complete($"check {Lab}");

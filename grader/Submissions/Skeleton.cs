@@ -19,16 +19,23 @@ internal static class Skeleton
         select $"{HashOf(Encoding.Latin1.GetBytes(form))}\n");
 
     /// <summary>Whether the student has changed or added a file in a lab's folder; null if the folder is not from a handout.</summary>
-    public static bool? IsBegun(string lab)
+    public static bool? IsBegun(string lab) => HasOwnFile(lab, FilesOf(lab));
+
+    /// <summary>Whether a lab's folder is from a handout, and the student has not changed or added a test there.</summary>
+    public static bool HasOnlyExamples(string lab) => HasOwnFile(lab, FilesOf(lab, [MyTests.Folder])) == false;
+
+    private static bool? HasOwnFile(string lab, IEnumerable<string> files)
     {
         string listing = Path.Combine(lab, FileName);
         if (!File.Exists(listing)) return null;
         var original = File.ReadLines(listing).ToHashSet();
-        return FilesOf(lab).Any(file => !original.Contains(HashOf(File.ReadAllBytes(file))));
+        return files.Any(file => !original.Contains(HashOf(File.ReadAllBytes(file))));
     }
 
-    private static IEnumerable<string> FilesOf(string lab) =>
-        from folder in (string[])["src", MyTests.Folder]
+    private static IEnumerable<string> FilesOf(string lab) => FilesOf(lab, ["src", MyTests.Folder]);
+
+    private static IEnumerable<string> FilesOf(string lab, string[] folders) =>
+        from folder in folders
         from file in MyTests.FilesIn(Path.Combine(lab, folder), ".cs", PlanFile.Extension)
         select Path.Combine(lab, folder, file);
 

@@ -8,6 +8,7 @@ namespace Labs.Grader.Classes;
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
     private readonly KeptResults _kept = new(request, results);
+    private readonly UndueParts? _undue = UndueParts.Of(request);
 
     /// <summary>The platform's grade file to fill; null if there is none.</summary>
     public GradeFile? GradeFile { get; init; }
@@ -18,8 +19,11 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     /// <summary>The record of the files that the scores are computed from, as they were read; see <see cref="BatchInputs"/>.</summary>
     public required string Inputs { get; init; }
 
+    /// <summary>The warning about the options of an earlier run that this one lacks.</summary>
+    public IReadOnlyList<string> DroppedOptions { get; set; } = [];
+
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
-    public IReadOnlyList<string> Warnings { get; set; } = [];
+    public IEnumerable<string> Warnings => _undue is { IsWarning: true } ? [.. DroppedOptions, _undue.Text] : DroppedOptions;
 
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
     public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };
@@ -106,6 +110,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     {
         int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
         if (request.Suite.CoverageOf(request.Scenarios) is { } coverage) yield return $"These grades cover {coverage.Describe(points)}.";
+        if (_undue is { IsWarning: false }) yield return _undue.Text;
     }
 
     private IEnumerable<string> Disclosures()

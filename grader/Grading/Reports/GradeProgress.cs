@@ -13,27 +13,26 @@ namespace Labs.Grader.Grading;
 /// <param name="detail">How much to print.</param>
 internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, GradeDetail detail)
 {
+    private const int Percent = 100;
+
     private static readonly TimeSpan FirstLine = TimeSpan.FromSeconds(30);
 
     // Some job runners end a command that is silent for ten minutes.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(5);
 
     private readonly Stopwatch _watch = new();
+    private readonly WorkEstimate _work = new(request);
     private TimeSpan _nextLine = FirstLine;
     private ProgressTask? _bar;
-    private int _trials;
-    private int _done;
     private int _failures;
 
     /// <summary>Runs a grading, and shows its progress.</summary>
-    /// <param name="trials">The number of trials.</param>
     /// <param name="run">The grading.</param>
-    public void Watch(int trials, Action run)
+    public void Watch(Action run)
     {
         if (detail != GradeDetail.Quiet) PrintHead();
-        _trials = trials;
         _watch.Start();
-        console.Watch(detail == GradeDetail.Quiet, "Starting workers", trials, bar =>
+        console.Watch(detail == GradeDetail.Quiet, "Starting workers", Percent, bar =>
         {
             _bar = bar;
             run();
@@ -43,8 +42,8 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     /// <summary>Updates the progress when a trial ends; the result is null for a repetition or a skipped trial.</summary>
     public void Finished(Scenario scenario, TrialResult? result)
     {
-        _done++;
-        _bar?.Increment(1);
+        _work.Add(scenario, result);
+        _bar?.Increment((Percent * _work.Share) - _bar.Value);
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
@@ -54,7 +53,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         else if (detail != GradeDetail.Quiet && _watch.Elapsed is var now && now >= _nextLine)
         {
             _nextLine = now + (now < SilenceMax ? now : SilenceMax);
-            console.Print($"... {100L * _done / Math.Max(_done, _trials)} % done, {Count(_failures, "failure")}");
+            console.Print($"... {(int)(Percent * _work.Share)} % done, {Count(_failures, "failure")}");
         }
     }
 

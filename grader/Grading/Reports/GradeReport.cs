@@ -75,7 +75,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     public void Print(LabResult result, Func<TrialOrder, TrialResult> replay)
     {
         result = Shown(result);
-        var summary = new GradeSummary(result, _isMine);
+        var summary = new GradeSummary(result, _isMine) { NamesParts = request.IsOnlyDue };
         if (detail != GradeDetail.Quiet)
         {
             PrintPoints(result);
@@ -117,8 +117,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private void PrintEnded(LabResult result)
     {
         int ended = result.Tests.Count(test => SavedResult.HasEndedEarly(test, _planned[test.Name]));
-        if (request.EndsLostScenarios && ended > 0)
-            Print($"{Quantity.Count(ended, "failed scenario")} ended early. With --trials N, all N trials run.");
+        if (!request.EndsLostScenarios || ended == 0) return;
+        string count = ended == 1 ? "counts" : "count";
+        Print($"{Quantity.Count(ended, "failed scenario")} ended early, and {count} as lost. --trials N runs all N.");
     }
 
     private void PrintBlock(IEnumerable<string> lines)

@@ -16,11 +16,16 @@ internal sealed class GradeSummary(LabResult result, bool isMine)
     private readonly int _failed = result.Tests.Sum(test => test.Failed);
     private readonly int _notChecked = result.NotChecked;
 
+    /// <summary>Whether the points are followed by the parts that they are for, if these are not the whole lab.</summary>
+    public bool NamesParts { get; init; }
+
+    private string Parts => NamesParts ? Coverage.RemarkOn(result) : "";
+
     private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));
 
     private string Points => $"{result.Lab}, {result.Submission}{Models}: " + (isMine
         ? $"{result.Tests.Count(test => test.Verdict == TestVerdict.Passed)} of your {Count(result.Tests.Count, "test")} passed"
-        : LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints));
+        : LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints) + Parts);
 
     private string Failures =>
         (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")

@@ -25,6 +25,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     private string[] _warnings = [];
     private string[] _mine = [];
 
+    /// <summary>The lines about the parts that have passed, which are on each screen.</summary>
+    public IReadOnlyList<string> Passed { get; set; } = [];
+
+    /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
+    public bool IsMineExample { get; set; }
+
     /// <summary>Starts the clock for the time that the screen shows.</summary>
     public void Begin()
     {
@@ -40,14 +46,22 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <param name="isLast">Whether nothing else will run.</param>
     public void ShowMinePassed(int count, bool isLast)
     {
-        _mine = count == 0 ? [] : [count == 1 ? "Your own test passes." : $"Your own {count:N0} tests pass."];
+        string one = IsMineExample ? $"The example in {MyTests.Folder} passes." : "Your own test passes.";
+        string several = IsMineExample ? $"The {count:N0} examples in {MyTests.Folder} pass." : $"Your own {count:N0} tests pass.";
+        _mine = count switch
+        {
+            0 => [],
+            1 => [one],
+            _ => [several],
+        };
         Show(isLast ? [] : ["Now the lab's scenarios are run ..."], isLast ? NextStep : "");
     }
 
     /// <summary>Adds a line about the student's own tests to this screen and the next ones.</summary>
     public void AddMine(LoadedSubmission submission, string problem)
     {
-        _mine = [$"Your own tests: {problem}; see {submission.Replay.Watch()} --mine"];
+        string tests = IsMineExample ? $"The example in {MyTests.Folder}" : "Your own tests";
+        _mine = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
         console.Print(console.Fit(_mine[0]));
     }
 
@@ -81,7 +95,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
         var shown = ShownFailure.Of(scenario, graded, replay, place);
         shown.StartHere();
-        ShowRows(console.Rows(shown.Lines()), NextStep);
+        string whose = IsMineExample ? $"The example in {MyTests.Folder}: " : "Your own test: ";
+        ShowRows(console.Rows(shown.Lines(scenario.IsMine ? whose : "")), NextStep);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
@@ -112,7 +127,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         if (_isTerminal) console.Clear();
         console.Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
         console.Print("");
-        foreach (string[] block in (string[][])[[.. rows], [.. _warnings.Select(console.Fit)], [.. _mine.Select(console.Fit)]])
+        string[] standing = [.. Passed.Concat(_mine).Select(console.Fit)];
+        foreach (string[] block in (string[][])[[.. rows], [.. _warnings.Select(console.Fit)], standing])
         {
             if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
         }

@@ -9,7 +9,8 @@ namespace Labs.Grader.Grading;
 internal sealed class WatchSession : IDisposable
 {
     private readonly Compiler _compiler;
-    private readonly WorkerPool _pool = new(Environment.ProcessorCount, WorkerLimits.Default);
+    private readonly WorkerPool _pool;
+    private readonly PassedParts _passed = new();
     private readonly SortedSet<string> _leftOut = [];
     private readonly BuiltSuite _suite;
     private readonly SubmissionChoice _choice;
@@ -27,8 +28,10 @@ internal sealed class WatchSession : IDisposable
     /// <param name="choice">The submission.</param>
     /// <param name="scenarios">The lab's scenarios to run, in the suite's order; none for only the student's own.</param>
     /// <param name="report">The screen to report on.</param>
-    public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report)
+    /// <param name="jobs">The number of trials that run at the same time.</param>
+    public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
+        _pool = new WorkerPool(jobs, WorkerLimits.Default);
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
         _compiler = Compiler.For(choice);
         _files = new SavedFiles(choice, suite.Suite.Lab);
@@ -74,10 +77,12 @@ internal sealed class WatchSession : IDisposable
     private void RunOnce(CancellationToken cancel)
     {
         _leftOut.Clear();
+        _report.Passed = [.. _passed.Lines(sourceHash: null)];
         try
         {
             _submission ??= LoadedSubmission.ForTerminal(_suite, _choice, () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
             _report.WarnOf(_submission);
+            _report.Passed = [.. _passed.Lines(_submission.SourceHash)];
             if (!_isMineFirst)
                 RunLab(_submission, isMineDue: true, cancel);
             else if (RunMineFirst(_submission, cancel))
@@ -134,21 +139,24 @@ internal sealed class WatchSession : IDisposable
     private (Scenario Scenario, TrialResult Result)? Note(
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
-        if (Findings is null || _files.HaveChanged) return failure;
+        if (_files.HaveChanged) return failure;
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario).ToHashSet();
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
         {
             if (!part.All(passed.Contains) || _leftOut.Contains(part.Key)) continue;
-            if (isQuick) Findings.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
-            else Findings.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
+            _passed.Add(part.Key, submission.SourceHash, isQuick);
+            if (isQuick) Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
+            else Findings?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
         }
 
         if (failure is var (failed, result))
         {
             var outcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Findings.Keep(failed.Part, submission.SourceHash, outcome, failed.Name);
+            Findings?.Keep(failed.Part, submission.SourceHash, outcome, failed.Name);
+            _passed.Remove(failed.Part);
         }
 
+        _report.Passed = [.. _passed.Lines(submission.SourceHash)];
         return failure;
     }
 
@@ -198,6 +206,7 @@ internal sealed class WatchSession : IDisposable
 
     private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadMine(LoadedSubmission submission, CancellationToken cancel)
     {
+        _report.IsMineExample = Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
         _mine ??= MyTestsBuild.Load(_compiler, _choice.Catalog, _suite, cancel);
         return (_mine.AddTo(submission), ChooseMine(_mine));
     }

@@ -21,6 +21,9 @@ public sealed class CommandLineTests
             "no scenario matches 'It_says_back_what'; did you mean 'It_says_back_what_it_hears'?",
             "grade", "echo", "--scenario", "It_says_back_what"),
         Mistake(
+            "no scenario matches 'It_says_back_what'; did you mean 'It_says_back_what_it_hears'?",
+            "grade", "echo", "--scenario", "It_comes*", "--scenario", "It_says_back_what"),
+        Mistake(
             "no scenario matches 'It_comes*'; choose from It_says_back_what_it_hears",
             "grade", "echo", "--part", "A", "--scenario", "It_comes*"),
         Mistake(

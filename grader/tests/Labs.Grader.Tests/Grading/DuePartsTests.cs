@@ -33,10 +33,14 @@ public sealed class DuePartsTests
     {
         _course.Write(Settings, PartA);
 
-        var outcome = Grade("--due", "--markdown", "report.md", "--gradescope", "results.json", "--json", "result.json");
+        var outcome = Grade(
+            "--due", "--markdown", "report.md", "--gradescope", "results.json", "--json", "result.json",
+            "--classroom50", "50.json");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(outcome.Output, Does.StartWith("Grading only what is due: part A.\n"));
+        Assert.That(outcome.Output.TrimEnd().Split('\n')[^1], Does.Contain(": 3 of 3 points (only part A); "));
+        Assert.That($"{Json("50.json")["tests"]![0]!["coverage"]}", Is.EqualTo("only part A, with 3 of the lab's 5 points"));
         Assert.That(_course.Read("report.md"), Does.StartWith(@"# echo: 3 of 3 points \(only part A\)"));
         Assert.That($"{Json("results.json")["output"]}", Does.StartWith("echo: 3 of 3 points (only part A)\n"));
         Assert.That(Json("result.json")["coverage"]!.ToJsonString(), Is.EqualTo("""{"parts":["A"],"labMaxScore":5}"""));
@@ -148,6 +152,29 @@ public sealed class DuePartsTests
         _course.Write("week-1/ada/result.json", "{");
         var damaged = Run("course", "course.csv", "--out", "totals");
         Assert.That(damaged.Status, Is.Zero, damaged.Error);
+    }
+
+    [TestCase(PartA, "A,B", "Warning: these grades include part B, but \"dueParts\" in labs/course.json lists only part A. To grade what is due, give --part A,")]
+    [TestCase("""{ "dueParts": { "echo": ["B"] } }""", "A", "lists only part B. That is right if you grade an earlier week.")]
+    [TestCase("""{ "dueParts": { "echo": "A" } }""", "A", "Warning: the graded parts can't be compared with those that are due.")]
+    [TestCase("""{ "dueParts": { "echo": ["A", "B"] } }""", "B", null)]
+    [TestCase("{}", "A", null)]
+    public void A_batch_says_if_it_grades_a_part_that_is_not_due(string settings, string parts, string? message)
+    {
+        _course.Write(Settings, settings);
+
+        var outcome = Run("batch", "echo", "class", "--part", parts, "--dry-run");
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        Assert.That(outcome.Output, message is null ? Does.Not.Contain("dueParts") : Does.Contain(message));
+    }
+
+    [Test]
+    public void The_command_for_unwritten_code_keeps_the_parts_that_are_due()
+    {
+        _course.Write(Settings, """{ "dueParts": { "echo": ["B"] } }""");
+
+        Assert.That(Grade("--due").Output, Does.Contain("lab watch echo --part B "));
     }
 
     [Test]

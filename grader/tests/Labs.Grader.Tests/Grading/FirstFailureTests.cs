@@ -124,14 +124,45 @@ public sealed class FirstFailureTests
     [TestCase(FailureKind.Safety, 40_000, 0, ExpectedResult = 3)]
     [TestCase(FailureKind.Safety, 100_000, 0, ExpectedResult = 1)]
     [TestCase(FailureKind.Safety, 100, 20_000_000, ExpectedResult = 1)]
-    [TestCase(FailureKind.Liveness, 100_000, 0, ExpectedResult = 5, Description = "The scenario tolerates four timeouts.")]
-    public int Costly_failures_end_a_scenario_as_soon_as_its_points_are_lost(FailureKind kind, int events, int bytes)
+    [TestCase(FailureKind.Liveness, 100_000, 0, ExpectedResult = 3, Description = "The first trials have all failed.")]
+    [TestCase(FailureKind.Liveness, 100_000, 0, 2, ExpectedResult = 5, Description = "The scenario tolerates four timeouts.")]
+    [TestCase(FailureKind.Liveness, 30_000, 0, ExpectedResult = 5)]
+    public int Costly_failures_end_a_scenario_as_soon_as_its_points_are_lost(FailureKind kind, int events, int bytes, int every = 1)
     {
         var request = Request("echo") with { Trials = 40, EndsLostScenarios = true };
         var scenario = request.Suite.Suite.Find("It_comes_back_within_a_second")!;
         var failed = Result(kind) with { Run = Result(kind).Run with { Events = events, Bytes = bytes } };
 
-        return Enumerable.Range(1, 40).First(count => request.EndsAfter(scenario, [.. Enumerable.Repeat(failed, count)]));
+        var failures = Enumerable.Range(0, 40).Select(index => (index * every, failed));
+
+        return Enumerable.Range(1, 40).First(count => request.EndsAfter(scenario, [.. failures.Take(count)]));
+    }
+
+    [TestCase(true, 0.5, 1.0)]
+    [TestCase(false, 0.001, 0.01)]
+    public void The_progress_leaves_out_the_trials_that_a_flood_will_skip(bool endsEarly, double least, double most)
+    {
+        var request = Request("echo") with { EndsLostScenarios = endsEarly };
+        var flood = Result(FailureKind.Safety) with { Run = Result(FailureKind.Safety).Run with { Events = 200_000 } };
+        var work = new WorkEstimate(request);
+
+        work.Add(request.Scenarios[0], flood);
+
+        Assert.That(work.Share, Is.InRange(least, most));
+    }
+
+    [Test]
+    public void The_progress_of_right_code_ends_with_the_last_repetition()
+    {
+        var request = Request("echo") with { Trials = 20, EndsLostScenarios = true };
+        var work = new WorkEstimate(request);
+
+        foreach (var scenario in Enumerable.Repeat(request.Scenarios, 20).SelectMany(round => round))
+            work.Add(scenario, Result(kind: null));
+        double beforeRepetitions = work.Share;
+        foreach (var scenario in request.Scenarios) work.Add(scenario, result: null);
+
+        Assert.That((beforeRepetitions, work.Share), Is.EqualTo((20.0 / 21, 1.0)).Within(0.001));
     }
 
     [TestCase("echo", "It_comes_back_within_a_second", FailureKind.Safety, 1)]

@@ -43,6 +43,37 @@ public sealed class WatchTests
         watch.Wait("Passes now: It says back what it hears\n");
         watch.Wait("Each scenario passes, with as many trials as in a grade.");
         watch.Wait("warning CS0168");
+        watch.Wait("Passed: parts A and B, with all trials of a grade.");
+    }
+
+    [Test]
+    public void A_part_that_has_passed_is_named_until_it_fails()
+    {
+        var passed = new PassedParts();
+
+        passed.Add("A", "old", isQuick: false);
+        passed.Add("A", "old", isQuick: true);
+        passed.Add("B", "new", isQuick: true);
+        passed.Add("C", "new", isQuick: true);
+        passed.Remove("C");
+
+        Assert.That(passed.Lines("new"), Is.EqualTo([
+            "Passed before your last change: part A, with all trials of a grade.",
+            "Passed: part B, with one trial of each scenario.",
+        ]));
+    }
+
+    [Test]
+    public void The_example_becomes_the_students_own_test_when_it_is_edited()
+    {
+        using var lab = new ScratchFolder();
+        lab.Write("my-tests/Mine.cs", "// example");
+        lab.Write(Skeleton.FileName, Skeleton.Listing(lab.Path));
+        lab.Write("src/Server.cs", "// work");
+        Assert.That(Skeleton.HasOnlyExamples(lab.Path), Is.True);
+
+        lab.Write("my-tests/Mine.cs", "// mine");
+        Assert.That(Skeleton.HasOnlyExamples(lab.Path), Is.False);
     }
 
     [Test]
@@ -60,7 +91,7 @@ public sealed class WatchTests
         watch.Wait("The lab's scenarios: one trial of each passes.");
 
         course.WriteMine(MyTestsTests.Failing);
-        watch.Wait("It forgets (part A)\n  safety: it remembers\n");
+        watch.Wait("Your own test: It forgets (part A)\n  safety: it remembers\n");
         watch.Wait("The lab's scenarios: one trial of each passes.");
 
         course.WriteMine(MyTestsTests.Passing);
@@ -109,7 +140,7 @@ public sealed class WatchTests
                 Out = new AnsiConsoleOutput(_output),
             });
             var suite = choice.Catalog.Open(lab);
-            _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab))
+            _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab), jobs: 2)
             {
                 Findings = choice.Given is null ? new WatchFindings(choice.Catalog, lab) : null,
             };
