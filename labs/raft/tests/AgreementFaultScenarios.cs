@@ -252,7 +252,7 @@ public sealed class AgreementFaultScenarios
     /// a successor (5.3, 5.6).</summary>
     /// <remarks>Usual bugs: a resumed leader counts replies of its old term, or commits before it learns of the newer term; it checks its
     /// role, starts an activity, and reads its term only there; the algorithm relies on clocks.</remarks>
-    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Paused_leaders_do_not_split_the_log(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -320,7 +320,7 @@ public sealed class AgreementFaultScenarios
         // These two can't elect a leader without the old one.
         var candidates = cluster.Except(old, successor).Take(cluster.Majority - 1).ToList();
         cluster.ConnectOnly([old, .. candidates]);
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassUntilElectionAsync(candidates, successor.Term);
         old.Node.Resume();
         await cluster.AgreeAsync([old, .. candidates]);
     }

@@ -8,7 +8,7 @@ public sealed class QuietTermScenarios
     /// 5.4.1).</summary>
     /// <remarks>In the newer term, no command was proposed. Usual bug: a candidate doesn't adopt the newer term from a reply that refuses
     /// its request. With a pre-vote (9.6 of Ongaro's thesis), it then asks forever.</remarks>
-    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.9.0")]
     public async Task The_best_log_wins_although_its_term_is_older(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
@@ -105,7 +105,7 @@ public sealed class QuietTermScenarios
         RaftServer[] majority = [.. behind, followers[2]];
         cluster.Isolate(behind);
         await cluster.AgreeAsync(cluster.Except(behind));
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassUntilElectionAsync(behind, leader.Term);
         cluster.ConnectOnly(majority);
         await cluster.AgreeAsync(majority);
         await cluster.ConvergeAsync();

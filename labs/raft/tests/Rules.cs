@@ -3,6 +3,9 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The demands of the handout. All times are virtual. The brackets show the reference's worst value in a soak.</summary>
 internal static class Rules
 {
+    /// <summary>The time in which a server must meet <see cref="SavedState"/>.</summary>
+    public const int SavedStateSeconds = 1;
+
     // ---- Part A --------------------------------------------------------------------------------------------------------------
 
     public static readonly Rule OneLeader = Rule.Safety(
@@ -21,8 +24,7 @@ internal static class Rules
     public static readonly TimeRule LongElection = Rule.Within(
         "long-election",
         "A",
-        "A connected majority has {} to agree on a leader if messages are lost, if only some of its servers can win, or after the faults of "
-        + "a search.",
+        "A connected majority has {} to agree on a leader if messages are lost, if its logs can differ, or after the faults of a search.",
         10.Seconds(),
         "no-leader");
 
@@ -36,8 +38,9 @@ internal static class Rules
     public static readonly Rule KeepsTerm = Rule.Progress(
         "keeps-term",
         "A",
-        "A leader keeps its term as long as it can reach a majority and nothing else is wrong. A follower that restarts must not depose "
-        + "it: the follower waits a whole election timeout, and the leader keeps sending it heartbeats, however long it was down.",
+        "A leader keeps its term as long as it can reach a majority and nothing else is wrong. A server that restarts, steps down, misses "
+        + "a message or replies slowly must not depose it: that server waits a whole election timeout, and the leader keeps sending it "
+        + "heartbeats, however long it was silent.",
         "needless-election");
 
     public static readonly AmountRule ShortCuts = Rule.AtLeast(
@@ -88,8 +91,8 @@ internal static class Rules
     public static readonly TimeRule Commit = Rule.Within(
         "commit",
         "B",
-        "While nothing is wrong, all servers apply a command within {}, even if up to 25 commands arrive together. For more commands, "
-        + "the limit of `catch-up` applies.",
+        "While a leader keeps its term, the servers with good links to it apply a command within {}, if they are a majority. This holds "
+        + "for up to 25 commands that arrive together, and if each message takes 30 ms. For more commands, `catch-up` applies.",
         1.Seconds(),
         "no-agreement");
 
@@ -97,7 +100,8 @@ internal static class Rules
     public static readonly TimeRule Agreement = Rule.Within(
         "agreement",
         "B",
-        "Once a majority is up and connected again, its servers apply a new command within {}. This includes the election.",
+        "Once a majority is up and connected, its servers apply a new command within {}. This includes the election, and holds even if "
+        + "one message in ten is lost, or a follower's clock runs at a tenth of its speed.",
         10.Seconds(),
         "no-agreement");
 
@@ -155,8 +159,8 @@ internal static class Rules
     public static readonly AmountRule SavedState = Rule.AtMost(
         "saved-state",
         "D",
-        "With a snapshot after every ten commands, the saved state has at most {} bytes, without the snapshot. This also holds while "
-        + "another server is down.",
+        "If the service takes a snapshot at least every ten commands, the saved state shrinks to {} bytes or less within "
+        + $"{SavedStateSeconds} s. The snapshot doesn't count. This also holds while another server is down, or commands keep arriving.",
         2000,
         "budget");
 
@@ -240,7 +244,8 @@ internal static class Rules
     public static readonly TimeRule Transfer = Rule.Within(
         "transfer",
         "F",
-        "Without faults, the target is the next leader within {}, even if it has just restarted, lacks 20 commands or needs a snapshot.",
+        "Without faults, the target is the next leader within {}, even if it has just restarted, lacks 20 commands or needs a snapshot, "
+        + "or if messages take 40 ms.",
         1.Seconds(),
         "transfers");
 

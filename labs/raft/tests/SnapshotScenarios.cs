@@ -6,6 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// explains failures by figure 3.</remarks>
 public sealed class SnapshotScenarios
 {
+    private static readonly TimeSpan BetweenCommands = 8.Milliseconds();
+
     /// <summary>Logs stay short while clients propose commands (7).</summary>
     /// <remarks>6.5840: TestSnapshotBasic3D. Usual bugs: a server doesn't subtract the removed entries from an index into its log; it
     /// removes entries in memory but not on its disk; it saves the snapshot as a part of the state.</remarks>
@@ -60,20 +62,13 @@ public sealed class SnapshotScenarios
             // already executed more commands.
             cluster.SnapshotWithin(round == 1 ? TimeSpan.Zero : 20.Milliseconds());
             var before = leader.LastApplied;
-            for (var i = 0; i < 200; i++)
+            for (var i = 0; i < Demand.TooManyToSave; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
-                await cluster.PassAsync(8.Milliseconds());
+                await cluster.PassAsync(BetweenCommands);
             }
 
-            foreach (var server in cluster.Except(follower))
-            {
-                var applied = Math.Max(0, server.LastApplied - before);
-                var advice = applied < 180
-                    ? $"{server} has applied only {applied} of the last 200 commands, so it can't compact its log; first find out why it is stuck"
-                    : $"look at the last save of {server}";
-                Rules.SavedState.Check(cluster.World, server.Node.PersistedSize, "bytes of saved state", advice);
-            }
+            await CheckUnderLoadAsync(cluster, leader, cluster.Except(follower), before);
 
             // The leader has tried to send its snapshot, and such a call can take seconds. In the last round, it has tried many times.
             await cluster.PassAsync(round < 2 ? 1.Seconds() : 30.Seconds());
@@ -241,11 +236,30 @@ public sealed class SnapshotScenarios
         await Demand.InstallAsync(cluster);
     }
 
+    // The logs must become short although commands keep arriving.
+    private static Task CheckUnderLoadAsync(RaftCluster cluster, RaftServer leader, IReadOnlyList<RaftServer> among, int before)
+    {
+        return new SavedStateCheck(cluster) { Advice = AdviceFor, Meanwhile = ProposeAsync }.RunAsync(among);
+
+        async Task ProposeAsync()
+        {
+            await cluster.ProposeToLeadersAsync([leader], 1);
+            await cluster.PassAsync(BetweenCommands);
+        }
+
+        string AdviceFor(RaftServer server)
+        {
+            var applied = Math.Max(0, server.LastApplied - before);
+            return applied < 180
+                ? $"{server} has applied only {applied} of the last 200 commands, so it can't compact its log; first find out why it is stuck"
+                : $"look at the last save of {server}";
+        }
+    }
+
     // Waits first, because a service may still be creating a snapshot.
     private static async Task CheckSavedStateAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(Waits.InFlight);
-        foreach (var server in cluster.Servers)
-            Rules.SavedState.Check(cluster.World, server.Node.PersistedSize, "bytes of saved state", $"look at the last save of {server}");
+        await new SavedStateCheck(cluster).RunAsync(cluster.Servers);
     }
 }

@@ -90,15 +90,12 @@ internal static class Demand
     {
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
-        foreach (var server in among)
+        var check = new SavedStateCheck(cluster)
         {
-            var besideSnapshot = Math.Max(0, server.Node.SnapshotSize - SnapshotBytes);
-            Rules.SavedState.Check(
-                cluster.World,
-                server.Node.PersistedSize + besideSnapshot,
-                "bytes of saved state",
-                $"{server} must remove the entries that its service's snapshots cover");
-        }
+            Size = server => server.Node.PersistedSize + Math.Max(0, server.Node.SnapshotSize - SnapshotBytes),
+            Advice = server => $"{server} must remove the entries that its service's snapshots cover",
+        };
+        await check.RunAsync(among);
     }
 
     private static async Task OverfillAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among)

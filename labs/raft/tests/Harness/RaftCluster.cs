@@ -81,11 +81,23 @@ public sealed partial class RaftCluster : Cluster<RaftServer>
     public Task<RaftServer> LeaderAsync(TimeRule rule, IReadOnlyList<RaftServer>? among = null)
     {
         among ??= Servers;
+        // Once there are commands, the logs can differ, and only some servers may be able to win.
+        if (rule == Rules.Election && Offers > 0)
+            rule = Rules.LongElection;
         return FindAsync(rule, "one leader", among, () =>
         {
             var leader = AgreedLeader(among);
             return AllHave(among, _ => leader is not null, "role", "term", "log") ? leader : null;
         });
+    }
+
+    /// <summary>Lets a second pass, and then waits until a server that hears no leader has entered a term after this one.</summary>
+    /// <remarks>With a pre-vote, no server does. So the wait ends after the time for an election, and fails no trial.</remarks>
+    internal async Task PassUntilElectionAsync(IReadOnlyList<RaftServer> among, int term)
+    {
+        var usual = 1.Seconds();
+        await PassAsync(usual);
+        await PassUntilAsync(Rules.Election.Limit - usual, () => among.Any(server => server.Term > term));
     }
 
     /// <summary>Waits until a server no longer believes that it leads in an old term.</summary>
