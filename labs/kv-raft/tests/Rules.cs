@@ -4,6 +4,9 @@ namespace Labs.KvRaftLab.Tests;
 /// scenario ('soak kv-raft --trials 2000').</summary>
 internal static class Rules
 {
+    /// <summary>The time in which a server must meet <see cref="LogSize"/>.</summary>
+    public const int LogSizeSeconds = 1;
+
     // ---- All parts -----------------------------------------------------------------------------------------------------------
 
     public static readonly Rule RaftContract = Rule.Safety(
@@ -40,7 +43,8 @@ internal static class Rules
     public static readonly Rule KeepsCallers = Rule.Safety(
         "keeps-callers",
         "A",
-        "A leader never returns `null` during its term. If it can't reach a majority, its callers wait, even for minutes.",
+        "A leader never returns `null` during its term, so `SubmitAsync` has no timeout. Without a majority, its callers wait, even for "
+        + "minutes.",
         "wrong-answer");
 
     // (0.07 s)
@@ -56,8 +60,8 @@ internal static class Rules
     public static readonly TimeRule Agreement = Rule.Within(
         "agreement",
         "A",
-        "Once a majority is connected again, a new command is answered within {}, including elections and retries. All machines must then "
-        + "execute it within the same limit.",
+        "Once a majority is connected again, a new command is answered within {}, including elections and retries. In the same time, "
+        + "earlier calls return, and all machines catch up.",
         10.Seconds(),
         "no-answer");
 
@@ -114,12 +118,12 @@ internal static class Rules
         "B",
         "A put that is refused is never executed. Suppose that a server reports a wrong version. If the clerk sent the put only once, it "
         + "returns `VersionMismatch`. If it sent the put several times, it returns `Maybe`, unless your servers remember their answers. "
-        + "It never returns `Maybe` otherwise.");
+        + "It never returns `Maybe` otherwise. Without faults, a clerk that knows the leader sends a put only once.");
 
     public static readonly Rule NeedsMajority = Rule.Safety(
         "needs-majority",
         "B",
-        "The clerk never gives up. An operation doesn't return while its client can reach no server, or only a minority.",
+        "The clerk never gives up. An operation doesn't return while its client can reach no server that is connected to a majority.",
         "minority");
 
     public static readonly Rule Linearizable = Rule.Safety(
@@ -145,7 +149,7 @@ internal static class Rules
     public static readonly TimeRule Rerouted = Rule.Within(
         "leave-old-leader",
         "B",
-        "If the client is still connected to a leader that the other servers can't reach, an operation takes at most {}.",
+        "If the client still reaches a leader that the other servers can't reach, an operation takes at most {}, including the election.",
         6.Seconds(),
         "no-answer");
 
@@ -159,7 +163,12 @@ internal static class Rules
 
     // (1.17 s)
     public static readonly TimeRule AfterFaults = Rule.Within(
-        "after-faults", "B", "Once all faults have ended, any operation returns within {}.", 10.Seconds(), "no-answer");
+        "after-faults",
+        "B",
+        "Once all faults have ended, any operation returns within {}. This also holds after a crash or partition that leaves a "
+        + "majority, even if the client reaches only the leader.",
+        10.Seconds(),
+        "no-answer");
 
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
@@ -203,8 +212,8 @@ internal static class Rules
     public static readonly AmountRule LogSize = Rule.AtMost(
         "log-size",
         "C",
-        "Without faults, Raft's saved state has at most {} bytes if `logLimit` is 600 or less. It may have twice as many if `logLimit` is "
-        + "1,000, and three times as many if it is 2,000.",
+        "While its commands are committed, a server's saved state shrinks to {} bytes or less within "
+        + $"{LogSizeSeconds} s, if `logLimit` is 600 or less. The limit is 4,000 bytes if `logLimit` is 1,000, and 6,000 if it is 2,000.",
         2000,
         "budget");
 

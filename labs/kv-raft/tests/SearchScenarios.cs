@@ -27,7 +27,7 @@ public sealed class SearchScenarios
         cluster.LogLimit = DrawLogLimit(cluster, 1, 40, 100, 200, 600, 600);
         await Search_in_the_state_machine(cluster);
         await cluster.PassAsync(Limits.InFlight);
-        cluster.CheckLogs(Rules.LogSize);
+        await cluster.CheckLogsSoonAsync(Rules.LogSize);
         await cluster.ForceSnapshotAsync(() => cluster.AnswerAsync(cluster.Servers));
     }
 

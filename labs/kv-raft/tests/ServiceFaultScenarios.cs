@@ -425,7 +425,7 @@ public sealed class ServiceFaultScenarios
         await client.GetsAsync("overtaken", "once", 1);
     }
 
-    private static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)
+    internal static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)
     {
         cluster.PatienceRule = Rules.AfterFaults;
         await cluster.WithinAsync(Rules.AfterFaults, "an operation to return", "one client", put);

@@ -32,7 +32,7 @@ public sealed class ServiceSnapshotScenarios
             cluster.ConnectOnly([leader, other]);
             for (var i = 0; i < 50; i++)
                 await client.PutsAsync($"{round}.{i % 25}", $"{i}", i / 25, PutResult.Ok);
-            cluster.CheckLogs(Rules.LogSizeAt1000);
+            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
             var applied = leader.LastApplied;
             cluster.EndFaults();
             // The client continues to ask, because the leader may change. A new leader commits earlier puts only together with a command of
@@ -89,7 +89,7 @@ public sealed class ServiceSnapshotScenarios
             await client.GetsAsync("x", "1", 200);
 
         await cluster.PassAsync(Limits.InFlight);
-        cluster.CheckLogs(Rules.LogSizeAt1000);
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         foreach (var server in cluster.Servers)
         {
             Rules.SnapshotSize.Check(
@@ -117,7 +117,7 @@ public sealed class ServiceSnapshotScenarios
             "ms for 200 puts, one after the other",
             "check what a put waits for");
         await cluster.ConcludeAsync();
-        cluster.CheckLogs(Rules.LogSizeAt1000);
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
 
         // The next leader has this put in its log, but mostly not in its machine.
         await client.PutAsync("k", "200", 200);
@@ -176,7 +176,22 @@ public sealed class ServiceSnapshotScenarios
         }
 
         await cluster.ConcludeAsync();
-        cluster.CheckLogs(Rules.LogSizeAt1000);
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
+    }
+
+    /// <summary>A put waits at a leader that is replaced. That server gets a snapshot which contains the put, and the clerk doesn't report
+    /// that the put was refused.</summary>
+    /// <remarks>Usual bug: the server tells the callers whose indexes a snapshot covers that their commands were dropped.</remarks>
+    [Scenario(Part = "C", AddedIn = "1.9.0")]
+    public async Task A_put_that_ends_up_in_a_snapshot_is_not_refused(KvCluster cluster)
+    {
+        cluster.LogLimit = LogLimit;
+        var clients = await cluster.StartAsync(2);
+        for (var round = 0; round < 3; round++)
+            await PutBeforeSnapshotAsync(cluster, clients[0], clients[1], round);
+        await cluster.ConcludeAsync();
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
+        await RestartFromSnapshotsAsync(cluster);
     }
 
     /// <summary>A client gets answers although all servers crash and restart from snapshots every second.</summary>
@@ -253,6 +268,39 @@ public sealed class ServiceSnapshotScenarios
         });
     }
 
+    // The followers get the put, but their leader hears nothing more until its successor sends a snapshot.
+    private static async Task PutBeforeSnapshotAsync(KvCluster cluster, KvClient asker, KvClient writer, int round)
+    {
+        string key = $"covered {round}";
+        cluster.PatienceRule = Rules.AfterFaults;
+        var old = await cluster.LeaderAsync();
+        var others = cluster.Except(old);
+        await asker.GetAsync(key);
+
+        cluster.CutOneWay(old, isDeaf: true, others);
+        cluster.Patience = null;
+        // With its slow clock, even a clerk with a short timeout still waits for this request after the election.
+        asker.ClockDrift = -800_000;
+        var put = asker.PutAsync(key, "once", 0);
+        await cluster.PassAsync(Limits.InFlight);
+        asker.ClockDrift = 0;
+
+        cluster.ConnectOnly(others);
+        writer.ReachOnly(others);
+        var next = await cluster.LeaderAsync(others);
+        int snapshots = next.Snapshots;
+        cluster.PatienceRule = Rules.AfterFaults;
+        await writer.PutAsync("long", new string('x', (int)LogLimit), round);
+        await cluster.PassUntilAsync(Rules.LogSizeSeconds.Seconds(), () => next.Snapshots > snapshots);
+
+        // The old leader still can't send, so no reply tells it of the new term before the snapshot arrives.
+        cluster.Network.Join(next.Node, old.Node);
+        await cluster.PassUntilAsync(Rules.Release.Limit, () => !old.Leads);
+        cluster.EndFaults();
+        await ServiceFaultScenarios.IsNotRefusedAsync(cluster, asker, put, "a put whose leader was replaced");
+        await writer.GetsAsync(key, "once", 1);
+    }
+
     // Time passes for these nodes, but costs no messages.
     private static async Task SleepAsync(KvCluster cluster, IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
     {
@@ -267,7 +315,7 @@ public sealed class ServiceSnapshotScenarios
     {
         cluster.LogLimit = LogLimit;
         await run.RunAsync();
-        cluster.CheckLogs(Rules.LogSizeAt1000);
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         await RestartFromSnapshotsAsync(cluster);
     }
 

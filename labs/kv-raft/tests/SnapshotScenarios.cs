@@ -25,7 +25,7 @@ public sealed class SnapshotScenarios
             {
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
                 await cluster.PassAsync(10.Milliseconds());
-                cluster.CheckLogs(Rules.LogSize);
+                await cluster.CheckLogsSoonAsync(Rules.LogSize);
             }
 
             await cluster.ExecutedAsync(cluster.Servers);
@@ -41,7 +41,7 @@ public sealed class SnapshotScenarios
             await cluster.AnsweredAsync(cluster.Submit(last, $"{i} {new string('x', 200)}"), "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
             await cluster.PassAsync(Limits.InFlight);
-            cluster.CheckLogs(Rules.LogSize);
+            await cluster.CheckLogsSoonAsync(Rules.LogSize);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class SnapshotScenarios
         for (var i = 0; i < 200; i++)
             await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
         await cluster.ExecutedAsync(cluster.Servers);
-        cluster.CheckLogs(Rules.LogSizeAt2000);
+        await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000);
         Rules.FewSnapshots.Check(
             cluster.World,
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
@@ -71,9 +71,8 @@ public sealed class SnapshotScenarios
         var commands = new List<Command>();
         for (var i = 0; i < 600; i++)
         {
-            commands.Add(cluster.Submit(leader));
-            await cluster.PassAsync(10.Milliseconds());
-            cluster.CheckLogs(Rules.LogSizeAt2000);
+            await SubmitAsync();
+            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000, SubmitAsync);
         }
 
         await cluster.OverAsync(commands, Rules.Answer, "the leader");
@@ -93,6 +92,12 @@ public sealed class SnapshotScenarios
             cluster.Servers.Sum(server => server.Snapshots) - before,
             "snapshots although the logs are far below the limit",
             "compare the size of the saved state with logLimit");
+
+        Task SubmitAsync()
+        {
+            commands.Add(cluster.Submit(leader));
+            return cluster.PassAsync(10.Milliseconds());
+        }
     }
 
     /// <summary>A former leader that lacks entries which are no longer in the others' logs gets their snapshot, and returns null to all its
@@ -118,7 +123,7 @@ public sealed class SnapshotScenarios
             cluster.EndFaults();
             await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);
-            cluster.CheckLogs(Rules.LogSize);
+            await cluster.CheckLogsSoonAsync(Rules.LogSize);
         }
     }
 

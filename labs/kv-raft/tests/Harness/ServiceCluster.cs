@@ -121,21 +121,30 @@ public abstract class ServiceCluster : Cluster<Server>
     /// <summary>Checks that no server's log is too long.</summary>
     public void CheckLogs(AmountRule rule)
     {
-        var applied = Servers.Max(server => server.LastApplied);
         foreach (var server in Servers)
-        {
-            var advice = applied - server.LastApplied > UsualLag
-                ? $"{server} has applied only up to index {server.LastApplied} of {applied}; if it is stuck, it can't compact its log"
-                : $"look at the last save of {server}";
-            rule.Check(World, server.Node.PersistedSize, "bytes of Raft's saved state", advice);
-        }
+            CheckLog(server, rule);
     }
 
-    /// <summary>Checks the logs of servers that have executed all commands. A server may create its snapshot a moment later.</summary>
-    internal async Task CheckLogsSoonAsync(AmountRule rule)
+    /// <summary>Checks that each server's log is short within the time of the rule. It waits only if a log is too long.</summary>
+    internal Task CheckLogsSoonAsync(AmountRule rule) => CheckLogsSoonAsync(rule, () => PassAsync(1.Milliseconds()));
+
+    /// <summary>Checks the same while work goes on between two looks at the disks. The work must let time pass.</summary>
+    internal async Task CheckLogsSoonAsync(AmountRule rule, Func<Task> work)
     {
-        await PassUntilAsync(1.Seconds(), () => Servers.All(server => server.Node.PersistedSize <= rule.Limit));
-        CheckLogs(rule);
+        var end = World.Now + Rules.LogSizeSeconds.Seconds();
+        var pending = Servers.ToList();
+        while (true)
+        {
+            foreach (var server in pending.FindAll(server => server.Node.PersistedSize <= rule.Limit || World.Now >= end))
+            {
+                CheckLog(server, rule);
+                pending.Remove(server);
+            }
+
+            if (pending.Count == 0)
+                return;
+            await work();
+        }
     }
 
     /// <summary>Makes the log longer until a server has created a snapshot, or the log is too long.</summary>
@@ -143,7 +152,7 @@ public abstract class ServiceCluster : Cluster<Server>
     {
         while (Servers.All(server => server.Snapshots == 0))
         {
-            CheckLogs(Rules.LogSizeAt2000);
+            await CheckLogsSoonAsync(Rules.LogSizeAt2000);
             await lengthenLog();
             await PassAsync(10.Milliseconds());
         }
@@ -160,6 +169,15 @@ public abstract class ServiceCluster : Cluster<Server>
 
     /// <summary>Says how far a server has come. A service that queues its commands may be behind its Raft.</summary>
     private protected virtual string DescribeProgress(Server server) => $"Raft delivered up to index {server.LastApplied}";
+
+    private void CheckLog(Server server, AmountRule rule)
+    {
+        var applied = Servers.Max(other => other.LastApplied);
+        var advice = applied - server.LastApplied > UsualLag
+            ? $"{server} has applied only up to index {server.LastApplied} of {applied}; if it is stuck, it can't compact its log"
+            : $"look at the last save of {server}";
+        rule.Check(World, server.Node.PersistedSize, "bytes of Raft's saved state", advice);
+    }
 
     private static Server? AgreedLeader(IReadOnlyList<Server> among)
     {
