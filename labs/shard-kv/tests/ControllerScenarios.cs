@@ -8,7 +8,7 @@ public sealed class ControllerScenarios
     /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again. So
     /// does a recovery.</summary>
     /// <remarks>6.5840: TestJoinLeave5B. Usual bug: the controller gives up, but stores the new configuration anyway.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 3);
@@ -26,7 +26,7 @@ public sealed class ControllerScenarios
             Rules.RightConfiguration.Check(
                 now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
             down.RestartAll();
-            await cluster.ChangedAsync($"{controller}", change);
+            await cluster.ChangedToAsync(controller, change, isLeaving ? before.Without(down.Id) : before.With(down.Contract));
             await cluster.GetAllAsync();
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), other);
         }
@@ -186,7 +186,7 @@ public sealed class ControllerScenarios
         // Each server takes a snapshot without the keys that have moved.
         await PutLongValuesAsync(version: 2);
         await PutLongValuesAsync(version: 3);
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         cluster.CheckDisks();
         await cluster.ConcludeAsync();
 

@@ -113,7 +113,7 @@ public sealed class MoveScenarios
             }
 
             var before = await controller.QueryAsync();
-            await cluster.JoinAsync(controller, next);
+            await cluster.JoinAsync(controller, next, known is null ? Rules.Change : Rules.SlowChange);
             var after = await controller.QueryAsync();
             string[] moved = [.. ShardCluster.Keys.Where(key => before.Owners[Shards.Of(key)] != after.Owners[Shards.Of(key)])];
             var versions = new Dictionary<string, long>();
@@ -316,7 +316,8 @@ public sealed class MoveScenarios
                     group.ConnectOnly(group.Except(victim)); // Clients still reach it, but it can't answer.
             }
 
-            await cluster.ChangedAsync($"{controller}", controller.MoveAsync(random.Next(Shards.Count), cluster.Groups[random.Next(3)]));
+            var change = controller.MoveAsync(random.Next(Shards.Count), cluster.Groups[random.Next(3)]);
+            await cluster.ChangedAsync($"{controller}", change, Rules.SlowChange);
             // The first round is longer than the limit, for clerks that wait too long for a server that doesn't answer.
             var time = round == 0 ? Rules.Rerouted.Limit + 500.Milliseconds() : random.Between(500.Milliseconds(), 2000.Milliseconds());
             await cluster.PassAsync(time);
@@ -345,7 +346,7 @@ public sealed class MoveScenarios
         // Each server takes a snapshot without the keys that have moved. Gets might not be in the log.
         await PutAllAsync(2);
         await PutAllAsync(3);
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         cluster.CheckDisks();
 
         // Shard 0 can't arrive, because its new owner is down. So the clerk should pause before it asks again.
@@ -373,7 +374,7 @@ public sealed class MoveScenarios
 
     /// <summary>Clients see one copy of the data while eight groups join, and all but one leave again and are shut down.</summary>
     /// <remarks>6.5840: TestManyJoinLeaveReliable5A, TestOneConcurrentClerkReliable5A, TestManyConcurrentClerkReliable5A.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public Task Clients_see_one_copy_while_eight_groups_join_and_leave(ShardCluster cluster) =>
         ComeAndGoAsync(cluster, groups: 8, (_, controller) =>
         {
@@ -386,7 +387,7 @@ public sealed class MoveScenarios
     /// back, and then all orders for these moves arrive again.</summary>
     /// <remarks>6.5840: TestManyJoinLeaveUnreliable5A, TestOneConcurrentClerkUnreliable5A, TestManyConcurrentClerkUnreliable5A. Usual
     /// bugs: an order that arrives again, or after the next one, is obeyed; the snapshot lacks the numbers of the orders.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public Task Duplicated_and_late_orders_undo_nothing(ShardCluster cluster)
     {
         // A snapshot every few commands.
@@ -423,10 +424,19 @@ public sealed class MoveScenarios
             var client = cluster.Clients[^1];
             cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = later };
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner % cluster.Groups.Count]));
-            // Now this client knows the group that has the shard for a moment.
+            cluster.Profile = cluster.Reliable;
+            // Now this client knows the group that has the shard for a moment, and that group has a newer value than its install.
             string[] keys = [.. ShardCluster.Keys.Where(key => Shards.Of(key) == shard)];
-            await cluster.FinishAsync($"{client}", client.GetAsync(keys[0]));
-            cluster.Profile = cluster.Profile with { DuplicateDelay = late };
+            var found = client.GetAsync(keys[0]);
+            await cluster.FinishAsync($"{client}", found);
+            await cluster.FinishAsync($"{client}", client.PutAsync(keys[0], $"between two moves, {round}", (await found).Version));
+            // A clerk that reads the configuration before each request gets this one late. So it, too, asks that group after the copies.
+            cluster.Network.SetLatency(cluster.Store, client.Node, later.Most, later.Most);
+            var held = client.GetAsync(keys[0]);
+            await cluster.PassAsync(10.Milliseconds());
+            cluster.Network.Heal();
+
+            cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = late };
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner - 1]));
             cluster.Profile = cluster.Reliable;
             await cluster.PassAsync(500.Milliseconds());
@@ -437,6 +447,7 @@ public sealed class MoveScenarios
             }
 
             await cluster.PassAsync(later.Most);
+            await cluster.FinishAsync($"{client}", held);
             // This client still asks the group that had the shard between the two moves.
             await cluster.FinishAsync($"{client}", client.GetAsync(keys[1]));
             foreach (var group in cluster.Groups)
@@ -461,7 +472,7 @@ public sealed class MoveScenarios
         while (cluster.Groups.Count < groups)
         {
             worsen(cluster.RandomFor(cluster.Groups.Count), controller);
-            await ChangedAsync(controller.JoinAsync(cluster.AddGroup()));
+            await cluster.JoinAsync(controller, cluster.AddGroup(), Rules.SlowChange);
             await cluster.PassAsync(200.Milliseconds());
         }
 
@@ -469,7 +480,7 @@ public sealed class MoveScenarios
         foreach (var group in cluster.Groups.SkipLast(1))
         {
             worsen(cluster.RandomFor(groups + group.Id), controller);
-            await ChangedAsync(controller.LeaveAsync(group));
+            await cluster.LeaveAsync(controller, group, Rules.SlowChange);
             group.CrashAll();
             await cluster.PassAsync(200.Milliseconds());
         }
@@ -481,8 +492,5 @@ public sealed class MoveScenarios
         await cluster.FinishAsync("all clients, while only the last group is up", load.StopAsync());
         await cluster.GetAllAsync();
         await cluster.ConcludeAsync();
-
-        Task ChangedAsync(Task change) => cluster.WithinAsync(
-            Rules.SlowChange, "a change of the configuration on any network", $"{controller}", change);
     }
 }

@@ -4,6 +4,9 @@ namespace Labs.ShardKvLab.Tests;
 /// --trials 30').</summary>
 internal static class Rules
 {
+    /// <summary>The time in which a server must meet <see cref="DiskAfterMove"/>.</summary>
+    public const int DiskSeconds = 1;
+
     public static readonly Rule OneCopy = Rule.Safety(
         "one-copy",
         "all",
@@ -30,7 +33,11 @@ internal static class Rules
 
     // 0.6 s
     public static readonly TimeRule Election = Rule.Within(
-        "leader", "all", "A group has a leader {} after its start, or after the crash of its leader.", 5.Seconds(), "the-labs-below") with
+        "leader",
+        "all",
+        "A group has a leader {} after its start, the crash of its leader, or the end of all faults.",
+        5.Seconds(),
+        "the-labs-below") with
     {
         OnlyStaged = "A search waits only for operations and changes, so it reports a group without a leader by their limits.",
     };
@@ -39,7 +46,8 @@ internal static class Rules
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "A",
-        "While nothing is wrong, an operation or an uncontended transaction takes at most {}, even if its shard is moving.",
+        "While nothing is wrong with its groups, an operation or an uncontended transaction takes at most {}. This also holds if its "
+        + "shard is moving, or has moved away from a group that is down now.",
         2.Seconds(),
         "no-answer");
 
@@ -53,7 +61,11 @@ internal static class Rules
 
     // 0.935 s
     public static readonly TimeRule Rerouted = Rule.Within(
-        "new-leader", "A", "An operation whose group loses its leader takes at most {}.", 6.Seconds(), "no-answer");
+        "new-leader",
+        "A",
+        "An operation takes at most {} if its group loses up to three leaders, or if old commands of a controller arrive late.",
+        6.Seconds(),
+        "no-answer");
 
     // 0.713 s, including the election in a new group
     public static readonly TimeRule Change = Rule.Within(
@@ -67,13 +79,19 @@ internal static class Rules
     public static readonly TimeRule SlowChange = Rule.Within(
         "slow-change",
         "A",
-        "While messages are lost or delayed, or a minority of each group is unreachable, a change takes at most {}.",
+        "A change or an operation takes at most {} while messages are lost or delayed, a minority of each group is unreachable, or "
+        + "several controllers work at once.",
         120.Seconds(),
         "no-change");
 
     // 2.1 s
     public static readonly TimeRule AfterFaults = Rule.Within(
-        "after-faults", "A", "Operations and changes that are pending when all faults end return within {}.", 20.Seconds(), "no-answer");
+        "after-faults",
+        "A",
+        "Without faults, or once they have ended, each operation and change returns within {}. This also holds if 24 clients wait for "
+        + "one group that needs 10 ms for each command.",
+        20.Seconds(),
+        "no-answer");
 
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
@@ -110,7 +128,8 @@ internal static class Rules
     public static readonly AmountRule DiskAfterMove = Rule.AtMost(
         "disk",
         "A",
-        "After a move, a server that serves 12 values of 1,000 bytes has at most {} bytes on its disk, if a snapshot is due at 4,000.",
+        "After a move, a server that serves 12 values of 1,000 bytes has at most {} bytes on its disk, if a snapshot is due at 4,000. "
+        + $"The tests put each value twice more, and then wait {DiskSeconds} s.",
         24_000,
         "budget");
 
@@ -152,7 +171,8 @@ internal static class Rules
     public static readonly TimeRule OldLocks = Rule.Within(
         "old-locks",
         "D",
-        "If a silent client has locked up to six keys, another client can use all of them within {}.",
+        "If a silent client has locked up to six keys, another client can use all of them within {}. Clients that compete for keys have "
+        + "the same time.",
         30.Seconds(),
         "no-answer");
 

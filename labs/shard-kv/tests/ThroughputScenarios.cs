@@ -38,15 +38,18 @@ public sealed class ThroughputScenarios
         // Six clients keep a group busy. If more of them waited for one group, clerks with a short timeout would never get an answer.
         var active = cluster.Clients.Take(6 * keyOfEachGroup.Length).ToList();
         // First, each clerk finds the groups and their leaders. It may pause after each server that doesn't lead.
-        await cluster.FinishAsync("all clients", active.Select(client => cluster.RunAsync(() => FindAsync(client))).ToList());
+        await ReturnAsync(active.ConvertAll(client => cluster.RunAsync(() => FindAsync(client))));
         var clients = active.Select(client => cluster.RunAsync(() => GetAsync(client))).ToList();
         await cluster.PassAsync(500.Milliseconds());
         done = 0;
         await cluster.PassAsync(Length);
         int counted = done;
         isOver = true;
-        await cluster.FinishAsync("all clients", clients);
+        await ReturnAsync(clients);
         return counted;
+
+        Task ReturnAsync(List<Task> gets) =>
+            cluster.WithinAsync(Rules.AfterFaults, "the gets of clients that wait for busy groups", "all clients", Task.WhenAll(gets));
 
         // Asks twice, because a clerk may forget the leaders when it reads a new configuration.
         async Task FindAsync(Client client)

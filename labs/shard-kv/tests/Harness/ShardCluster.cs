@@ -110,25 +110,40 @@ public sealed class ShardCluster : Cluster
     // ---- Changes of the configuration ----------------------------------------------------------------------------------------
 
     /// <summary>Lets a group join while all groups are up, and checks the new configuration.</summary>
-    public Task JoinAsync(Controller controller, Group group) =>
-        ChangeAsync(controller, before => before.With(group.Contract), () => controller.JoinAsync(group));
+    public Task JoinAsync(Controller controller, Group group) => JoinAsync(controller, group, Rules.Change);
+
+    /// <summary>Lets a group join within the time of a rule, and checks the new configuration.</summary>
+    internal Task JoinAsync(Controller controller, Group group, TimeRule rule) =>
+        ChangeAsync(controller, rule, before => before.With(group.Contract), () => controller.JoinAsync(group));
 
     /// <summary>Lets a group leave while all groups are up, and checks the new configuration.</summary>
-    public Task LeaveAsync(Controller controller, Group group) =>
-        ChangeAsync(controller, before => before.Without(group.Id), () => controller.LeaveAsync(group));
+    public Task LeaveAsync(Controller controller, Group group) => LeaveAsync(controller, group, Rules.Change);
+
+    /// <summary>Lets a group leave within the time of a rule, and checks the new configuration.</summary>
+    internal Task LeaveAsync(Controller controller, Group group, TimeRule rule) =>
+        ChangeAsync(controller, rule, before => before.Without(group.Id), () => controller.LeaveAsync(group));
 
     /// <summary>Moves a shard while all groups are up, and checks the new configuration.</summary>
     public Task MoveAsync(Controller controller, int shard, Group group) =>
-        ChangeAsync(controller, before => before.WithOwner(shard, group.Id), () => controller.MoveAsync(shard, group));
+        ChangeAsync(controller, Rules.Change, before => before.WithOwner(shard, group.Id), () => controller.MoveAsync(shard, group));
 
     /// <summary>Waits for a change while all groups are up.</summary>
-    public Task ChangedAsync(string of, Task change) =>
-        WithinAsync(Rules.Change, "a change of the configuration", of, change);
+    public Task ChangedAsync(string of, Task change) => ChangedAsync(of, change, Rules.Change);
 
-    private async Task ChangeAsync(Controller controller, Func<Configuration, Configuration> expected, Func<Task> change)
+    /// <summary>Waits for a change, within the time of a rule.</summary>
+    internal Task ChangedAsync(string of, Task change, TimeRule rule) => WithinAsync(rule, "a change of the configuration", of, change);
+
+    /// <summary>Waits for a change that has begun earlier, and checks the new configuration.</summary>
+    internal async Task ChangedToAsync(Controller controller, Task change, Configuration expected)
+    {
+        await ChangedAsync($"{controller}", change);
+        Check(await controller.QueryAsync(), expected);
+    }
+
+    private async Task ChangeAsync(Controller controller, TimeRule rule, Func<Configuration, Configuration> expected, Func<Task> change)
     {
         var before = await controller.QueryAsync();
-        await ChangedAsync($"{controller}", change());
+        await ChangedAsync($"{controller}", change(), rule);
         var after = await controller.QueryAsync();
         Check(after, expected(before));
         _checked = after;

@@ -67,7 +67,7 @@ internal sealed class ShardEndings(
 
         // The old owner takes a snapshot without the keys that have moved.
         await PutLongAsync(old, "a", "b", "a", "b");
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         Rules.DiskAfterMove.Check(
             cluster.World,
             Math.Max(0, node.PersistedSize + node.SnapshotSize - earlier),
