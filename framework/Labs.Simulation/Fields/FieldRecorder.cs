@@ -35,11 +35,7 @@ internal sealed class FieldRecorder(Kernel kernel, IReadOnlyList<Assembly> own)
         _shardOf = shardOf;
     }
 
-    public void BeginTurn()
-    {
-        FieldMarks.AreNeeded = true;
-        _code.BeginTurn(kernel.Trace.Next);
-    }
+    public void BeginTurn() => _code.BeginTurn(kernel.Trace.Next);
 
     /// <summary>Records a read or a write by the running node.</summary>
     public void AddUse(FieldUse use)

@@ -169,8 +169,12 @@ internal sealed partial class Kernel
     /// <summary>Runs the event loop on a separate thread until the run is over.</summary>
     public void RunToEnd()
     {
+        if (Fields is not null)
+            FieldMarks.BeginRun();
         StartThread();
         _ended.Wait();
+        if (Fields is not null)
+            FieldMarks.EndRun();
         Volatile.Write(ref _thread, null);
     }
 

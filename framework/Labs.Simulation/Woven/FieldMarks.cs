@@ -5,9 +5,11 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FieldMarks
 {
-    /// <summary>Whether any run of this process has kept its fields.</summary>
+    private static int _recordingRuns;
+
+    /// <summary>Whether a run that keeps its fields is going on in this process.</summary>
     /// <remarks>The marks are very frequent, and this is faster to read than the kernel of the calling thread.</remarks>
-    internal static bool AreNeeded { get; set; }
+    internal static bool AreNeeded => _recordingRuns > 0;
 
     /// <summary>Marks that code is about to read a field of an object.</summary>
     public static void Reads(object? owner, string field)
@@ -43,6 +45,12 @@ public static class FieldMarks
         if (AreNeeded)
             Add(UseKind.WritesItems, collection, member: null, file, line);
     }
+
+    /// <summary>Notes that a run which keeps its fields begins.</summary>
+    internal static void BeginRun() => Interlocked.Increment(ref _recordingRuns);
+
+    /// <summary>Notes that such a run has ended.</summary>
+    internal static void EndRun() => Interlocked.Decrement(ref _recordingRuns);
 
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
