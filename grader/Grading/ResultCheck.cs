@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Simulation;
@@ -61,7 +62,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     public bool PrintOtherReceipt(GradeRequest request, LabResult now)
     {
         var differences = saved.ReceiptDifferences(AsInFile(request, now));
-        if (differences.Count > 0) Print(differences);
+        if (differences.Count > 0) Print(differences, differences);
         return differences.Count > 0;
     }
 
@@ -87,7 +88,15 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         }
 
         var differences = saved.Differences(AsInFile(request, now));
-        Print(differences);
+        var otherVerdicts = _file.Tests.Zip(now.Tests)
+            .Where(pair => IsOfEarlierRelease && pair.First.Verdict != pair.Second.Verdict)
+            .ToList();
+        var changed = otherVerdicts.FindAll(pair => HasOtherTrials(pair.First));
+        // The other figures of a changed scenario say nothing.
+        Print(differences, shown: [.. differences.Where(one => !changed.Exists(pair => pair.First.Name == one.Scenario))]);
+        PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
+        PrintVerdicts("These scenarios give other verdicts, although they are not marked as changed:", [.. otherVerdicts.Except(changed)]);
+        if (differences.Any(difference => difference.Member == Difference.Tests)) PrintAdvice(request, hasChanged: changed.Count > 0);
         return differences.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
@@ -165,16 +174,39 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
     };
 
-    private void Print(IReadOnlyList<Difference> differences)
+    private void PrintVerdicts(string heading, List<(TestResult Stored, TestResult Now)> tests)
+    {
+        if (tests.Count > 0) output.WriteLine(heading);
+        foreach (var (stored, now) in tests)
+            output.WriteLine($"  {now.Name}: {Word(stored.Verdict)} in the file, {Word(now.Verdict)} now");
+
+        static string Word(TestVerdict verdict) => JsonNamingPolicy.CamelCase.ConvertName($"{verdict}");
+    }
+
+    private void PrintAdvice(GradeRequest request, bool hasChanged)
+    {
+        if (MayNeedSecret(request)) output.WriteLine("If the first grading used secret seeds, add --seed-secret.");
+        if (hasChanged)
+            output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {Releases}.");
+        else if (HasOwnPoints)
+            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
+    }
+
+    // A file doesn't say whether its base seed is the id of a secret. But the seed of a failed trial shows that it is not.
+    private bool MayNeedSecret(GradeRequest request)
+    {
+        if (request.Secret is not null || BaseSeed == Seeds.OfLab(suite.Suite.Lab.Name)) return false;
+        return !Scenarios.Zip(_file.Tests).Any(
+            pair => pair.Second.Failures.Any(failure => failure.Seed == Seeds.Derive(BaseSeed, pair.First.SeedName, failure.Trial)));
+    }
+
+    private void Print(IReadOnlyList<Difference> differences, IReadOnlyList<Difference> shown)
     {
         output.WriteLine(differences.Count == 0
             ? "Verified: the second grading has the same result as the file."
             : "Not verified: the second grading differs from the file.");
-        foreach (var difference in differences.Take(DifferencesMax)) output.WriteLine($"  {difference.Line}");
-        if (differences.Count > DifferencesMax) output.WriteLine($"  ... and {differences.Count - DifferencesMax} more");
-        if (Has("tests")) output.WriteLine("To repeat a grade with secret seeds, add --seed-secret.");
-        if (Has("tests") && HasOwnPoints)
-            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
+        foreach (var difference in shown.Take(DifferencesMax)) output.WriteLine($"  {difference.Line}");
+        if (shown.Count > DifferencesMax) output.WriteLine($"  ... and {shown.Count - DifferencesMax} more");
         if (Has("suiteHash"))
             output.WriteLine("The lab or the framework has changed since the first grading. Use the commit of the repository with which it was made.");
         if (Has("submissionHash")) output.WriteLine("Other files were graded. If the first grading used --with-reference, add the same option.");

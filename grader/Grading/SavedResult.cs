@@ -95,11 +95,16 @@ internal sealed class SavedResult
         using var stream = new MemoryStream();
         ResultFile.Write(stream, now);
         var root = JsonElement.Parse(stream.ToArray());
-        return
-        [
-            .. Compared(_root, root).SelectMany(
-                name => Compare(name, Member(_root, name), Member(root, name)), (name, line) => new Difference(name, line)),
-        ];
+        return [.. Compared(_root, root).SelectMany(name => DifferencesIn(name, Member(_root, name), Member(root, name)))];
+    }
+
+    private IEnumerable<Difference> DifferencesIn(string member, JsonElement kept, JsonElement now)
+    {
+        if (member != Difference.Tests || kept.GetArrayLength() != now.GetArrayLength())
+            return Compare(member, kept, now).Select(line => new Difference(member, line));
+
+        return Result.Tests.SelectMany((test, i) => Compare($"{member}[{i}]", kept[i], now[i])
+            .Select(line => new Difference(member, $"{line} ({PlainText.Line(test.Name)})") { Scenario = test.Name }));
     }
 
     private static IEnumerable<string> Compare(string at, JsonElement kept, JsonElement now)
@@ -136,4 +141,11 @@ internal sealed class SavedResult
 /// <summary>A value in which a result file differs from another grading.</summary>
 /// <param name="Member">The member at the top of the file that contains the value.</param>
 /// <param name="Line">The value's path and both values, for the user.</param>
-internal sealed record Difference(string Member, string Line);
+internal sealed record Difference(string Member, string Line)
+{
+    /// <summary>The member with the scenarios' results.</summary>
+    public const string Tests = "tests";
+
+    /// <summary>The name of the scenario that the value belongs to, as in the file; null if there is none.</summary>
+    public string? Scenario { get; init; }
+}

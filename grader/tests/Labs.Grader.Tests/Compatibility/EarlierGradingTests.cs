@@ -60,6 +60,24 @@ public sealed class EarlierGradingTests
     }
 
     [Test]
+    public void A_changed_scenario_with_another_verdict_is_named_and_no_secret_is_advised()
+    {
+        const string Name = "Locks_with_different_names_are_independent";
+        using var folder = new ScratchFolder();
+        string stored = File.ReadAllText(Releases.PathOf("1.7.0", "result.json"));
+        // The submission has no lock, but the file now says that it has passed this scenario.
+        folder.Write("result.json", stored.Replace("A_put_whose_request_was_lost_is_sent_again", Name, StringComparison.Ordinal));
+
+        var outcome = Run("grade", "--verify", $"{folder.Path}/result.json", "--quiet", "--jobs", "1");
+
+        Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
+        Assert.That(
+            outcome.Output,
+            Does.Contain($"have changed since release 1.7.0, and now give other verdicts:\n  {Name}: passed in the file, failed now\n"));
+        Assert.That(outcome.Output, Does.Not.Contain("tests[1]").And.Not.Contain("secret"));
+    }
+
+    [Test]
     [Category("Thorough")]
     public void A_result_with_a_byte_order_mark_in_its_secret_and_line_ends_in_its_hash_is_verified()
     {

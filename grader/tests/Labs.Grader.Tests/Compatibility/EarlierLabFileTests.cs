@@ -34,4 +34,21 @@ public sealed class EarlierLabFileTests
             Assert.That(built.Suite.Warnings, Is.Empty, "The current lab.json must list all scenarios.");
         }
     }
+
+    [Test]
+    public void A_suite_knows_when_its_searches_have_changed_without_its_file()
+    {
+        foreach (var built in Catalog.Labs().Select(Catalog.Open))
+        {
+            using var folder = new ScratchFolder();
+            var kept = File.ReadLines(built.Files.Lab).Where(line => !line.Contains("\"searchesSince\"", StringComparison.Ordinal));
+            folder.Write(Lab.FileName, string.Join('\n', kept));
+
+            var earlier = BuiltSuite.Load(built.Files with { Lab = Path.Combine(folder.Path, Lab.FileName) });
+
+            Assert.That(Marks(earlier), Is.EqualTo(Marks(built.Suite)), "Set ChangedIn in the attributes of the searches, too.");
+        }
+
+        static string[] Marks(Suite suite) => [.. suite.Scenarios.Select(scenario => $"{scenario.Name}: {scenario.DrawnSince}")];
+    }
 }

@@ -79,7 +79,7 @@ public sealed class VerifyTests
         var outcome = Verify(submission);
 
         Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
-        Assert.That(outcome.Output, Does.Contain("Not verified").And.Contain(difference));
+        Assert.That(outcome.Output, Does.Contain("Not verified").And.Contain(difference).And.Not.Contain("secret"));
     }
 
     [Test]
