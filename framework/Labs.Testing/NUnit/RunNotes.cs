@@ -10,8 +10,11 @@ internal static class RunNotes
     /// output, shows it as plain text, and hides the other streams.</remarks>
     public static TextWriter Writer => HasConsoleLogger ? TestContext.Error : TestContext.Progress;
 
-    /// <summary>Whether the results are printed one below the other, as by <c>dotnet test</c>, and not listed by an editor.</summary>
-    public static bool IsPrinted => HasConsoleLogger || HasTerminalLogger;
+    /// <summary>Whether the results are only printed one below the other, and not listed by an editor or in a file.</summary>
+    public static bool IsOnlyPrinted => (HasConsoleLogger || HasTerminalLogger) && !HasFileLogger;
+
+    // Suites.targets sets this variable for an option such as `--logger trx`.
+    private static bool HasFileLogger => Environment.GetEnvironmentVariable("_LABS_FILE_LOGGER") == "1";
 
     private static bool HasTerminalLogger => Environment.GetEnvironmentVariable("_MSBUILDTLENABLED") == "1";
 

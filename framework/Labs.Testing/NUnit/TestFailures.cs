@@ -68,7 +68,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     }
 
     // Any message takes a row or two in a terminal, and dozens of them would push the report far up. The summary counts these tests.
-    private static string ReferenceTo(FailureReport alike) => RunNotes.IsPrinted ? "" : $"Fails like {alike.Scenario}.";
+    private static string ReferenceTo(FailureReport alike) => RunNotes.IsOnlyPrinted ? "" : $"Fails like {alike.Scenario}.";
 
     private static bool HaveSameCause(FailureReport one, FailureReport other) =>
         one.IsUnwritten ? one.Reason == other.Reason : FailureOverview.AreAlike(one, other);

@@ -17,12 +17,11 @@ public sealed class RunOutputTests
     [TearDown]
     public void RemoveRepository() => _run.Dispose();
 
-    [Test]
-    public void One_bug_gets_one_report_and_one_picture()
+    [TestCase("MSBUILDENSURESTDOUTFORTASKPROCESSES=0", "_MSBUILDTLENABLED=0", TestName = "{m}(in an editor)")]
+    [TestCase("_LABS_FILE_LOGGER=1", "_MSBUILDTLENABLED=1", TestName = "{m}(with a logger that writes a file)")]
+    public void One_bug_gets_one_report_and_one_picture(string variable, string other)
     {
-        string[] inEditor = ["LABS_TRIALS=1", "MSBUILDENSURESTDOUTFORTASKPROCESSES=0", "_MSBUILDTLENABLED=0"];
-
-        var results = _run.Run(Submissions.Toy("ThrowsInItsConstructor"), inEditor).Values;
+        var results = _run.Run(Submissions.Toy("ThrowsInItsConstructor"), "LABS_TRIALS=1", variable, other).Values;
 
         Assert.That(results.Select(result => result.ResultState), Is.All.EqualTo(ResultState.Failure));
         Assert.That(results.Skip(1).Select(result => result.Message), Is.All.EqualTo("Fails like Servers_greet_each_other."));
