@@ -75,6 +75,18 @@ public static class Rules
         DiagnosticSeverity.Info,
         isEnabledByDefault: true);
 
+    /// <summary>Such a name in a file that a build must compile as it is written.</summary>
+    internal static readonly DiagnosticDescriptor HiddenBesideGenerator = Rule(
+        "LABS013",
+        "A name has two meanings in a file for a source generator",
+        "In a file with [GeneratedRegex] or [JsonSerializable], '{0}' would mean your {2}, not {1}: write the full name");
+
+    /// <summary>A name from another file of <c>my-tests</c> that a source generator of .NET needs.</summary>
+    internal static readonly DiagnosticDescriptor UnseenByGenerator = Rule(
+        "LABS014",
+        "A source generator can't see another file",
+        "In my-tests, [{0}] can't see '{1}' from another file: move its declaration or its using directive into this file");
+
     /// <summary>The rules cover all code.</summary>
     /// <remarks>A comment, a file name, an attribute or a <c>#line hidden</c> that marks code as generated doesn't exempt it: grading runs
     /// no generators, so a submission contains no generated code.</remarks>

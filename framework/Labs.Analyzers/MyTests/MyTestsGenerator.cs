@@ -8,7 +8,8 @@ namespace Labs.Analyzers;
 
 /// <summary>Gives the compiler the files of <c>my-tests</c>, with the meanings that <see cref="MyTestsNames"/> has chosen.</summary>
 /// <remarks>A generator can't change a file, so <c>Suites.targets</c> passes them as additional files. Errors, stack traces and
-/// breakpoints still refer to the student's own files.</remarks>
+/// breakpoints still refer to the student's own files. A file that another generator must see is also compiled as it is, so this one only
+/// checks it.</remarks>
 [Generator(LanguageNames.CSharp)]
 internal sealed class MyTestsGenerator : IIncrementalGenerator
 {
@@ -28,12 +29,17 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
         if (files.IsEmpty || !MyTestsCode.IsIn(rest))
             return;
         var cancel = output.CancellationToken;
-        var trees = files.Select(file => Parse(file, options, cancel)).ToList();
-        var names = new MyTestsNames(new MyTestsCode(rest.AddSyntaxTrees(trees), cancel), cancel);
+        var compiled = rest.SyntaxTrees.Select(tree => tree.FilePath).ToImmutableHashSet(StringComparer.Ordinal);
+        var trees = files.Where(file => !compiled.Contains(file.Path)).Select(file => Parse(file, options, cancel)).ToList();
+        var code = new MyTestsCode(rest.AddSyntaxTrees(trees), cancel);
+        var names = new MyTestsNames(code, cancel);
         for (int i = 0; i < trees.Count; i++)
             output.AddSource($"File{i}.cs", SourceText.From(HeadOf(trees[i], cancel) + names.TextOf(trees[i]), Encoding.UTF8));
-        foreach (var conflict in names.Conflicts())
-            output.ReportDiagnostic(conflict);
+        var unchangeable = rest.SyntaxTrees.SelectMany(names.QualifiedIn)
+            .Where(name => code.IsSimulated(name.Syntax))
+            .Select(name => name.Report(Rules.HiddenBesideGenerator, name.Syntax.GetLocation()));
+        foreach (var error in names.Conflicts().Concat(unchangeable).Concat(new UnseenNames(rest, code.Compilation, cancel).Errors()))
+            output.ReportDiagnostic(error);
     }
 
     private static SyntaxTree Parse(AdditionalText file, ParseOptions options, CancellationToken cancel)

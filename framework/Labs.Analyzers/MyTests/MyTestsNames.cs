@@ -44,6 +44,9 @@ internal sealed class MyTestsNames
     /// <summary>Returns the text of a file in which each name has its meaning.</summary>
     public SourceText TextOf(SyntaxTree file) => TextOf(file, _qualified);
 
+    /// <summary>Returns the names of a file that have their meaning only if they are written in full.</summary>
+    public IEnumerable<HiddenName> QualifiedIn(SyntaxTree file) => _qualified.Where(name => name.Syntax.SyntaxTree == file);
+
     /// <summary>Returns an explanation for each name with two meanings that a compile error may be about.</summary>
     public IEnumerable<Diagnostic> Conflicts() =>
         from uses in _hidden.GroupBy(name => name.Text, StringComparer.Ordinal)

@@ -157,6 +157,33 @@ public sealed class PlainTestsTests
         Assert.That(errors, Is.All.Contain("write the full name"));
     }
 
+    [TestCase("_ = nameof(Expect);", 1)]
+    [TestCase("_ = nameof(Labs.Testing.Expect);", 0)]
+    public void In_a_file_for_another_generator_a_hidden_name_gets_an_error(string statement, int count)
+    {
+        string file = Mine(statement).Replace("(KeeperCluster c)", "(Tests.KeeperCluster c)", StringComparison.Ordinal);
+
+        var errors = Generate([], asWritten: [file]).Errors;
+
+        Assert.That(errors, Has.Count.EqualTo(count));
+        Assert.That(errors.Select(error => $"{error}"), Is.All.Contain("your Labs.KeeperLab.Expect, not Labs.Testing.Expect"));
+    }
+
+    [TestCase("[JsonSerializable(typeof(List<Row>))] class Wire;", "Row")]
+    [TestCase("[JsonSerializable(typeof(Table))] class Wire; record Table(Row[] Rows, Table Next);", "Row")]
+    [TestCase("class Words { [GeneratedRegex(Row.Pattern)] void Word() { } }", "Row")]
+    [TestCase("[JsonSerializable(typeof(Table))] class Wire; record Table(int N) { [JsonIgnore] public Row? Last => null; }", null)]
+    [TestCase("class Words { Row? _row; [GeneratedRegex(\"a+\")] void Word() { } }", null)]
+    public void Another_generator_gets_an_error_if_it_needs_a_second_file(string file, string? name)
+    {
+        const string Usings = "using System.Text.Json.Serialization; using System.Text.RegularExpressions;\n";
+
+        var errors = Generate(["record Row(int N) { public const string Pattern = \"a+\"; }"], asWritten: [Usings + file]).Errors;
+
+        Assert.That(errors, Has.Count.EqualTo(name is null ? 0 : 1));
+        Assert.That(errors.Select(error => $"{error}"), Is.All.Contain($"can't see '{name}' from another file"));
+    }
+
     [Test]
     public void An_editor_is_told_which_names_it_misreads()
     {
@@ -210,10 +237,7 @@ public sealed class PlainTestsTests
     // Runs the generator and the analyzers, as a build does, and returns the errors.
     private List<Diagnostic> Build(string[] files)
     {
-        var empty = Empty();
-        var texts = files.Select((text, i) => new SourceOfTest($"{i}.cs", Head + text));
-        CSharpGeneratorDriver.Create([new MyTestsGenerator().AsSourceGenerator()], texts, (CSharpParseOptions)empty.SyntaxTrees[0].Options)
-            .RunGeneratorsAndUpdateCompilation(empty, out var compilation, out var conflicts);
+        var (compilation, conflicts) = Generate(files, asWritten: []);
         var found = compilation
             .WithAnalyzers(
                 [BanAnalyzer(), new PlainTestSuppressor(), new LineDirectiveAnalyzer(), new MutableStaticAnalyzer()],
@@ -221,6 +245,17 @@ public sealed class PlainTestsTests
             .GetAllDiagnosticsAsync().GetAwaiter().GetResult();
         var errors = found.Where(one => one.Severity == DiagnosticSeverity.Error || one.Id == BanList.Rule);
         return [.. conflicts, .. errors.Where(one => !one.IsSuppressed)];
+    }
+
+    // A build compiles a file as it is written if another generator must see it.
+    private (Compilation Compilation, List<Diagnostic> Errors) Generate(string[] files, string[] asWritten)
+    {
+        var project = Empty().AddSyntaxTrees(asWritten.Select((text, i) => Parse(Head + text, $"{i}.cs")));
+        var texts = asWritten.Concat(files).Select((text, i) => new SourceOfTest($"{i}.cs", Head + text));
+        var options = (CSharpParseOptions)project.SyntaxTrees[0].Options;
+        CSharpGeneratorDriver.Create([new MyTestsGenerator().AsSourceGenerator()], texts, options)
+            .RunGeneratorsAndUpdateCompilation(project, out var compilation, out var errors);
+        return (compilation, [.. errors]);
     }
 
     // The project my-tests without its files.
