@@ -92,6 +92,7 @@ internal sealed class MutantsCommand(CommandContext context)
         var folder = PathOf(parsed, _write);
         var report = new MutantsReport(Screen.Open(Context), areVariants, parsed.GetValue(_quiet));
         var mutants = Choose(parsed, bank, isWritten: folder is not null);
+        foreach (string warning in mutants.SelectMany(mutant => mutant.Warnings)) Context.Error.WriteLine($"Warning: {warning}");
         mutants = [.. mutants.Where(mutant => !IsStubOfDroppedPart(mutant, suite.Suite))];
         if (isGenerated && folder is null) mutants = Sift(bank, mutants, report);
         if (parsed.GetValue(_expect) is { } expected) mutants = Expecting(mutants, expected);
@@ -128,7 +129,7 @@ internal sealed class MutantsCommand(CommandContext context)
 
         if (PathOf(parsed, _json) is { } file)
             OutputFile.Write(file, stream => KillFile.Write(stream, suite.Suite.Lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
-        if (areVariants) return matrix.Results.All(result => result.Unexpected.Count == 0);
+        if (areVariants) return matrix.Results.All(result => result.IsJudgedRight);
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
     }
 
@@ -173,7 +174,7 @@ internal sealed class MutantsCommand(CommandContext context)
         if (untested == 0) return tested;
         if (tested.Count == 0)
             throw new InputException($"{mutants[0].Name} need not lose any of the chosen scenarios; choose one that its header names");
-        report.PrintDetail($"Not checked: {Quantity.Count(untested, "stub")} that need not lose any of the chosen scenarios.");
+        report.PrintUnchecked($"{Quantity.Count(untested, "stub")} that need not lose any of the chosen scenarios");
         return tested;
     }
 

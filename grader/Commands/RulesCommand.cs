@@ -34,6 +34,7 @@ internal sealed class RulesCommand(CommandContext context)
         var tables = new RuleTables(Path.Combine(Catalog.LabsFolder, lab), built.Suite);
         if (parsed.GetValue(_write)) tables.Write();
         var chain = new RuleChain(Catalog, built, parsed.GetValue(_seed));
+        foreach (string warning in chain.Warnings) Context.Error.WriteLine($"Warning: {warning}");
         List<string> problems = [.. tables.Problems(), .. chain.Problems(), .. LooseChecks.InHidden(built)];
         problems.AddRange(UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel));
         foreach (string line in DroppedParts.Describe(Catalog, built.Suite)) Context.Print(line);

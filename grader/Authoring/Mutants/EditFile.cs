@@ -14,6 +14,7 @@ internal sealed class EditFile
 
     private readonly string[] _lines;
     private readonly Dictionary<string, string> _header = [];
+    private readonly List<(string Key, int Line)> _keys = [];
     private readonly List<SourceEdit> _edits = [];
     private string? _file;
     private bool _isNew;
@@ -50,6 +51,13 @@ internal sealed class EditFile
     /// <summary>Returns the items of a header line that commas separate; none if the line is missing.</summary>
     public string[] ListOf(string key) =>
         _header.GetValueOrDefault(key, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Returns a warning for each key of the header that is not among the known ones.</summary>
+    public string[] UnknownKeys(IReadOnlyList<string> known) =>
+    [
+        .. _keys.Where(one => !known.Contains(one.Key))
+            .Select(one => $"{Path}:{one.Line}: the unknown key '{one.Key}' is ignored; {Nearest.Hint(one.Key, known)}"),
+    ];
 
     /// <summary>Applies the edits to a solution.</summary>
     /// <param name="solution">The solution.</param>
@@ -98,7 +106,14 @@ internal sealed class EditFile
         if (value.Length == 0) throw Wrong(_at, $"{key} is empty");
         if (key is "file" or "new") (_file, _isNew) = (value, key == "new");
         else if (_edits.Count > 0 || _file is not null) throw Wrong(_at, $"{key} belongs above the first file");
-        else if (!_header.TryAdd(key, value)) throw Wrong(_at, $"{key} occurs twice");
+        else AddToHeader(key, value);
+    }
+
+    private void AddToHeader(string key, string value)
+    {
+        if (_header.ContainsKey(key)) throw Wrong(_at, $"{key} occurs twice");
+        _header.Add(key, value);
+        _keys.Add((key, _at + 1));
     }
 
     private void ReadEdit()

@@ -22,4 +22,7 @@ internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyL
 
     /// <summary>The name of a scenario that shows the bug; null if none is known.</summary>
     public string? ShownIn { get; init; }
+
+    /// <summary>The warnings about its file's header.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -14,6 +14,10 @@ internal sealed class MutantBank
     private const string StubsFolder = "stubs";
 
     private static readonly string[] Kinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.Word)];
+    private static readonly string[] MutantKeys = ["title", "rule", "expect", "breaks", "shows", "share"];
+    private static readonly string[] VariantKeys = ["title", "base"];
+    private static readonly string[] StubKeys = [.. VariantKeys, "part", "fails", "passes", "breaks"];
+    private static readonly string[] AttackKeys = [.. VariantKeys, "must", "scenario"];
 
     private readonly LabCatalog _catalog;
     private readonly Lab _lab;
@@ -51,14 +55,11 @@ internal sealed class MutantBank
             : throw new InputException($"{Folder} contains no *{Extension} file");
     }
 
-    /// <summary>Reads the mutants that name a rule. Those of rules that only give advice keep their points, so they are not in the bank,
-    /// but in the folder <c>advice</c>.</summary>
+    /// <summary>Reads all mutants, and those of rules that only give advice. These keep their points, so they are not in the bank, but in
+    /// the folder <c>advice</c>.</summary>
     /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
-    public IReadOnlyList<Mutant> OfRules() =>
-    [
-        .. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension))
-            .Select(path => Load(path)).Where(mutant => mutant.Breaks.Count > 0),
-    ];
+    public IReadOnlyList<Mutant> WithAdvice() =>
+        [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension)).Select(path => Load(path))];
 
     /// <summary>Reads all variants, vacuous solutions and stubs.</summary>
     /// <exception cref="InputException">There are none, or one is malformed or does not match the reference.</exception>
@@ -83,7 +84,11 @@ internal sealed class MutantBank
     /// <summary>Reads an attack or a variant.</summary>
     /// <remarks>Unlike a mutant, it is graded like a student's submission, with all checks.</remarks>
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
-    public Mutant Submission(UserPath path) => Edited(path, EditFile.Read(path, IsAttack(path) ? ["title", "must"] : ["title"]));
+    public Mutant Submission(UserPath path)
+    {
+        if (IsAttack(path)) return Edited(path, EditFile.Read(path, "title", "must"), AttackKeys);
+        return Edited(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
+    }
 
     /// <summary>Finds a mutant by its name in the bank, or reads a mutant or a stub from any file.</summary>
     /// <exception cref="InputException">There is no such mutant, or it is malformed or does not match the reference.</exception>
@@ -116,17 +121,20 @@ internal sealed class MutantBank
     private Mutant LoadStub(UserPath path)
     {
         var edits = EditFile.Read(path, "title", "part");
-        return Edited(path, edits) with { Stub = Stub.Of(edits) };
+        return Edited(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
     }
 
-    private Mutant Edited(UserPath path, EditFile edits)
+    private Mutant Edited(UserPath path, EditFile edits, string[] keys)
     {
         string? name = edits.Header.GetValueOrDefault("base");
         string? other = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
         if (other is not null && !Directory.Exists(other))
             throw new InputException($"{path}: there is no folder '{name}' beside this file; correct or remove the line 'base:'");
         var files = edits.Change(other is null ? Reference : Whole(other).Files, _lab.Name);
-        return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files);
+        return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files)
+        {
+            Warnings = edits.UnknownKeys(keys),
+        };
     }
 
     private IEnumerable<Mutant> In(string folder) =>
@@ -152,6 +160,7 @@ internal sealed class MutantBank
         var files = file.Change(Reference, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), header["title"], header["rule"], file.ListOf("expect"), files)
         {
+            Warnings = file.UnknownKeys(MutantKeys),
             Breaks = file.ListOf("breaks"),
             Share = header.GetValueOrDefault("share") is { } share ? FailureShare.Parse(path.Shown, share) : null,
             ShownIn = header.GetValueOrDefault("shows")?.Split(':', ' ', ',')[0],

@@ -31,10 +31,16 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     public IReadOnlyList<TestResult> Unearned => [.. Tests.Where(test => MustLose(test) && test.Verdict == TestVerdict.Passed)];
 
     /// <summary>The scenarios in which right code didn't pass a trial. It may lack optional parts.</summary>
-    public IReadOnlyList<TestResult> Unfair => [.. Tests.Where(test => !MustLose(test) && test.Passed < test.Trials && !test.IsLeftOut)];
+    public IReadOnlyList<TestResult> Unfair => [.. Tests.Where(test => MustPass(test) && test.Passed < test.Trials && !test.IsLeftOut)];
 
     /// <summary>The scenarios that judge a variant, a vacuous solution or a stub wrongly.</summary>
     public IReadOnlyList<TestResult> Unexpected => [.. Unearned, .. Unfair];
+
+    /// <summary>Whether a stub works apart from its subject; null for other solutions.</summary>
+    public StubProof? Proof => Demands is null ? null : StubProof.Of(Demands, Tests);
+
+    /// <summary>Whether a variant, a vacuous solution or a stub has the results that it should have.</summary>
+    public bool IsJudgedRight => Unexpected.Count == 0 && Proof?.Defect is null;
 
     /// <summary>The scenario in which a blunt mutant fails less often than its share; null if there is none.</summary>
     public TestResult? TooRare => Tests.FirstOrDefault(test => test.Failed < FailuresMin.GetValueOrDefault(test.Name));
@@ -72,4 +78,6 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     public bool IsAsExpected => Mutant.Expect.Count == 0 || Kinds.Any(Mutant.Expect.Contains);
 
     private bool MustLose(TestResult test) => Mutant.IsVacuous || Demands?.MustLose.Contains(test.Name) == true;
+
+    private bool MustPass(TestResult test) => !Mutant.IsVacuous && Demands?.MustPass.Contains(test.Name) != false;
 }

@@ -16,6 +16,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private readonly TrialTally[] _tallies = [.. plan.Scenarios.Select(_ => TrialTally.Empty)];
     private readonly int[] _costly = new int[plan.Scenarios.Count];
     private bool _isNarrowed;
+    private bool _hasPassedOther;
     private int _done;
     private volatile bool _isDead;
 
@@ -23,7 +24,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     /// <returns>The mutant's result if this was the last share to end; null otherwise.</returns>
     public MutantResult? Run(int share, Func<WorkerJob, TrialOrder, TrialResult> run, Action tried)
     {
-        foreach (var (scenario, trial) in Order().Where(next => next.Scenario % shares == share))
+        foreach (var (scenario, trial) in Order().Where(next => ShareOf(next.Scenario) == share))
         {
             if (trial >= MutantPlan.FirstTrials && plan.Best is { } best && !_isNarrowed) KeepOnly(best);
             if (IsNeeded(scenario, trial)) Try(scenario, trial, run);
@@ -32,6 +33,11 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
         return Interlocked.Increment(ref _done) == shares ? Combine() : null;
     }
+
+    // A stub tries the other scenarios of its part only until it passes one. Which of them run must not depend on the number of shares.
+    private int ShareOf(int index) => IsOtherOfStub(index) ? 0 : index % shares;
+
+    private bool IsOtherOfStub(int index) => mutant.Demands?.Others.Contains(plan.Scenarios[index].Name) == true;
 
     // One trial of each scenario, then the second of each, because most mutants fail early in some scenario. If only the first failure
     // matters, all trials of the scenario that is known to show the bug come before them.
@@ -46,6 +52,9 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         var scenario = plan.Scenarios[index];
         if (_isDropped[index] || _costly[index] >= TrialQueue.CostlyMax)
             return false;
+
+        if (IsOtherOfStub(index))
+            return trial == 0 && !_hasPassedOther;
 
         if (mutant.Demands is { } stub)
             return stub.MustLose.Contains(scenario.Name) ? !_isLost[index] : trial == 0 && stub.MustPass.Contains(scenario.Name);
@@ -72,6 +81,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         var result = run(mutant.Submission.Job, new TrialOrder(scenario.Name, trial, seed) { Probing = Probing.Never });
         _ticks[index] += Stopwatch.GetElapsedTime(start).Ticks;
         _results[index].Add((trial, result));
+        if (IsOtherOfStub(index) && result.Verdict == Verdict.Passed) _hasPassedOther = true;
         if (FailureReport.IsLeftOut(scenario, result)) return;
         if (TrialQueue.IsCostly(result)) _costly[index]++;
         _tallies[index] = _tallies[index].Add(result);

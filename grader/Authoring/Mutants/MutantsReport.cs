@@ -9,9 +9,11 @@ namespace Labs.Grader.Authoring;
 /// <summary>Prints a kill matrix: first the progress, then the matrix and the surviving mutants.</summary>
 /// <param name="console">The console to print on.</param>
 /// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs.</param>
-/// <param name="isQuiet">Whether to print only the summary.</param>
+/// <param name="isQuiet">Whether to print only the summary, and what is wrong or was not checked.</param>
 internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool isQuiet)
 {
+    private const int DefectsListedMax = 3;
+
     private readonly SortedDictionary<int, MutantResult> _early = [];
     private readonly Lock _lock = new();
     private int _next;
@@ -22,6 +24,9 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         if (!isQuiet) console.Print(line);
     }
+
+    /// <summary>Prints what the run doesn't check.</summary>
+    public void PrintUnchecked(string what) => console.Print($"Not checked: {what}.");
 
     /// <summary>Updates the progress when a trial ends.</summary>
     public void Tried()
@@ -113,6 +118,9 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             string right = stub is null ? "is correct" : $"must be right before part {stub.Part}";
             PrintList($"{name} {lazy}, but passes:", result.Unearned);
             PrintList($"{name} {right}, but fails:", result.Unfair);
+            if (result.Proof is { Defect: { } defect } proof)
+                PrintList($"{name} must work apart from its subject, but {defect}:", [.. proof.Tests.Take(DefectsListedMax)]);
+            if (result.Proof?.Gap is { } gap) PrintUnchecked($"whether {name} works apart from its subject, because {gap}");
         }
 
         PrintSuiteExceptions(matrix);
@@ -124,7 +132,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} pass all trials, "
             + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, {ofStubs}in {time.TotalSeconds:0.0} s.");
 
-        static bool IsAsExpected(MutantResult result) => result.Unexpected.Count == 0;
+        static bool IsAsExpected(MutantResult result) => result.IsJudgedRight;
     }
 
     /// <summary>Prints the parts of the chosen scenarios that have no stub.</summary>
@@ -132,14 +140,14 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         var stubbed = solutions.Select(solution => solution.Stub?.Part).OfType<string>();
         foreach (string part in scenarios.Select(scenario => scenario.Part).Except(stubbed, StringComparer.Ordinal))
-            PrintDetail($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
+            console.Print($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }
 
     private void PrintShare(MutantResult result)
     {
         if (result.Mutant.Share is not { } share) return;
         if (result.FailuresMin.Values.All(failures => failures == 0))
-            PrintDetail($"share not checked: {result.Mutant.Name} needs more trials of {share.Scenario}");
+            console.Print($"share not checked: {result.Mutant.Name} needs more trials of {share.Scenario}");
         if (result.TooRare is not { } test) return;
         console.Print(
             $"dies too rarely: {result.Mutant.Name} fails {test.Failed:N0} of {Count(test.Trials, "trial")} of {test.Name}, "
@@ -234,6 +242,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     private string Fate(MutantResult result)
     {
         if (result.Mutant.IsVacuous) return $"passes in {Count(result.Unearned.Count, "scenario")}";
+        if (result.Proof?.Defect is not null) return "is broken";
         if (result.Mutant.Stub is not null && result.Unexpected.Count == 0) return "loses its points";
         if (result.Mutant.Stub is not null) return $"is judged wrongly in {Count(result.Unexpected.Count, "scenario")}";
         if (areVariants) return $"fails in {Count(result.Unfair.Count, "scenario")}";

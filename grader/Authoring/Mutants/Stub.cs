@@ -10,29 +10,39 @@ namespace Labs.Grader.Authoring;
 /// <param name="Passes">The scenarios that a stub of the whole part may pass.</param>
 internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fails, IReadOnlyList<string> Passes)
 {
+    /// <summary>The ids of rules, one of which it must break; empty for any.</summary>
+    public IReadOnlyList<string> Breaks { get; init; } = [];
+
     /// <summary>Reads the header of a stub's file.</summary>
     /// <exception cref="InputException">The header contradicts itself.</exception>
     public static Stub Of(EditFile file)
     {
-        var stub = new Stub(file.Path, file.Header["part"], file.ListOf("fails"), file.ListOf("passes"));
+        var stub = new Stub(file.Path, file.Header["part"], file.ListOf("fails"), file.ListOf("passes")) { Breaks = file.ListOf("breaks") };
         if (stub.Fails.Count > 0 && stub.Passes.Count > 0)
             throw new InputException($"{file.Path}: 'passes:' is for a stub of a whole part, and 'fails:' for one subject; remove one of them");
         return stub;
     }
 
     /// <summary>Finds the scenarios that the stub must lose, and those that it must pass.</summary>
-    /// <exception cref="InputException">The header names an unknown part or scenario, or leaves the stub too many points.</exception>
+    /// <exception cref="InputException">The header names something unknown, or leaves the stub too many points.</exception>
     public StubDemands DemandsIn(Suite suite)
     {
         string[] parts = [.. suite.Lab.Parts.Select(part => part.Name)];
         if (!parts.Contains(Part, StringComparer.Ordinal))
             throw new InputException($"{File}: {suite.Lab.Name} has no part '{Part}'; {Nearest.Hint(Part, parts)}");
 
+        string[] rules = [.. suite.Rules.Select(rule => rule.Id)];
+        if (Breaks.Except(rules).FirstOrDefault() is { } unknown)
+            throw new InputException($"{File}: {suite.Lab.Name} has no rule '{unknown}'; {Nearest.Hint(unknown, rules, "the README lists them")}");
+
         Scenario[] ofPart = [.. suite.Scenarios.Where(scenario => scenario.Part == Part)];
         var lost = Fails.Count > 0 ? Named(Fails, ofPart) : AllButPassed(ofPart);
         var earlierParts = parts.TakeWhile(part => part != Part).ToHashSet(StringComparer.Ordinal);
         var earlier = suite.Scenarios.Where(scenario => earlierParts.Contains(scenario.Part));
-        return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier));
+        // After 'passes:', a stub only may pass a scenario, so the earlier parts are the better evidence.
+        bool needsOther = Breaks.Count == 0 && (Fails.Count > 0 || earlierParts.Count == 0);
+        var others = needsOther ? ofPart.Except(lost) : [];
+        return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier), Others: NamesOf(others), Breaks);
     }
 
     private List<Scenario> AllButPassed(Scenario[] ofPart)
@@ -72,7 +82,14 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         scenarios.Select(scenario => scenario.Name).ToHashSet(StringComparer.Ordinal);
 }
 
-/// <summary>What a suite must do with a stub. Scenarios in neither set don't run.</summary>
+/// <summary>What a suite must do with a stub. Scenarios in none of the sets don't run.</summary>
 /// <param name="MustLose">The names of the scenarios that must give it no points.</param>
-/// <param name="MustPass">The names of the earlier parts' scenarios. Their first trials show that the stub isn't simply broken.</param>
-internal sealed record StubDemands(IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass);
+/// <param name="MustPass">The names of the earlier parts' scenarios, whose first trials it must pass.</param>
+/// <param name="Others">The names of other scenarios of its part. It must pass the first trial of one, if there are any.</param>
+/// <param name="Breaks">The ids of rules, one of which it must break; empty for any.</param>
+internal sealed record StubDemands(
+    IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> Others, IReadOnlyList<string> Breaks)
+{
+    /// <summary>Whether a scenario can show that the stub works apart from its subject.</summary>
+    public bool HasScenarioToPass => MustPass.Count > 0 || Others.Count > 0;
+}

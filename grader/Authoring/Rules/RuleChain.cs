@@ -11,7 +11,10 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
 {
     private const int ScenariosNamedMax = 4;
 
-    private readonly IReadOnlyList<Mutant> _witnesses = MutantBank.Open(catalog, suite.Suite.Lab).OfRules();
+    private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).WithAdvice();
+
+    /// <summary>The warnings about the mutants' files.</summary>
+    public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
 
     private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
 
@@ -20,9 +23,9 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     {
         string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
         foreach (string id in Rules.Where(rule => rule.GeneralHints is null).Select(rule => rule.Id)
-            .Except(_witnesses.SelectMany(mutant => mutant.Breaks)))
+            .Except(_mutants.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
-        foreach (var mutant in _witnesses)
+        foreach (var mutant in _mutants)
         {
             foreach (string id in mutant.Breaks.Except(ids))
                 yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {Nearest.Hint(id, ids, "the README lists them")}";
@@ -37,7 +40,7 @@ internal sealed class RuleChain(LabCatalog catalog, BuiltSuite suite, ulong? bas
     public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
     {
         var compiler = new MutantCompiler(suite, catalog, hasRules: false);
-        var work = _witnesses.Select(
+        var work = _mutants.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
             .Where(one => one.Rules.Count > 0).ToList();
         var results = new List<(bool IsFound, string Line)>[work.Count];

@@ -7,37 +7,52 @@ using Labs.Testing;
 namespace Labs.Grader.Tests;
 
 /// <summary>Checks that each suite accepts other correct solutions, and gives no points to vacuous ones and to stubs.</summary>
-/// <remarks>This is <c>labs mutants LAB --variants --trials 1</c> without workers, because this process has run the suites already.
-/// Variants and stubs take turns at the staged scenarios. <c>.ci/long</c> runs that command in full, with the trials of a grade.</remarks>
+/// <remarks>This is a sample of <c>labs mutants LAB --variants</c>, without workers, because this process has run the suites already.
+/// <c>.ci/long</c> runs that command in full, with the trials of a grade.</remarks>
 [Category("Thorough")]
 public sealed class VariantTests
 {
-    private const int Turns = 3;
+    private const int StubsOfEachLab = 2;
+    private const int TurnsMin = 3;
 
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
-    public void Variants_and_vacuous_solutions_break_no_rule_and_get_the_right_points(BuiltLab lab)
+    public void Variants_vacuous_solutions_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
     {
+        var all = MutantBank.Open(Catalog, lab.Lab).Variants();
+        var stubs = MutantSample.Of([.. all.Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
-        Mutant[] variants = [.. MutantBank.Open(Catalog, lab.Lab).Variants()];
 
-        var solutions = compiler.All(variants, "solution", CancellationToken.None);
+        var solutions = compiler.All([.. all.Where(one => one.Stub is null), .. stubs], "solution", CancellationToken.None);
 
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
-        var unexpected =
-            from one in solutions
-            from test in Run(PlanOf(lab, one, turn: Array.IndexOf(variants, one.Mutant) % Turns), one).Unexpected
-            select $"{one.Mutant.Name}: {test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}";
-        Assert.That(string.Join('\n', unexpected), Is.Empty);
+        var variants = solutions.Where(one => one.Mutant is { Stub: null, IsVacuous: false }).ToList();
+        var vacuous = solutions.Where(one => one.Mutant.IsVacuous).ToList();
+        // Each scenario runs on about two variants, so more variants cost only their compilation.
+        int turns = Math.Max(TurnsMin, variants.Count / 2);
+        MutantResult[] results =
+        [
+            .. variants.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, turns), trials: 1)),
+            .. vacuous.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, vacuous.Count), trials: 1)),
+            .. solutions.TakeLast(stubs.Count).Select(one => Run(lab, one, ScenariosOfStub(lab, one.Demands!), trials: null)),
+        ];
+        Assert.That(string.Join('\n', results.SelectMany(Problems)), Is.Empty);
     }
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
-    public void Each_part_has_a_stub(BuiltLab lab)
+    public void All_edits_apply_and_each_part_has_a_stub_that_can_show_that_it_works(BuiltLab lab)
     {
-        var stubbed = MutantBank.Open(Catalog, lab.Lab).Variants().Select(solution => solution.Stub?.Part).OfType<string>();
+        var all = MutantBank.Open(Catalog, lab.Lab).Variants();
 
-        Assert.That(stubbed.Distinct(), Is.EquivalentTo(lab.Lab.Parts.Select(part => part.Name)));
+        var stubs = all.Select(solution => solution.Stub).OfType<Stub>().ToList();
+
+        Assert.That(all.SelectMany(solution => solution.Warnings), Is.Empty);
+        Assert.That(stubs.Select(stub => stub.Part).Distinct(), Is.EquivalentTo(lab.Lab.Parts.Select(part => part.Name)));
+        Assert.That(
+            stubs.Where(stub => stub.DemandsIn(lab.Suite) is { HasScenarioToPass: false, Breaks: [] }).Select(stub => stub.File),
+            Is.Empty,
+            "A stub that need not pass any scenario must name a rule after 'breaks:'.");
     }
 
     [Test]
@@ -65,29 +80,31 @@ public sealed class VariantTests
         Assert.That((report.Result!.Run.Failure, report.Result.Run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
     }
 
-    private static MutantPlan PlanOf(BuiltLab lab, CompiledMutant solution, int turn)
-    {
-        if (solution.Demands is { } stub)
-        {
-            // A stub runs a scenario only until it has lost it, which may take a few trials.
-            return new MutantPlan(ScenariosOfStub(lab, stub, turn), Seeds.OfLab(lab.Name), Trials: null, StopsAtDeath: false, Best: null);
-        }
+    private static IEnumerable<Scenario> InTurn(IEnumerable<Scenario> scenarios, int place, int turns) =>
+        scenarios.Where((_, index) => index % turns == place % turns);
 
-        var scenarios = lab.Suite.Scenarios.Where(
-            (scenario, index) => index % Turns == turn || scenario.IsSearch || solution.Mutant.IsVacuous);
-        return new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), Trials: 1, StopsAtDeath: false, Best: null);
-    }
-
-    private static List<Scenario> ScenariosOfStub(BuiltLab lab, StubDemands stub, int turn)
+    private static IEnumerable<Scenario> ScenariosOfStub(BuiltLab lab, StubDemands stub)
     {
         var lost = lab.Suite.Scenarios.Where(scenario => stub.MustLose.Contains(scenario.Name)).ToList();
         // A search may need hundreds of trials to find what a stub lacks.
         var staged = lost.FindAll(scenario => !scenario.IsSearch);
-        return staged.Count == 0 ? lost : [.. staged.Where((_, index) => index % Turns == turn % staged.Count)];
+        var earlier = lab.Suite.Scenarios.Where(scenario => stub.MustPass.Contains(scenario.Name));
+        var others = lab.Suite.Scenarios.Where(scenario => stub.Others.Contains(scenario.Name));
+        return [.. InTurn(earlier, 0, TurnsMin), .. others, .. staged.Count == 0 ? lost : staged];
     }
 
-    private static MutantResult Run(MutantPlan plan, CompiledMutant solution)
+    private static IEnumerable<string> Problems(MutantResult result)
     {
+        var unexpected = result.Unexpected.Select(
+            test => $"{test.Name}: {test.Verdict} {string.Concat(test.Failures.Select(failure => failure.Reason))}");
+        string?[] problems = [.. unexpected, result.Proof?.Defect, result.Proof?.Gap];
+        return problems.OfType<string>().Select(problem => $"{result.Mutant.Name}: {problem}");
+    }
+
+    // A stub needs the trials of a grade, but runs a scenario only until it has lost it.
+    private static MutantResult Run(BuiltLab lab, CompiledMutant solution, IEnumerable<Scenario> scenarios, int? trials)
+    {
+        var plan = new MutantPlan([.. scenarios], Seeds.OfLab(lab.Name), trials, StopsAtDeath: false, Best: null);
         var executor = new TrialExecutor(solution.Submission.Job);
         return new MutantTrials(plan, solution, shares: 1).Run(share: 0, (_, order) => ResultOf(executor.Answer(order)), () => { })!;
 

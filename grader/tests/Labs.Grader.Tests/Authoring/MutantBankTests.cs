@@ -18,8 +18,10 @@ public sealed class MutantBankTests
         var suite = Catalog.Open(lab).Suite;
         var bank = MutantBank.Open(Catalog, suite.Lab);
 
-        var mutants = bank.All();
+        var mutants = bank.WithAdvice();
 
+        Assert.That(mutants, Is.Not.Empty);
+        Assert.That(mutants.SelectMany(mutant => mutant.Warnings), Is.Empty);
         Assert.That(mutants.Where(IsUnchanged).Select(mutant => mutant.Name), Is.Empty);
         Assert.That(
             mutants.Where(mutant => mutant.ShownIn is { } name && suite.Find(name) is null).Select(mutant => mutant.Name),

@@ -1,4 +1,5 @@
 using Labs.Grader.Authoring;
+using Labs.Reporting;
 
 namespace Labs.Grader.Tests;
 
@@ -38,6 +39,56 @@ public sealed class StubTests
     }
 
     [Test]
+    public void A_stub_of_the_first_part_that_only_throws_is_refused()
+    {
+        var outcome = RunStub("part: A", "node.Id / (_heard - _heard) < 2");
+
+        Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain("lazy must work apart from its subject, but it fails before any rule can judge it:"));
+        Assert.That(outcome.Output, Does.Contain("0 of 1 stub lose"));
+    }
+
+    [TestCase("part: A", "--part", "A", "it need not pass any scenario; name the rule that it breaks after 'breaks:'")]
+    [TestCase("part: B", "--part", "B", "no scenario of an earlier part was chosen")]
+    public void A_quiet_run_says_if_nothing_shows_that_a_stub_works(string header, string option, string value, string gap)
+    {
+        var outcome = Run("stubs/lazy.variant", $"title: t\n{header}\n{Edit("node.Id < 0")}", option, value, "--quiet");
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+        Assert.That(outcome.Output.ReplaceLineEndings(" "), Does.Contain($"whether lazy works apart from its subject, because {gap}."));
+    }
+
+    [TestCase("", "", "lost=versions other=passed", null, null)]
+    [TestCase("", "", "lost=exception other=failed next=passed", null, null)]
+    [TestCase("", "", "lost=a other=a next=a", "it passes no other scenario of its part, and names no rule after 'breaks:'", null)]
+    [TestCase("", "", "lost=versions other=failed", null, "no scenario that it passes was chosen")]
+    [TestCase("whole", "versions", "lost=answers other=versions next=exception", null, null)]
+    [TestCase("whole", "versions", "lost=answers other=answers next=answers", "it never fails by the rule versions", null)]
+    [TestCase("whole", "versions", "lost=answers", null, "no scenario in which it breaks its rule was chosen")]
+    [TestCase("whole", "", "lost=exception", "it fails before any rule can judge it", null)]
+    public void A_stub_works_if_it_passes_another_scenario_or_breaks_its_rule(
+        string subject, string breaks, string results, string? defect, string? gap)
+    {
+        HashSet<string> all = ["lost", "other", "next"];
+        HashSet<string> lost = subject == "whole" ? all : ["lost"];
+        var stub = new StubDemands(lost, new HashSet<string>(), all.Except(lost).ToHashSet(), breaks.Length == 0 ? [] : [breaks]);
+
+        var proof = StubProof.Of(stub, [.. results.Split(' ').Select(result => result.Split('=')).Select(pair => Test(pair[0], pair[1]))]);
+
+        Assert.That((proof.Defect, proof.Gap), Is.EqualTo((defect, gap)));
+    }
+
+    [TestCase("blunt.mutant", "rule: r\nexpect: safety\nshares: 1%", "4: the unknown key 'shares' is ignored; did you mean 'share'?")]
+    [TestCase("stubs/lazy.variant", "fail: It\npart: B", "2: the unknown key 'fail' is ignored; did you mean 'fails'?")]
+    [TestCase("other.variant", "\r\npart: B", "3: the unknown key 'part' is ignored; choose from title, base")]
+    public void An_unknown_key_gets_a_warning(string file, string header, string warning)
+    {
+        var outcome = Run(file, $"title: t\n{header}\n{Edit(OnlyFirstServer)}", "--write", "out", "--quiet");
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, $"Warning: {file}:{warning}\n")));
+    }
+
+    [Test]
     public void A_stub_does_not_count_as_checked_if_its_scenarios_did_not_run()
     {
         var outcome = Run("stubs/lazy.variant", $"title: t\npart: B\n{Edit(BothServers)}", "--part", "A");
@@ -50,6 +101,7 @@ public sealed class StubTests
     [TestCase("fails: It_*", "the header lacks 'part:'")]
     [TestCase("part: B\nfails: It_says_back_what_it_hears", "no scenario of part B matches 'It_says_back_what_it_hears'")]
     [TestCase("part: B\npasses: It_*", "give 2 of the 2 points of part B, but a stub may get at most a quarter")]
+    [TestCase("part: B\nbreaks: versions", "echo has no rule 'versions'")]
     [TestCase("part: B\npasses: It_*\nfails: It_*", "remove one of them")]
     public void A_wrong_header_of_a_stub_is_refused(string header, string message)
     {
@@ -90,7 +142,7 @@ public sealed class StubTests
 
     [Test]
     public void A_share_that_rounds_to_no_trial_is_called_unchecked() =>
-        Assert.That(RunBlunt($"1% of {PartB}").Output, Does.Contain($"share not checked: blunt needs more trials of {PartB}"));
+        Assert.That(RunBlunt($"1% of {PartB}", "--quiet").Output, Does.Contain($"share not checked: blunt needs more trials of {PartB}"));
 
     [TestCase("half", "needs a percentage and a scenario")]
     [TestCase("0% of It_says_back_what_it_hears", "needs a percentage and a scenario")]
@@ -123,8 +175,26 @@ public sealed class StubTests
     private static LabsProcess.Outcome RunStub(string header, string condition) =>
         Run("stubs/lazy.variant", $"title: t\n{header}\n{Edit(condition)}");
 
-    private static LabsProcess.Outcome RunBlunt(string share) =>
-        Run("blunt.mutant", $"title: t\nrule: r\nexpect: liveness\nshare: {share}\n{Edit(OnlyFirstServer)}", "--until-dead");
+    private static LabsProcess.Outcome RunBlunt(string share, params string[] options) =>
+        Run("blunt.mutant", $"title: t\nrule: r\nexpect: liveness\nshare: {share}\n{Edit(OnlyFirstServer)}", ["--until-dead", .. options]);
+
+    // The outcome is "passed", "exception", or the id of a broken rule.
+    private static TestResult Test(string name, string outcome)
+    {
+        var passed = ResultReader.Read(File.ReadAllBytes(Releases.PathOf("1.7.0", "result.json"))).Tests[1] with { Name = name };
+        if (outcome == "passed") return passed;
+        bool hasThrown = outcome == "exception";
+        var failure = new TrialFailure
+        {
+            Trial = 0,
+            Seed = 0,
+            Kind = hasThrown ? outcome : "safety",
+            Reason = outcome,
+            Replay = "",
+            Rule = hasThrown ? null : outcome,
+        };
+        return passed with { Verdict = TestVerdict.Failed, Passed = 0, Failed = 1, Failures = [failure] };
+    }
 
     private static string Edit(string condition) => $"file: src/EchoServer.cs\n<<<<<<<\nnode.Id < 2\n=======\n{condition}\n>>>>>>>\n";
 
