@@ -105,7 +105,9 @@ internal static class Rules
             + "before.");
 
     public static readonly Rule Behind = Rule.Safety(
-        "behind", "C", "A session that stays with its server always gets a result from it, and never `Behind`, even after a restart.");
+        "behind",
+        "C",
+        "A session that stays with its server always gets a result from it, and never `Behind`, even if that server restarts.");
 
     // 1.0 s, which is the reference's own timeout
     public static readonly TimeRule Answer = Rule.Within(

@@ -35,7 +35,7 @@ internal static class Rules
     public static readonly TimeRule Job = Rule.Within(
         "job-ends",
         "A",
-        "A job with a dozen tasks of a few seconds each ends within {}, even if a worker fails. So does its rest after all faults. Larger jobs get more time.",
+        "A job with a dozen tasks of a few seconds each ends within {}, even if a worker fails. After many faults, this time begins when they end. Larger jobs get more time.",
         60.Seconds(),
         "the-job-never-ends");
 

@@ -81,7 +81,11 @@ internal static class Rules
 
     // 1.05 s
     public static readonly TimeRule Failover = Rule.Within(
-        "failover", "B", "An operation during which a server dies, is replaced or becomes the backup returns within {}.", 8.Seconds(), "no-answer");
+        "failover",
+        "B",
+        "An operation during which a server dies, is replaced or becomes the backup returns within {}.",
+        8.Seconds(),
+        "no-answer");
 
     // 1.54 s
     public static readonly TimeRule AfterFaults = Rule.Within(
