@@ -24,14 +24,14 @@ internal sealed class FailureScene
         if (IsStall)
         {
             Moment = End;
-            Followed = Chain?.Operation;
-            Operation = Followed?.Begin.Event == EventKind.Invoke ? Followed : null;
+            Operation = Chain?.Operation is { Begin.Event: EventKind.Invoke } late ? late : null;
+            Followed = Chain?.Operation ?? FailedOperation.Timed(Index, End);
             Nodes = [.. StalledNodes().Distinct()];
             return;
         }
 
         Task = FailedOperation.CitedTask(Index, End);
-        Followed = Operation ?? Task ?? FailedOperation.UpTo(Index, Throw) ?? FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
+        Followed = Operation ?? Task ?? FailedOperation.UpTo(Index, Throw) ?? OverBudget();
         Breach = Task?.End ?? FindBreach();
         var wrong = Operation?.End ?? Breach ?? End;
         var causes = Index.CausesOf(wrong).Prepend(wrong).Take(CausesMax).Where(TracedEvents.IsAtNode).ToList();
@@ -84,7 +84,7 @@ internal sealed class FailureScene
     public TracedOperation? Task { get; }
 
     /// <summary>The work whose calls the report lists: that operation or task, a call of the scenario that doesn't return, or the work
-    /// of a client that has thrown or has sent too much. It is null if there is none.</summary>
+    /// of a client that has thrown or has broken a budget. It is null if there is none.</summary>
     public TracedOperation? Followed { get; }
 
     /// <summary>The event that has thrown the failure's exception; null if there is none.</summary>
@@ -149,6 +149,13 @@ internal sealed class FailureScene
         if (cause?.Event == EventKind.Return && cause.At == End.At)
             return OperationOf(cause);
         return cause?.Event == EventKind.Call ? null : UnrecordedOperation();
+    }
+
+    private TracedOperation? OverBudget()
+    {
+        if (Run.Traffic is not null)
+            return FailedOperation.OfMessage(Index, TrafficFinder.Example(this));
+        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.Timed(Index, End) : null;
     }
 
     private TracedOperation? OperationOf(TraceEvent step) => Index.Operations.FirstOrDefault(operation => operation.Begin.Id == step.Call);

@@ -1,12 +1,14 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Writes several messages of one type as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>.</summary>
-internal static class MessageSeries
+/// <summary>Compares the messages of one type, and writes them as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>.</summary>
+internal static partial class MessageSeries
 {
     private const string Varies = "<varies>";
+    private const int NamesOfForm = 3;
 
     /// <summary>Returns the short text of some messages or results, in which each field that varies is marked.</summary>
     public static string Text(IEnumerable<TraceEvent> messages)
@@ -14,14 +16,28 @@ internal static class MessageSeries
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
             return ShortText.Of(texts[0]);
-
-        var records = texts.ConvertAll(text => RecordText.Fields(RecordText.Compact(text)));
-        var names = records[^1].Select(field => field.Name).ToList();
         // The trace cuts a very long message, so its fields are unknown.
+        return Marked(texts.ConvertAll(ShortText.Whole)) is { } marked ? ShortText.Of(marked) : $"{ShortText.Of(texts[^1])} and others";
+    }
+
+    /// <summary>Returns a text that is equal for messages that mean the same kind of thing. One type may carry all commands of a
+    /// service, so it has the first names inside, and all Booleans and enums.</summary>
+    public static string FormOf(string message)
+    {
+        string text = ShortText.Whole(message);
+        var names = Name().Matches(text).Take(NamesOfForm).Select(name => name.Value);
+        return $"{string.Concat(names)} {RecordText.Flags(text)}";
+    }
+
+    // Returns null unless all texts are records, or JSON objects, with the same fields.
+    private static string? Marked(List<string> texts)
+    {
+        var records = texts.ConvertAll(text => RecordText.Fields(text is ['{', .. var inner, '}'] ? $"({inner})" : text));
+        var names = records[0].Select(field => field.Name).ToList();
         if (names.Count == 0 || records.Exists(record => !record.Select(field => field.Name).SequenceEqual(names)))
-            return $"{ShortText.Of(texts[^1])} and others";
-        var fields = names.Select((name, place) => $"{name}={ValueOf(records.ConvertAll(record => record[place].Value))}");
-        return ShortText.Of($"{RecordText.Compact(texts[^1]).Split('(')[0]}({string.Join(", ", fields)})");
+            return null;
+        string fields = string.Join(", ", names.Select((name, place) => $"{name}={ValueOf(records.ConvertAll(all => all[place].Value))}"));
+        return texts[0].StartsWith('{') ? $"{{{fields}}}" : $"{texts[0].Split('(')[0]}({fields})";
     }
 
     private static string ValueOf(List<string> values)
@@ -29,10 +45,13 @@ internal static class MessageSeries
         if (values.TrueForAll(value => value == values[0]))
             return values[0];
         var numbers = values.ConvertAll(value => int.TryParse(value, CultureInfo.InvariantCulture, out int number) ? (int?)number : null);
-        bool isSorted = numbers.SequenceEqual(numbers.Order()) || numbers.SequenceEqual(numbers.OrderDescending());
-        if (isSorted && !numbers.Contains(null))
-            return $"<{values[0]} to {values[^1]}>";
         bool isShort = values.TrueForAll(value => value.Length <= Varies.Length && !value.Contains(',', StringComparison.Ordinal));
-        return isShort && values.Distinct().ToList() is [var one, var other] ? $"<{one} or {other}>" : Varies;
+        if (isShort && values.Distinct().ToList() is [var one, var other])
+            return $"<{one} or {other}>";
+        bool isSorted = numbers.SequenceEqual(numbers.Order()) || numbers.SequenceEqual(numbers.OrderDescending());
+        return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : Marked(values) ?? Varies;
     }
+
+    [GeneratedRegex("""\$type="\w*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Name();
 }

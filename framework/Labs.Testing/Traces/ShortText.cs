@@ -15,9 +15,7 @@ internal static partial class ShortText
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
     public static string Of(string record)
     {
-        string text = WithShortNumbers(RecordText.Compact(record));
-        text = InnerType().Replace(text, KeepQuoted);
-        text = JsonName().Replace(text, WithoutQuotes);
+        string text = Whole(record);
         if (text.Length <= LengthOfRow)
             return text;
 
@@ -35,6 +33,14 @@ internal static partial class ShortText
         // A record keeps the names of all its fields, unless there are very many.
         int limit = fields.Count > 0 ? 2 * LengthMax : LengthMax;
         return text.Length <= limit ? text : $"{text[..(limit - TailLength)]}...{text[^TailLength..]}";
+    }
+
+    /// <summary>Gives a record, and any JSON in it, the notation of reports. No field is left out.</summary>
+    public static string Whole(string record)
+    {
+        string text = WithShortNumbers(RecordText.Compact(record));
+        text = InnerType().Replace(text, KeepQuoted);
+        return JsonName().Replace(text, WithoutQuotes);
     }
 
     /// <summary>Leaves out the last fields of a short record, as far as they don't fit into a row.</summary>

@@ -35,23 +35,23 @@ internal sealed class CallTree(RunIndex index, Wording words)
         var folds = Shown(steps, rowsMax);
         var text = new StepText(words, _folding) { IsBrief = depth > 0 || folds.Exists(fold => fold.Lines.Count > 1) };
         List<Evidence> own = [];
+        List<Evidence> summaries = [];
         List<Evidence> others = [];
         foreach (var (part, fold) in WithGaps(steps, folds))
         {
-            var inFull = InFull(part, depth);
             bool isLast = part[^1] == steps[^1];
             if (fold is null)
             {
-                others.Add(AsBackground(AtDepth(text.Summary(part), depth)) with { InFull = inFull });
+                summaries.Add(Summary(part, depth));
                 continue;
             }
 
-            own.Insert(0, AtDepth(text.Of(fold), depth) with { InFull = inFull });
+            own.Insert(0, AtDepth(text.Of(fold), depth) with { InFull = InFull(part, depth) });
             others.AddRange(HandlerRows(part, depth + 1, isLast));
             others.AddRange(WriterRows(part, isLast));
         }
 
-        return [.. own, .. others];
+        return [.. own, .. summaries, .. others];
     }
 
     // Fates say more than types, unless they leave too little room for the steps.
@@ -60,7 +60,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         var byFate = Fitting(_folding.ByFate(steps), rowsMax);
         if (4 * CountIn(byFate) >= 3 * steps.Count)
             return byFate;
-        var byType = Fitting(Folding.ByType(steps), rowsMax);
+        var byType = Fitting(_folding.ByType(steps), rowsMax);
         return CountIn(byType) > CountIn(byFate) ? byType : byFate;
     }
 
@@ -101,7 +101,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         var text = new StepText(words, _folding);
         var folds = _folding.Exactly(steps);
         if (folds.Count > FullFoldsMax)
-            yield return AtDepth(text.Summary([.. folds.SkipLast(FullFoldsMax).SelectMany(fold => fold.Steps)]), depth);
+            yield return Summary([.. folds.SkipLast(FullFoldsMax).SelectMany(fold => fold.Steps)], depth);
         foreach (var fold in folds.TakeLast(FullFoldsMax))
             yield return AtDepth(text.Of(fold), depth);
     }
@@ -116,10 +116,22 @@ internal sealed class CallTree(RunIndex index, Wording words)
             return [];
         var calls = steps.Select(step => step.Call).OfType<TracedCall>().Where(call => !IsFollowed(call)).ToList();
         var servers = calls.SelectMany(_steps.OfHandlers).OrderBy(step => step.Event.Id).GroupBy(step => step.Event.Node);
-        var rows = servers.SelectMany(server => Rows([.. server], RowsOfHandler, depth));
+        var rows = servers.SelectMany(server => RowsOfServer([.. server], depth));
         bool isCurrent = isLast && calls.FindLast(call => call.Receive is not null) is { } last && _steps.OfHandlers(last).Any();
         return isCurrent ? rows : rows.Select(AsBackground);
     }
+
+    // One call of a round to several peers says nothing about the others.
+    private List<Evidence> RowsOfServer(List<OperationStep> steps, int depth)
+    {
+        bool hasRounds = steps.DistinctBy(step => (step.Event.At, step.Event.Type)).Count() < steps.Count;
+        if (!hasRounds || _folding.ByFate(steps).Count <= 2)
+            return Rows(steps, RowsOfHandler, depth);
+        return [AsBackground(Summary(steps, depth))];
+    }
+
+    private Evidence Summary(List<OperationStep> steps, int depth) =>
+        AtDepth(new StepText(words, _folding).Summary(steps), depth) with { InFull = InFull(steps, depth) };
 
     // Of several reads, one that has found half a file says most, and then the one with the latest write.
     private IEnumerable<Evidence> WriterRows(List<OperationStep> steps, bool isLast)

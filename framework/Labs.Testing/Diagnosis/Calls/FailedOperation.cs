@@ -26,10 +26,20 @@ internal static class FailedOperation
     {
         if (message is null || index.CallOf(message) is not { IsWithinGroup: false, Send: var send })
             return null;
-        var own = index.Operations.Where(operation => operation.Activity == send.Activity && operation.Begin.Node == send.Node);
+        var own = index.ActivityOf(send.Activity, send.Node);
+        if (own.First() is not { Event: EventKind.Invoke or EventKind.Enter } begin)
+            return null;
+        var exit = own.LastOrDefault(step => step is { Event: EventKind.Exit, Variant: EventVariant.None });
+        var operation = index.Operations.FirstOrDefault(known => known.Begin == begin) ?? new TracedOperation(begin) { End = exit };
         // A loop that an operation has started may outlive it.
-        return own.FirstOrDefault(operation => operation.End is null || operation.End.Id > send.Id);
+        return operation.End?.Id < send.Id ? null : operation;
     }
+
+    /// <summary>Returns the operation that the scenario has awaited just before its check; null if there is none.</summary>
+    /// <remarks>A check of speed comes directly after the last operation that it has timed.</remarks>
+    public static TracedOperation? Timed(RunIndex index, TraceEvent failure) => index.Last(EventKind.Expects) is null
+        ? index.Operations.FirstOrDefault(operation => operation.End?.Id == failure.Cause && operation.End.At == failure.At)
+        : null;
 
     // A task reads its files, and then writes its own. It begins with the last call that has led to these reads.
     private static TracedOperation TaskUpTo(RunIndex index, TraceEvent end)

@@ -7,7 +7,7 @@ internal sealed class Folding
 {
     private const int RoundLengthMax = 4;
 
-    private readonly Dictionary<ulong, string> _flags = [];
+    private readonly Dictionary<string, string> _forms = new(StringComparer.Ordinal);
 
     /// <summary>Joins the steps with the same request, target and reply. Only their times are left out.</summary>
     public List<Fold> Exactly(IEnumerable<OperationStep> steps) =>
@@ -17,13 +17,11 @@ internal sealed class Folding
     public List<Fold> ByFate(IEnumerable<OperationStep> steps) => Of(steps, FateOf);
 
     /// <summary>Joins the steps with the same type of request.</summary>
-    public static List<Fold> ByType(IEnumerable<OperationStep> steps) => Of(steps, TypeOf);
+    public List<Fold> ByType(IEnumerable<OperationStep> steps) => Of(steps, TypeOf);
 
-    /// <summary>Returns a value that is equal for steps that end alike. Their replies come from one line, and have the same flags.</summary>
-    public object FateOf(OperationStep step) => (TypeOf(step), step.Fate, step.Reply?.Source, step.Reply?.Caller, FlagsOf(step.Reply));
-
-    private static object TypeOf(OperationStep step) =>
-        (step.Event.Event, step.Event.Type, step.Event.Variant, step.Result?.Type, step.IsOfPart, step.Fate == CallFate.None);
+    /// <summary>Returns a value that is equal for steps that end alike. Their replies have one line and one form.</summary>
+    public object FateOf(OperationStep step) =>
+        (TypeOf(step), step.Fate, step.Result?.Type, step.Reply?.Source, step.Reply?.Caller, FormOf(step.Reply));
 
     private static List<Fold> Of(IEnumerable<OperationStep> steps, Func<OperationStep, object> shapeOf)
     {
@@ -66,13 +64,16 @@ internal sealed class Folding
         return end - first >= 2 * length ? end - first : 1;
     }
 
-    private string FlagsOf(TraceEvent? reply)
+    private object TypeOf(OperationStep step) =>
+        (step.Event.Event, step.Event.Type, FormOf(step.Event), step.Event.Variant, step.IsOfPart, step.Fate == CallFate.None);
+
+    private string FormOf(TraceEvent? message)
     {
-        if (reply is null)
+        if (message?.Value is null)
             return "";
-        if (!_flags.ContainsKey(reply.Content))
-            _flags[reply.Content] = RecordText.Flags(reply.Value ?? "");
-        return _flags[reply.Content];
+        if (!_forms.ContainsKey(message.Value))
+            _forms[message.Value] = MessageSeries.FormOf(message.Value);
+        return _forms[message.Value];
     }
 }
 

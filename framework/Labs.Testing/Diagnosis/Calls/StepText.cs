@@ -38,9 +38,9 @@ internal sealed class StepText(Wording words, Folding folding)
     /// <summary>Returns a row that only counts some steps.</summary>
     public Evidence Summary(List<OperationStep> steps)
     {
-        var kinds = steps.GroupBy(step => (step.Event.Kind, step.Event.Type), (kind, alike) => kind.Type is null
-            ? $"{kind.Kind}s {Count(alike.Count(), "file")}"
-            : $"sends {kind.Type} {words.Times(alike.Count())}");
+        var kinds = steps.GroupBy(step => step.Event.Kind, (verb, alike) => alike.First().Call is null
+            ? $"{verb}s {Count(alike.Count(), "file")}"
+            : $"sends {string.Join(", ", alike.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"))}");
         int unanswered = steps.Count(step => step is { Call.Receive: not null, Call.Answer: null });
         string remark = unanswered == 0 ? "" : $"; {unanswered} {(unanswered == 1 ? "arrives, but gets" : "arrive, but get")} no reply";
         return new Evidence($"{TraceText.List([.. kinds])}{Until(steps)}{remark}", steps[0].Event) { Source = steps[^1].Source };

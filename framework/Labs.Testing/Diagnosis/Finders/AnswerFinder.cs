@@ -17,7 +17,8 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        if (scene.IsStall || scene.Followed is not { } wrong)
+        // The chain of a stall tells an operation that has not returned.
+        if (scene.Followed is not { } wrong || wrong == scene.Chain?.Operation)
             return [];
         if (!scene.IsJudged || scene.Operation?.End is null)
             return [.. Title(wrong), .. _tree.Rows(_steps.Of(wrong), RowsOfCalls)];
@@ -44,9 +45,14 @@ internal sealed class AnswerFinder(FailureScene scene)
 
     public static bool IsRead(TracedOperation operation) => operation.Begin.Operation?.Kind == nameof(OperationKind.Get);
 
-    private IEnumerable<Evidence> Title(TracedOperation operation) => operation.Begin.Event == EventKind.Invoke
-        ? [new($"begins {scene.Words.Operation(operation)}", operation.Begin)]
-        : [];
+    private IEnumerable<Evidence> Title(TracedOperation operation)
+    {
+        string time = operation.End is { Event: EventKind.Return or EventKind.Exit } end
+            ? $", which takes {Span(end.At - operation.Begin.At)}"
+            : "";
+        bool isCalled = operation.Begin.Event is EventKind.Invoke or EventKind.Enter;
+        return isCalled ? [new($"begins {scene.Words.Operation(operation)}{time}", operation.Begin)] : [];
+    }
 
     private IEnumerable<Evidence> OfResult(TracedOperation operation)
     {

@@ -28,7 +28,7 @@ internal sealed class SliceFinder(FailureScene scene)
     /// <summary>Finds the fields by which the failure's caller has decided what to send, whom to ask, and what to return.</summary>
     public IEnumerable<Evidence> OfCaller()
     {
-        if (scene.Followed is not { } operation || scene.Task is not null || !scene.IsJudged)
+        if (scene.Followed is not { } operation || scene.Task is not null || scene.Throw is not null)
             return [];
         var own = new OperationSteps(scene.Index).EventsOf(operation);
         var sends = own.FindAll(step => step.Event == EventKind.Send && scene.Index.CallOf(step) is { IsWithinGroup: false });
@@ -37,8 +37,8 @@ internal sealed class SliceFinder(FailureScene scene)
         if (operation.End is null)
             return Decision(sends[^1], $"for its last {sends[^1].Type}");
 
-        // If the first server has answered, it doesn't matter why the caller has chosen it.
-        string?[] route = sends is [{ Peer: var server }] ? [server, server!.Split('/')[1]] : [];
+        // If the first server has done all the work, it doesn't matter why the caller has chosen it.
+        string?[] route = sends.Select(send => send.Peer!).Distinct().ToList() is [var server] ? [server, server.Split('/')[1]] : [];
         var exits = own.Where(step => step is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
         var result = exits.SelectMany(exit => Decision(exit, "for its result", route));
         return [.. Forgotten(sends[0]), .. Decision(sends[0], $"for its {sends[0].Type}", route), .. result];

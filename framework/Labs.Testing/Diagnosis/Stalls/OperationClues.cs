@@ -53,11 +53,11 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         var waits = activities.LongWaits(pending, until: null).Where(wait => HoldsUp(wait, calls)).OrderBy(run.LengthOf).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);
         var other = waits.FindLast(wait => wait.Variant != EventVariant.ForDelay);
-        IEnumerable<Evidence> delayed = delay is null ? [] : activities.Wait("", delay, pending, calls: []);
+        List<Evidence> delayed = delay is null ? [] : [.. activities.Wait("", delay, pending, calls: [])];
         if (other is null)
             return delayed;
         // The trace doesn't show whether that task depends on the delay.
-        return delayed.Concat(activities.Wait("", other, pending, calls: [])).Select(row => row.Event == delay ? StalledRun.AsCircumstance(row) : row);
+        return [.. delayed.Select(StalledRun.AsCircumstance), .. activities.Wait("", other, pending, calls: [])];
     }
 
     // An operation may start timers and tasks beside its calls. It waits for one of them only if its calls stop meanwhile.

@@ -78,8 +78,6 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
                 var server = _node.Connect("toy/0");
                 if (way is "retried" or "resent")
                     await server.CallAsync(new Get(way, way == "resent" ? 2 : 1), TimeSpan.FromTicks(1));
-                if (way == "twice")
-                    return (await Task.WhenAll(server.CallAsync(new Get(way, 2)), server.CallAsync(new Get(way, 2))))[0].Value;
                 await _node.Delay(100.Milliseconds());
                 return (await server.CallAsync(new Get(way, 2))).Value;
             }
@@ -106,7 +104,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     [TestCase("text", "returns (Command=\"put k\")")]
     [TestCase("lazy", "returns ... after")]
     [TestCase("retried", "server 0  answers Get with Got(Value=\"old\")")]
-    [TestCase("retried", "the last attempt has Number=2 instead of 1")]
+    [TestCase("retried", "sends Get(Way=\"retried\", Number=1) to server 0; no reply")]
     [TestCase("applied", "server 0  answers Get with Got")]
     public void A_wrong_answer_has_its_line_and_keeps_the_hash(string way, string words)
     {
@@ -119,9 +117,8 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
 
     [TestCase("resent", true)]
     [TestCase("retried", false)]
-    [TestCase("twice", false)]
-    public void A_request_is_resent_only_after_an_equal_one(string way, bool isResent) => Assert.That(
-        AnswerOf(Run(client => GetAsync(client, way))), isResent ? Does.Contain("a resent Get") : Does.Not.Contain("resent Get"));
+    public void A_request_is_the_same_only_after_an_equal_one(string way, bool isSame) => Assert.That(
+        AnswerOf(Run(client => GetAsync(client, way))), isSame ? Does.Contain("sends the same Get") : Does.Not.Contain("the same Get"));
 
     [Test]
     public void A_harmless_exception_keeps_its_line_but_is_not_marked()

@@ -51,6 +51,8 @@ internal static class StalledToy
                     await _node.Delay(1000.Seconds()); // sleeps
                 while (_bug == "polls")
                     await _node.Delay(10.Milliseconds()); // polls
+                if (_bug == "has-timer")
+                    _node.Start(async () => await _node.Delay(60.Seconds()));
                 var server = _node.Connect(_bug == "asks-dead" ? "toy/2" : "toy/0");
                 var patience = _bug == "hurries" ? 1.Milliseconds() : 300.Milliseconds();
                 while (await server.CallAsync(new Put(7), patience) is not { Done: true }) // calls
@@ -74,7 +76,7 @@ internal static class StalledToy
                     await Task.WhenAny(new TaskCompletionSource().Task, _node.Delay(60.Seconds())); // any
                 if (_bug == "awaits-all")
                     await Task.WhenAll(_node.Others.Select(peer => peer.CallAsync(new Push(7, 0)))); // all
-                if (_bug is "declines" or "asks-follower")
+                if (_bug is "declines" or "asks-follower" or "has-timer")
                     return new PutReply(false); // declines
                 _number = put.Number;
                 if (_bug == "tells-once")
@@ -125,7 +127,7 @@ internal static class StalledToy
     public static readonly string[] Bugs =
     [
         "declines", "hurries", "asks-dead", "sleeps", "polls", "drops", "awaits-all", "awaits-any", "reads-channel", "holds-lock",
-        "keeps-lock", "asks-follower", "asks-cut-off", "selects", "fills", "overflows",
+        "keeps-lock", "asks-follower", "asks-cut-off", "selects", "fills", "overflows", "has-timer",
         "refuses", "ignores", "blocks", "forgets", "throws", "tells-once",
     ];
 

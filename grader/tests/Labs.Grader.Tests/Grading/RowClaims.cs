@@ -14,8 +14,12 @@ internal sealed class RowClaims(Diagnosis diagnosis)
 
     private static readonly (string Name, string Words, Func<RowClaims, Evidence, Match, bool> Holds)[] Claims =
     [
-        ("resent", @"\ba resent ", (run, row, _) => run.WasSentBefore(row.Event)),
-        ("again", $@"from {Node} again\b|^gets a duplicate|^gets the same", (run, row, _) => run.HasArrivedBefore(row.Event)),
+        ("same", "sends the same ", (run, row, _) => run.WasSentBefore(row.Event)),
+        ("calls", $@"sends .* to {Nodes}, (?<count>[\d,]+) times until (?<last>\S+ s)", (run, row, words) => run.Calls(row, words)),
+        ("reply", @"sends .*; gets (?<type>\w+)", (run, row, words) => run.GetsReply(row.Event, words.Groups["type"].Value)),
+        ("loss", "; no reply.*: the (?:target |request is )?(?<why>is down|lost|link is cut)", (run, row, words) => run.Loses(row, words)),
+        ("reach", $"^can't reach {Nodes}", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
+        ("again", $@"from {Node} again\b", (run, row, _) => run.HasArrivedBefore(row.Event)),
         ("arrival", $@"(?:^|, )gets [A-Z].* from {Nodes}", (run, row, words) => run.Arrives(row, words)),
         ("late", @"late: it was sent (?<age>[^ ]+ m?s) earlier", (run, row, words) => run.HasAge(row.Event, words.Groups["age"].Value)),
         ("restart", "^restarts", (run, row, _) => run.Restarts(row)),
@@ -54,11 +58,21 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         where words.Success
         select (claim.Name, row.Text + row.Sequel, claim.Holds(this, row, words));
 
-    private bool WasSentBefore(TraceEvent reply)
+    private bool WasSentBefore(TraceEvent send) => SendsOf(send.Node).Any(other => other.Content == send.Content && other.Id < send.Id);
+
+    // Other operations of the node may send such requests, too.
+    private bool Calls(Evidence row, Match words)
     {
-        var request = _index.CallOf(reply)!.Send;
-        return SendsOf(request.Node).Any(other => other.Content == request.Content && other.At < request.At);
+        var sends = SendsOf(row.Node).Where(send => send.Type == row.Event.Type && send.Id >= row.Event.Id).ToList();
+        int last = sends.FindLastIndex(send => Wording.When(send) == words.Groups["last"].Value);
+        return sends.Take(last + 1).Count(send => NodesIn(words).Contains(send.Peer!)) >= CountIn(words);
     }
+
+    private bool GetsReply(TraceEvent send, string type) =>
+        _index.CallOf(send)?.Answer?.Value?.StartsWith(type, StringComparison.Ordinal) == true;
+
+    private bool Loses(Evidence row, Match words) => _index.CallOf(row.Event) is { Receive: null, Events: var events }
+        && events.Any(loss => loss.Event == EventKind.Lost && loss.Value!.EndsWith(words.Groups["why"].Value, StringComparison.Ordinal));
 
     private bool HasArrivedBefore(TraceEvent arrival) => _index.Events
         .Where(other => other.Event == EventKind.Receive && other.Node == arrival.Node && other.Id < arrival.Id)

@@ -76,7 +76,7 @@ public sealed class TimelineTruthTests
     [TestCase("kv-raft", "length-of-a-key-in-one-byte", @"adds _waiters", "SubmitAsync.* at index")]
     [TestCase("kv-server", "gets-under-way-are-shared", "removes _gets", "absent on clients")]
     [TestCase("broadcast", "clocks-must-be-equal", "ends with _waiting", @"_waiting\[\d+\]\.Past")]
-    [TestCase("map-reduce", "maps-written-under-their-final-names", "becomes reduce", "(?m)^runs")]
+    [TestCase("map-reduce", "maps-written-under-their-final-names", @"writes a part of map-\d", "becomes reduce")]
     public void A_timeline_has_a_fact_but_not_a_misleading_one(string lab, string name, string fact, string misleading) =>
         Assert.That(TextOf(FailureOf(lab, name)), Does.Match(fact).And.Not.Match(misleading));
 

@@ -1,0 +1,264 @@
+using Labs.Framework;
+using Labs.Simulation;
+using Microsoft.CodeAnalysis;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.Reports;
+
+/// <summary>Checks which operation a report follows, and how it lists that operation's calls.</summary>
+public sealed class CallTreeTests
+{
+    private static readonly TimeSpan Patience = 100.Milliseconds();
+    private static readonly Subject NoCode = Submissions.Load(Submissions.Compile("Labs.Toy", OptimizationLevel.Release, [""]));
+
+    [Test]
+    public void A_wait_follows_the_operation_that_its_task_awaits([Values("itself", "all", "method", "activity")] string way)
+    {
+        var rows = Rows(async toy =>
+        {
+            _ = toy.Begin(0, node => RepeatAsync(node, "other"));
+            await toy.PassAsync(10.Milliseconds());
+            var late = toy.Begin(1, node => RepeatAsync(node, "late"));
+            await toy.LateAsync(way switch
+            {
+                "all" => Task.WhenAll(late, toy.PassAsync(Patience)),
+                "method" => ThenAsync(late),
+                "activity" => toy.RunAsync(() => ThenAsync(late)),
+                _ => late,
+            });
+        });
+
+        Assert.That(rows, Has.Some.StartsWith("client/1 sends Ask(Key=\"late\"").And.None.Contains("other"));
+
+        static async Task ThenAsync(Task first) => await first;
+    }
+
+    [Test]
+    public void A_check_follows_one_of_several_open_operations_only_if_it_names_it([Values] bool isNamed)
+    {
+        var rows = Rows(async toy =>
+        {
+            _ = toy.Begin(0, node => RepeatAsync(node, "other"));
+            var late = toy.Begin(1, node => RepeatAsync(node, "late"));
+            await toy.PassAsync(1.Seconds());
+            if (isNamed)
+                toy.World.NoteLate(late);
+            throw new FailureException(FailureKind.Liveness, "too slow");
+        });
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(rows, Has.None.Contains("other"));
+        Assert.That(rows.Exists(row => row.Contains("\"late\"", StringComparison.Ordinal)), Is.EqualTo(isNamed));
+    }
+
+    [TestCase("down", "no reply after 100 ms: the target is down")]
+    [TestCase("cut", "no reply after 100 ms: the link is cut")]
+    [TestCase("cut back", "no reply after 100 ms: Told(IsDone=false) is lost, because the link back is cut")]
+    [TestCase("slow", "no reply after 100 ms: Told(IsDone=false) arrives after 151 ms")]
+    [TestCase("none", "gets Told(IsDone=false)")]
+    public void A_call_has_its_reply_or_the_reason_why_none_came(string fault, string fate)
+    {
+        var rows = Rows(async toy =>
+        {
+            var (client, server) = (toy.Clients[0], toy.Servers[0]);
+            if (fault == "down")
+                server.Crash();
+            if (fault == "cut")
+                toy.Network.Cut(client, server);
+            if (fault == "cut back")
+                toy.Network.Cut(server, client);
+            if (fault == "slow")
+                toy.Network.SetLatency(server, client, 150.Milliseconds(), 150.Milliseconds());
+            await toy.WrongAsync(async node =>
+            {
+                await node.Connect("server/0").CallAsync(new Ask("k", 0), Patience);
+                await node.Delay(200.Milliseconds());
+                await node.Connect("server/1").CallAsync(new Ask("k", 0), Patience);
+            });
+        });
+
+        Assert.That(rows, Has.Member($"client/0 sends Ask(Key=\"k\", Round=0) to server 0; {fate}; pauses 200 ms")
+            .And.Member("client/0 sends the same Ask to server 1").And.Member("server/1 answers Ask with Told(IsDone=false)"));
+    }
+
+    [Test]
+    public void Rounds_are_folded_in_their_order_and_a_waiting_client_names_the_servers_out_of_its_reach()
+    {
+        var rows = Rows(toy =>
+        {
+            toy.Servers[2].Crash();
+            toy.Network.Cut(toy.Clients[0], toy.Servers[3]);
+            return toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k", 1, 0, 2)));
+        });
+
+        Assert.That(rows, Has.Some.StartsWith("client/0 repeats this round until")
+            .And.Some.Match(@"\nsends Ask\(Key=""k"", Round=<0 to \d+>\) to servers 1 and 0, \d+ times; gets Told\(IsDone=false\)"
+                + @"\nsends Ask.* to server 2, \d+ times; no reply after 100 ms: the target is down; pauses 50 ms$")
+            .And.Member("client/0 can't reach server 2 (down), or server 3 (cut off)"));
+    }
+
+    [Test]
+    public void A_verbose_report_has_each_call_that_a_short_one_folds()
+    {
+        var diagnosis = Diagnosis.Of(Run(toy => toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k")))))!;
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Exactly(1).StartsWith("sends Ask"));
+        Assert.That(diagnosis.InFull.Select(row => row.Text), Has.Exactly(diagnosis.Scene.Index.Calls.Count).StartsWith("sends Ask"));
+    }
+
+    [Test]
+    public void A_handler_has_its_own_calls_below_the_request()
+    {
+        var run = Run(toy => toy.WrongAsync(node => node.Connect("server/0").CallAsync(new Relay())));
+
+        Assert.That(Diagnosis.Of(run)!.Shown.Where(row => row.Depth == 1).Select(row => row.Text), Is.EqualTo(new[]
+        {
+            "in its handler, sends Ask(Key=\"relayed\", Round=0) to server 1; gets Told(IsDone=false)",
+        }));
+    }
+
+    [Test]
+    public void A_server_that_refuses_shows_the_exchange_that_it_repeats_meanwhile()
+    {
+        var rows = Rows(toy =>
+        {
+            _ = toy.Servers[0].InvokeAsync((INode node) => node.Start(() => RepeatAsync(node, "transfer", 1)));
+            return toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k")));
+        });
+
+        Assert.That(rows, Has.Some.Match(@"^server/0 meanwhile sends Ask\(Key=""transfer"".* to server 1, \d+ times until .*IsDone=false"));
+    }
+
+    [Test]
+    public void A_task_shows_the_write_of_a_file_of_which_it_has_read_a_part([Values] bool isRenamed)
+    {
+        var rows = Rows(async toy =>
+        {
+            var folder = new SharedFolder(toy.World) { Latency = 10.Milliseconds() };
+            var (writer, reader) = (folder.Open(toy.Clients[0]), folder.Open(toy.Clients[1]));
+            _ = toy.Clients[0].InvokeAsync(async (INode node) =>
+            {
+                await node.Delay(5.Milliseconds());
+                _ = writer.WriteAsync("half", "a\nb\nc\n");
+                toy.Clients[0].Pause();
+            });
+            await toy.Clients[1].InvokeAsync(async (INode node) =>
+            {
+                await node.Connect("server/0").CallAsync(new Ask("task", 0));
+                await (isRenamed ? reader.RenameAsync("half", "whole") : Task.CompletedTask);
+                await reader.ReadAsync(isRenamed ? "whole" : "half");
+                toy.Clients[1].CiteTask();
+                toy.World.Fail(FailureKind.Safety, "a line is missing");
+            });
+        });
+
+        Assert.That(rows, Has.Some.StartsWith("client/1 sends Ask(Key=\"task\"")
+            .And.Member($"client/1 reads {(isRenamed ? "whole" : "half")}, with only a part of the text")
+            .And.Member("client/0 writes a part of half; client 1 uses the file before the rest is written"));
+    }
+
+    [Test]
+    public void A_read_of_the_store_names_the_request_that_wrote_the_value_and_not_an_equal_one()
+    {
+        var rows = Rows(async toy =>
+        {
+            await toy.Begin(1, node => node.Connect("server/0").CallAsync(new Write(IsDone: true)));
+            await toy.Begin(0, node => node.Connect("server/0").CallAsync(new Write(IsDone: false)));
+            await toy.WrongAsync(node => node.Connect("server/0").CallAsync(new Read()));
+        });
+
+        Assert.That(rows, Has.Some.Match(@"^client/1 sends Write\(IsDone=true\).*\nclient 0 finds this value")
+            .And.None.Contains("Write(IsDone=false"));
+    }
+
+    private static async Task RepeatAsync(INode node, string key, params int[] servers)
+    {
+        for (int round = 0; ; round++)
+        {
+            foreach (int server in servers.DefaultIfEmpty())
+                await node.Connect($"server/{server}").CallAsync(new Ask(key, round), Patience);
+            await node.Delay(50.Milliseconds());
+        }
+    }
+
+    private static List<string> Rows(Func<ToyCluster, Task> scenario) =>
+        [.. Diagnosis.Of(Run(scenario))!.Shown.Select(row => string.Join('\n', row.Lines.Prepend($"{row.Node} {row.Text}{row.Sequel}")))];
+
+    private static RunResult Run(Func<ToyCluster, Task> scenario)
+    {
+        var traced = Run(scenario, keepsTrace: true);
+        Assert.That(traced.TraceHash, Is.EqualTo(Run(scenario, keepsTrace: false).TraceHash));
+        return traced;
+    }
+
+    private static RunResult Run(Func<ToyCluster, Task> scenario, bool keepsTrace)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        return world.Run(async () =>
+        {
+            var toy = new ToyCluster(new Trial(world, NoCode, 4));
+            await toy.PassAsync(1.Milliseconds());
+            await scenario(toy);
+        });
+    }
+
+    private sealed record Ask(string Key, int Round) : IRequest<Told>;
+
+    private sealed record Relay : IRequest<Told>;
+
+    private sealed record Write(bool IsDone) : IRequest<Told>;
+
+    private sealed record Read : IRequest<Told>;
+
+    private sealed record Told(bool IsDone);
+
+    private sealed class ToyCluster : Cluster
+    {
+        private int _written;
+
+        public ToyCluster(Trial trial)
+            : base(trial)
+        {
+            var delay = new NetworkProfile.Range(1.Milliseconds(), 1.Milliseconds());
+            Profile = new NetworkProfile { RequestDelay = delay, ReplyDelay = delay, IsLossSilent = true };
+            Servers = World.AddGroup("server", trial.Servers, Serve);
+            Clients = World.AddClients("client", 2, (node, _) => node);
+        }
+
+        public IReadOnlyList<SimulatedNode> Servers { get; }
+
+        public IReadOnlyList<SimulatedNode> Clients { get; }
+
+        public Task Begin(int client, Func<INode, Task> operation)
+        {
+            World.NoteOperation(Clients[client], "invoke", "an operation", "");
+            return Clients[client].InvokeAsync(operation);
+        }
+
+        public Task LateAsync(Task task) => WithinAsync(2.Seconds(), "an operation", "a client", task, "see the handout");
+
+        public async Task WrongAsync(Func<INode, Task> operation)
+        {
+            await Clients[0].InvokeAsync(operation);
+            throw new FailureException(FailureKind.Safety, "the answer is wrong");
+        }
+
+        private INode Serve(INode node, SimulatedNode self)
+        {
+            node.Handle((Ask _) => new Told(IsDone: false));
+            node.Handle(async (Relay _) => await node.Others[0].CallAsync(new Ask("relayed", 0)) ?? new Told(IsDone: true));
+            node.Handle((Write write) =>
+            {
+                _written = write.IsDone ? self.CurrentEvent : _written;
+                return new Told(write.IsDone);
+            });
+            node.Handle((Read _) =>
+            {
+                self.NoteRead(_written);
+                return new Told(IsDone: true);
+            });
+            return node;
+        }
+    }
+}
