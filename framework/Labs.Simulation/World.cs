@@ -224,7 +224,7 @@ public sealed partial class World
     /// <param name="what">The value that <see cref="WaitingFor"/> got when the wait began.</param>
     public void NoteTimeout(string what) => Kernel.Waits?.TimeOut(what);
 
-    /// <summary>Says which operation is late, so that the report shows its calls. It counts only if the run fails at this instant.</summary>
+    /// <summary>Says which operation is late, so that the report shows its calls. It counts only for a failure at this instant.</summary>
     /// <remarks>A wait for a task, such as <c>WithinAsync</c>, doesn't need it.</remarks>
     /// <param name="operation">The operation's task, or any task that awaits it. A task that has ended names no operation.</param>
     public void NoteLate(Task operation)

@@ -7,8 +7,11 @@ internal static class RowMerge
     public static List<Evidence> Of(IEnumerable<Evidence> facts)
     {
         List<Evidence> rows = [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
-        var arrived = rows.Where(row => row is { IsOfTurn: true, Relevance: not Relevance.Aside }).Select(row => row.Input?.Call).ToHashSet();
-        return rows.ConvertAll(row => row.IsPlainRequest && arrived.Contains(row.Event.Id) ? row with { Relevance = Relevance.Aside } : row);
+        var turns = rows.Where(row => row is { IsOfTurn: true, Relevance: not Relevance.Aside });
+        var arrived = turns.Select(row => row.Input?.Call).ToHashSet();
+        return rows.ConvertAll(row => IsNeedless(row) ? row with { Relevance = Relevance.Aside } : row);
+
+        bool IsNeedless(Evidence row) => row.IsPlainRequest && arrived.Contains(row.Event.Id);
     }
 
     private static object SubjectOf(Evidence fact)

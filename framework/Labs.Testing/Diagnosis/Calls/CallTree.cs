@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the rows of an operation: its steps in order, each with the steps of its handlers, and the write that it has read.</summary>
+/// <summary>Makes the rows of an operation's steps, each with the steps of its handlers and the write that it has read.</summary>
 internal sealed class CallTree(RunIndex index, Wording words)
 {
     private const int DepthMax = 2;

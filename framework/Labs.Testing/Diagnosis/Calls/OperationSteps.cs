@@ -92,7 +92,7 @@ internal sealed class OperationSteps(RunIndex index)
         List<OperationStep> steps = [];
         foreach (var happened in events)
         {
-            if (happened is { Event: EventKind.Exit, Variant: EventVariant.FromSuite } && steps is [.., var last] && IsOfSuite(last, happened))
+            if (steps is [.., var last] && IsResultOf(last, happened))
                 steps[^1] = last with { Result = happened };
             bool isFirstHalf = happened is { Event: EventKind.Write, Variant: EventVariant.Incomplete } && happened != lastWrite;
             if (IsStep(happened) && !isFirstHalf)
@@ -104,8 +104,8 @@ internal sealed class OperationSteps(RunIndex index)
     }
 
     // The suite's own servers have no lines, and its method has made the call while it ran.
-    private static bool IsOfSuite(OperationStep step, TraceEvent exit) =>
-        step is { Fate: CallFate.Answered, Result: null, Reply.Source: null } && step.Event.At >= exit.At - exit.Wait?.Lasted;
+    private static bool IsResultOf(OperationStep step, TraceEvent exit) => exit is { Event: EventKind.Exit, Variant: EventVariant.FromSuite }
+        && step is { Fate: CallFate.Answered, Result: null, Reply.Source: null } && step.Event.At >= exit.At - exit.Wait?.Lasted;
 
     private OperationStep StepOf(TraceEvent happened, TraceEvent? end)
     {

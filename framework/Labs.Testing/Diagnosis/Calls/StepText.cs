@@ -38,15 +38,11 @@ internal sealed class StepText(Wording words, Folding folding)
     /// <summary>Returns a row that only counts some steps.</summary>
     public Evidence Summary(List<OperationStep> steps)
     {
-        var kinds = steps.GroupBy(step => step.Event.Kind, (verb, alike) => alike.First().Call is null
-            ? $"{verb}s {Count(alike.Count(), "file")}"
-            : $"sends {string.Join(", ", alike.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"))}");
+        var kinds = steps.GroupBy(step => step.Event.Kind, (verb, alike) => $"{verb}s {Counted([.. alike])}");
         int unanswered = steps.Count(step => step is { Call.Receive: not null, Call.Answer: null });
         string remark = unanswered == 0 ? "" : $"; {unanswered} {(unanswered == 1 ? "arrives, but gets" : "arrive, but get")} no reply";
         return new Evidence($"{TraceText.List([.. kinds])}{Until(steps)}{remark}", steps[0].Event) { Source = steps[^1].Source };
     }
-
-    private static string Count(int count, string noun) => count == 1 ? $"a {noun}" : $"{count} {noun}s";
 
     private static string Until(List<OperationStep> steps) =>
         When(steps[^1].Event) == When(steps[0].Event) ? "" : $" until {When(steps[^1].Event)}";
@@ -76,12 +72,14 @@ internal sealed class StepText(Wording words, Folding folding)
     private static string Arrivals(List<OperationStep> steps)
     {
         var arrivals = steps.SelectMany(step => step.Call!.Events.Where(arrival => arrival.Event == EventKind.Receive), (step, arrival) =>
-            (Arrival: arrival, IsCopy: arrival != step.Call!.Receive, IsLate: arrival.Id > step.Call.End?.Id));
+            (Arrival: arrival, IsCopy: arrival != step.Call!.Receive, IsLate: IsLate(arrival, step.Call)));
         var (last, isCopy, _) = arrivals.LastOrDefault(one => one.IsCopy || one.IsLate);
         if (last is null)
             return "";
         return isCopy ? $"; a copy arrives at {When(last)}" : $"; {(steps.Count == 1 ? "it" : "one")} arrives only at {When(last)}";
     }
+
+    private static bool IsLate(TraceEvent arrival, TracedCall call) => arrival.Variant == EventVariant.Delayed && arrival.Id > call.End?.Id;
 
     // The end of a store's result has the version.
     private static string Results(List<OperationStep> steps)
@@ -113,6 +111,13 @@ internal sealed class StepText(Wording words, Folding folding)
         int others = steps.Count - latest.Sum(alike => alike.Count);
         var lines = latest.Select(alike => $"- {alike.Count} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
         return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {others} with other results")];
+    }
+
+    private string Counted(List<OperationStep> steps)
+    {
+        if (steps[0].Call is null)
+            return steps.Count == 1 ? steps[0].Event.Text : $"{steps.Count} files";
+        return string.Join(", ", steps.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
     }
 
     private string Messages(IEnumerable<TraceEvent> messages) =>

@@ -65,7 +65,8 @@ internal sealed class SliceFinder(FailureScene scene)
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
             .Take(PlainMax)
             .Select((step, rank) => Row(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
-        return setters.Prepend(row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab });
+        var decision = row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
+        return setters.Prepend(decision);
     }
 
     // A value that only constructors set is a setting, unless it is a flag or a small number that code may have forgotten to change.

@@ -15,8 +15,11 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Action, [scene.Throw]);
         if (scene.Operation is { } operation && scene.Violation.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.Moment, FirstRequest(scene, operation)]);
+        // The check has refused a whole task, and not its last turn.
+        if (scene.Task is { } task)
+            return From(SliceGoal.Guess, [task.End]);
         if (scene.Breach is { } breach)
-            return From(scene.Task is null ? GoalFor(breach, scene) : SliceGoal.Guess, [breach, .. scene.Citations.Select(citation => citation.Event)]);
+            return From(GoalFor(breach, scene), [breach, .. scene.Citations.Select(citation => citation.Event)]);
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 

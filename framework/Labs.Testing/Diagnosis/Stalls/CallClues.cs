@@ -78,7 +78,8 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         return [WithOrigin(answer, last), .. Result(last), .. further is null ? [] : Callee(further)];
     }
 
-    private List<TracedCall[]> LinksOf(IEnumerable<TracedCall> calls) => [.. calls.GroupBy(call => call.Target, (_, link) => LastAlike([.. link]))];
+    private List<TracedCall[]> LinksOf(IEnumerable<TracedCall> calls) =>
+        [.. calls.GroupBy(call => call.Target, (_, link) => LastAlike([.. link]))];
 
     private string AsRole(TracedCall call, TraceEvent reply) =>
         IsToLeader(call) && run.LeadsSince(call.Target) < reply.Id ? $"as {run.AtEnd(call.Target)!.RoleName}, " : "";

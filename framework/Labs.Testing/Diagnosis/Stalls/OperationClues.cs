@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Begins at an operation that doesn't return: its calls, and then the wait, the handler or the refusal that holds it up.</summary>
+/// <summary>Tells the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
 internal sealed class OperationClues(StalledRun run, Wording words, ActivityClues activities)
 {
     private const int RowsOfCalls = 7;
@@ -32,20 +32,21 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
 
     private IEnumerable<Evidence> FromCalls(List<OperationStep> steps, TracedCall[] calls, TraceEvent pending)
     {
-        var recent = Array.FindAll(calls, call => run.IsRecent(call.End ?? run.Failure));
-        var link = activities.CallClues.MostTellingLink(recent);
+        var recent = calls.Where(call => run.IsRecent(call.End ?? run.Failure)).Select(call => (call.Target, call.Send.Type)).ToHashSet();
+        var current = calls.Where(call => run.IsDue(call) && recent.Contains((call.Target, call.Send.Type)));
+        var link = activities.CallClues.MostTellingLink(current);
         bool isHeldUp = link is not null && activities.CallClues.IsHeldUp(link[^1]);
         var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == link![0].Target };
         List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. tree.Rows(steps, RowsOfCalls)];
 
         List<Evidence> waits = [.. Waits(calls, pending)];
-        if (waits.Count == 0 && recent.Length == 0)
+        if (waits.Count == 0 && recent.Count == 0)
             waits = [.. activities.Stopped("", pending, [.. run.ActivityOf(pending)], calls: [])];
         if (link is null)
             return [.. rows, .. waits];
         // The end of the chain is nearest to the cause. A caller that pauses too long is not waiting for the reply.
         List<Evidence> callee = [.. activities.CallClues.Callee(link)];
-        return isHeldUp ? [.. rows, .. waits, .. callee] : [.. rows, .. callee, .. Meanwhile(link, pending, tree), .. waits];
+        return isHeldUp ? [.. rows, .. waits, .. callee] : [.. rows, .. Meanwhile(link, pending, tree), .. callee, .. waits];
     }
 
     private IEnumerable<Evidence> Waits(TracedCall[] calls, TraceEvent pending)

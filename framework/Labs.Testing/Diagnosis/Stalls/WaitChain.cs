@@ -100,7 +100,8 @@ internal sealed class WaitChain
         string text = string.Join(", or ", reasons.Select(alike => $"{_words.Names(alike)} ({alike.Key})"));
         if (text.Length == 0 || !Run.IsRunning(caller))
             return [];
-        return [new($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance, Origin = EvidenceOrigin.Suite, IsCited = true }];
+        var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
+        return [row with { Origin = EvidenceOrigin.Suite, IsCited = true }];
     }
 
     // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.

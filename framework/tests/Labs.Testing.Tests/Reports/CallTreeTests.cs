@@ -195,9 +195,10 @@ public sealed class CallTreeTests
     private static RunResult Run(Func<ToyCluster, Task> scenario, bool keepsTrace)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        var trial = new Trial(world, NoCode, 4);
         return world.Run(async () =>
         {
-            var toy = new ToyCluster(new Trial(world, NoCode, 4));
+            var toy = new ToyCluster(trial);
             await toy.PassAsync(1.Milliseconds());
             await scenario(toy);
         });

@@ -12,8 +12,8 @@ public sealed class StallTests
     public void The_chains_have_the_approved_text() =>
         Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}: {string.Join('\n', Stall.In(Run(bug))!.Lines())}\n\n")), "Chains");
 
-    [TestCase("declines", "pauses calls declines")]
-    [TestCase("hurries", "pauses calls calls")]
+    [TestCase("declines", "pauses calls pushes declines")]
+    [TestCase("hurries", "pauses calls")]
     [TestCase("sleeps", "sleeps")]
     [TestCase("polls", "polls")]
     [TestCase("drops", "drops")]
@@ -22,7 +22,7 @@ public sealed class StallTests
     [TestCase("reads-channel", "calls reads")]
     [TestCase("holds-lock", "calls enters holds")]
     [TestCase("keeps-lock", "calls enters takes")]
-    [TestCase("asks-cut-off", "calls calls")]
+    [TestCase("asks-cut-off", "calls calls calls")]
     [TestCase("fills", "fills")]
     [TestCase("refuses", "pushes refuses")]
     [TestCase("blocks", "pushes blocks")]
@@ -32,6 +32,8 @@ public sealed class StallTests
         Stall.In(Run(bug))!.Clues.Select(clue => clue.Source).OfType<SourceLine>(), Is.EqualTo(lines.Split(' ').Select(LineOf)));
 
     [TestCase("declines", null)]
+    [TestCase("has-timer", null)]
+    [TestCase("hurries", "calls")]
     [TestCase("awaits-all", "all")]
     [TestCase("holds-lock", "holds")]
     [TestCase("forgets", "pushes")]

@@ -57,6 +57,7 @@ internal sealed class AnswerWatch(Service service)
             if (isLate && previous?.Returned >= from && IsUndisturbedSince(previous, primary))
             {
                 var time = TraceText.Seconds(limit);
+                service.History.NoteLate(latest!);
                 throw Rules.Operation.Fail(
                     World, $"{latest} and has no answer after {time}, although it can reach the primary {primary.Address}");
             }
