@@ -51,7 +51,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
             others.AddRange(WriterRows(part, isLast));
         }
 
-        return [.. own, .. summaries, .. others];
+        return [.. own, .. summaries, .. others.DistinctBy(row => row.Event.Id)];
     }
 
     // Fates say more than types, unless they leave too little room for the steps.
@@ -150,7 +150,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         var rows = read.Writes.Select(write => new Evidence($"{write.Kind}s {write.Text}", write)).ToList();
         if (!read.IsOfPart)
             return isLast ? [AsBackground(rows[0])] : [];
-        rows[^1] = rows[^1] with { Sequel = $"; {reader} uses the file before the rest is written", Kind = FactKind.Loss };
-        return rows;
+        var part = rows[^1] with { Sequel = $"; {reader} uses the file before the rest is written", Kind = FactKind.Loss };
+        return rows.SkipLast(1).Where(rename => rename.Event.Activity != read.Event.Activity).Prepend(part);
     }
 }

@@ -94,7 +94,7 @@ public sealed class CallTreeTests
         Assert.That(rows, Has.Some.StartsWith("client/0 repeats this round until")
             .And.Some.Match(@"\nsends Ask\(Key=""k"", Round=<0 to \d+>\) to servers 1 and 0, \d+ times; gets Told\(IsDone=false\)"
                 + @"\nsends Ask.* to server 2, \d+ times; no reply after 100 ms: the target is down; pauses 50 ms$")
-            .And.Member("client/0 can't reach server 2 (down), or server 3 (cut off)"));
+            .And.Some.EqualTo("client/0 can't reach server 2 (down), or server 3 (cut off)"));
     }
 
     [Test]
@@ -154,8 +154,8 @@ public sealed class CallTreeTests
         });
 
         Assert.That(rows, Has.Some.StartsWith("client/1 sends Ask(Key=\"task\"")
-            .And.Member($"client/1 reads {(isRenamed ? "whole" : "half")}, with only a part of the text")
-            .And.Member("client/0 writes a part of half; client 1 uses the file before the rest is written"));
+            .And.Some.EqualTo($"client/1 reads {(isRenamed ? "whole" : "half")}, with only a part of the text")
+            .And.Some.EqualTo("client/0 writes a part of half; client 1 uses the file before the rest is written"));
     }
 
     [Test]
