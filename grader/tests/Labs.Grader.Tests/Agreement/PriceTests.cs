@@ -29,6 +29,32 @@ public sealed class PriceTests
     }
 
     [Test]
+    public void A_timeout_in_SubmitAsync_costs_at_most_three_points()
+    {
+        var subject = Load("kv-raft", Find("kv-raft", "gives-up-waiting"));
+        var graded = Catalog.Open("kv-raft").Suite.Scenarios.Where(scenario => scenario.Points > 0);
+
+        var failed = graded.Where(Fails).ToList();
+
+        Assert.That(failed.Sum(scenario => scenario.Points), Is.InRange(1, 3), string.Join(", ", failed.Select(one => one.Name)));
+
+        // Only some plans of a search keep a caller waiting.
+        bool Fails(Scenario scenario) => Enumerable.Range(1, scenario.IsSearch ? 10 : 1)
+            .Any(seed => TrialRunner.Run(scenario, subject, (ulong)seed).Verdict == Verdict.Failed);
+    }
+
+    [Test]
+    public void A_join_without_its_configuration_fails_at_that_join()
+    {
+        var scenario = Catalog.Open("shard-kv").Suite.Find("Duplicated_and_late_orders_undo_nothing")!;
+        var subject = Load("shard-kv", Find("shard-kv", "join-returns-before-it-is-stored"));
+
+        var result = TrialRunner.Run(scenario, subject, seed: 1);
+
+        Assert.That(result.Run.Failure?.Violation.Rule, Is.EqualTo("right-configuration"));
+    }
+
+    [Test]
     public void A_done_task_is_noticed_in_a_scenario_that_counts_no_tasks()
     {
         var scenario = Catalog.Open("map-reduce").Suite.Find("The_job_continues_after_a_crash_of_all_workers")!;
