@@ -12,7 +12,7 @@ internal sealed record ReportPlace(string Lab)
     /// <summary>Returns the text of a line of the submission; null if it is unknown.</summary>
     public required Func<CodePlace, string?> TextOf { get; init; }
 
-    /// <summary>Whether a line is the student's. No file shows the lines of a reference solution.</summary>
+    /// <summary>Whether a line is the student's. No file quotes the code of a reference solution.</summary>
     public Func<SourceLine, bool> IsOwn { get; init; } = static _ => true;
 
     /// <summary>Returns the commands that a failure's report and picture offer. Without any, they don't reveal the seed.</summary>
