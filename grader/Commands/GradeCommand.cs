@@ -195,7 +195,8 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Secret = secret,
             ReferenceHash = SubmissionCheck.HashOfReferences(choice.Catalog, choice.WithReference),
             Trials = parsed.GetValue(_trials),
-            EndsLostScenarios = choice.IsOwnWork && !NeedsAllTrials(parsed),
+            EndsLostScenarios = !NeedsAllTrials(parsed),
+            EndsOnlyFloods = !choice.IsOwnWork,
             Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory)

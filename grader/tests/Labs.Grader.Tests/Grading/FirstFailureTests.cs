@@ -138,6 +138,19 @@ public sealed class FirstFailureTests
         return Enumerable.Range(1, 40).First(count => request.EndsAfter(scenario, [.. failures.Take(count)]));
     }
 
+    [TestCase(FailureKind.Safety, 30_000, ExpectedResult = 0)]
+    [TestCase(FailureKind.Safety, 100_000, ExpectedResult = 1)]
+    [TestCase(FailureKind.Liveness, 100_000, ExpectedResult = 5)]
+    public int In_a_named_submission_only_a_flood_ends_a_scenario_and_only_if_it_is_lost(FailureKind kind, int events)
+    {
+        var request = Request("echo") with { Trials = 40, EndsLostScenarios = true, EndsOnlyFloods = true };
+        var scenario = request.Suite.Suite.Find("It_comes_back_within_a_second")!;
+        var failed = Result(kind) with { Run = Result(kind).Run with { Events = events } };
+        var failures = Enumerable.Range(0, 40).Select(trial => (trial, failed));
+
+        return Enumerable.Range(1, 40).FirstOrDefault(count => request.EndsAfter(scenario, [.. failures.Take(count)]));
+    }
+
     [TestCase(true, 0.5, 1.0)]
     [TestCase(false, 0.001, 0.01)]
     public void The_progress_leaves_out_the_trials_that_a_flood_will_skip(bool endsEarly, double least, double most)
