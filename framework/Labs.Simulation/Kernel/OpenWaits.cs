@@ -56,9 +56,6 @@ internal sealed class OpenWaits(Kernel kernel)
     /// <summary>Records that a failure at this instant is about the operation that an event has begun.</summary>
     public void NoteLate(int begin) => _late = (kernel.Now, call => _shownCalls.GetValueOrDefault(call) == begin);
 
-    /// <summary>Records that a failure at this instant is about all open calls, because too few have returned.</summary>
-    public void NoteAllLate() => _late = (kernel.Now, _ => true);
-
     /// <summary>Records which of the scenario's waits has taken too long.</summary>
     public void TimeOut(string what) => _overdue = _expected.TryGetValue(what, out var wait) ? wait with { Wait = Lacking } : null;
 
@@ -67,7 +64,13 @@ internal sealed class OpenWaits(Kernel kernel)
     public void TimeOut(TraceEvent wait, Exception error) => _thrown[error] = wait with { Wait = Lacking };
 
     /// <summary>Records the exception that ends the run.</summary>
-    public void EndBy(Exception error) => _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
+    public void EndBy(FailureException error)
+    {
+        _overdue = _thrown.GetValueOrDefault(error) ?? _overdue;
+        // Such a check has found too little progress in the whole run, so each open call is late.
+        if (error is { Kind: FailureKind.Liveness, DependsOnEarlierFaults: true } && _overdue is null && _late.At != kernel.Now)
+            _late = (kernel.Now, _ => true);
+    }
 
     /// <summary>Records which nodes lack what the scenario waits for. It counts only if the wait ends at this instant.</summary>
     /// <param name="nodes">The nodes.</param>

@@ -1,5 +1,3 @@
-using Labs.Simulation;
-
 namespace Labs.Testing;
 
 /// <summary>Makes the rows of an operation's steps, each with the steps of its handlers and the write that it has read.</summary>
@@ -25,7 +23,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
 
     private static Evidence AsBackground(Evidence row) => row with { Relevance = Relevance.Background };
 
-    private static int CountIn(IEnumerable<Fold> folds) => folds.Sum(fold => fold.Steps.Count);
+    private static int CountIn(List<Fold> folds) => folds.Sum(fold => fold.Steps.Count);
 
     private static int RowsOf(Evidence row) => row.Lines.Prepend(row.Text).Sum(line => (line.Length / CharactersOfRow) + 1);
 

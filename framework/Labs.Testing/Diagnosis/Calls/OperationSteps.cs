@@ -104,7 +104,8 @@ internal sealed class OperationSteps(RunIndex index)
     }
 
     // The suite's own servers have no lines, and its method has made the call while it ran.
-    private static bool IsResultOf(OperationStep step, TraceEvent exit) => exit is { Event: EventKind.Exit, Variant: EventVariant.FromSuite }
+    private static bool IsResultOf(OperationStep step, TraceEvent exit) =>
+        exit is { Event: EventKind.Exit, Variant: EventVariant.FromSuite }
         && step is { Fate: CallFate.Answered, Result: null, Reply.Source: null } && step.Event.At >= exit.At - exit.Wait?.Lasted;
 
     private OperationStep StepOf(TraceEvent happened, TraceEvent? end)

@@ -143,7 +143,11 @@ public sealed class EventualCluster : Cluster<Server>
     protected override bool NeedsMajority => false;
 
     private Task AgreeAsync(
-        TimeRule rule, string what, Func<(string? Problem, string State)> look, Func<string>? expected = null, Func<Server[]>? findLate = null)
+        TimeRule rule,
+        string what,
+        Func<(string? Problem, string State)> look,
+        Func<string>? expected = null,
+        Func<Server[]>? findLate = null)
     {
         _expected = expected;
         return UntilAsync(rule, what, Name(Servers), () =>
