@@ -90,4 +90,10 @@ public enum EventVariant
 
     /// <summary>A write has stored only the first part of its text so far, or a read has found no file.</summary>
     Incomplete,
+
+    /// <summary>A reply was made at an earlier time and kept, so its line has not run now.</summary>
+    MadeEarlier,
+
+    /// <summary>A note has a row that the suite adds to the timeline of its failure.</summary>
+    Remark,
 }

@@ -48,8 +48,8 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <summary>Returns the section to read first: that of the cause, or else the check's own.</summary>
     public string? FirstSection() => Cause?.See ?? See;
 
-    /// <summary>Returns the id of the rule, followed by its sentence; empty if the check names no rule.</summary>
-    public string RuleText() => Demand is null ? Rule ?? "" : $"{Rule}: {Demand}";
+    /// <summary>Returns the id of the rule, followed by its sentence without Markdown; empty if the check names no rule.</summary>
+    public string RuleText() => Demand is null ? Rule ?? "" : $"{Rule}: {Markup().Replace(Demand, "${text}")}";
 
     /// <summary>Returns a copy in which the texts are converted, for example to change their paths.</summary>
     public Violation WithTexts(Func<string, string> convert)
@@ -63,6 +63,11 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>Returns the reason: the cause, and then the text, each with its link.</summary>
     public override string ToString() => $"{(Cause is null ? "" : $"{Cause}{Continuation}")}{Text}{(See is null ? "" : $"; see {See}")}";
+
+    // Matches code, a link, and emphasis. A star between spaces is a multiplication.
+    [GeneratedRegex(@"`(?<text>[^`]+)`|\[`?(?<text>[^\]`]+)`?\]\([^) ]+\)|(?<!\w)\*\*?(?<text>[^* ](?:[^*]*[^* ])?)\*\*?",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Markup();
 
     [GeneratedRegex(@"[;,:]? see (?<see>labs/[\w./-]+#[\w-]+)\.?\z", RegexOptions.RightToLeft, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Link();

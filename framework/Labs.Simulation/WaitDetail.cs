@@ -11,7 +11,8 @@ public sealed record WaitDetail
     /// <summary>The length of a wait that has ended; <see langword="null"/> if it still goes on.</summary>
     public TimeSpan? Lasted { get; init; }
 
-    /// <summary>The timeout of a call, at the event that sends its request; otherwise <see langword="null"/>.</summary>
+    /// <summary>The timeout of a call, at the event that sends its request. For a wait that still goes on, it is the time from its
+    /// begin until a delay of the same activity is due. Otherwise it is <see langword="null"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>The number of the event that sent the awaited request, took the awaited lock, or created a demand; otherwise 0.</summary>

@@ -153,11 +153,19 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             var field = layout.Fields[i];
             object? value = field.Read(owner);
             FindMainObjects(value);
-            if (!IsState(value))
-                continue;
-            string? tupleName = isNamedTuple ? place.TupleNames![i] : null;
-            AddPart(parts, tupleName ?? field.Name, value, field.TupleNames);
+            string name = (isNamedTuple ? place.TupleNames![i] : null) ?? field.Name;
+            if (IsState(value))
+                AddPart(parts, name, value, field.TupleNames);
+            else if (parts.Before(name) is not null)
+                AddUnreadObject(parts, name);
         }
+    }
+
+    // The field was null before, as a timer's is until it starts. If it were left out now, it would seem to have been removed.
+    private static void AddUnreadObject(PartList parts, string wantedName)
+    {
+        string name = parts.Reserve(wantedName);
+        parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), FieldText.Unread, isWait: true));
     }
 
     // Only the fields of a main object lead to others. Deeper down, a contract's interface is that of a value, such as a command.

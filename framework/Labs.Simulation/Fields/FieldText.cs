@@ -15,6 +15,9 @@ internal static partial class FieldText
     /// <summary>The text of each item of a set, whose name is its value.</summary>
     public const string Member = "present";
 
+    /// <summary>The text of an object whose content is not read, such as a timer or a delegate.</summary>
+    public const string Unread = "(an object)";
+
     private const int Head = FieldLimits.Characters / 2;
     private const int Tail = FieldLimits.Characters / 4;
 

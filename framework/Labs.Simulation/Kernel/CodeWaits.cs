@@ -20,6 +20,9 @@ internal sealed class CodeWaits(Kernel kernel)
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<Wait>> _open = [];
     private readonly Dictionary<TimerTrail, (Incarnation Node, Wait Wait)> _timers = [];
 
+    // The last delay or timeout of each activity, until a line awaits it directly.
+    private readonly Dictionary<(Incarnation Node, int Activity), Alarm> _alarms = [];
+
     // For each line, the ended waits that no later one has outlasted. So the longest one since any moment is among them.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<Wait>> _ended = [];
     private Wait? _last;
@@ -38,6 +41,13 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         if (!task.IsCompleted)
             _names.TryAdd(task, new Awaited(variant, what) { Sent = sent });
+    }
+
+    /// <summary>Records that the running node starts a delay or a timeout, which may end a wait for something else.</summary>
+    public void SetAlarm(CancelableEvent alarm, long localTicks)
+    {
+        if (Running is { } node)
+            _alarms[(node, Trace.Activity)] = new Alarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));
     }
 
     /// <summary>Records the line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
@@ -113,7 +123,10 @@ internal sealed class CodeWaits(Kernel kernel)
         if (task is not null)
             awaited = _names.TryGetValue(task, out var named) ? named : Unknown;
         var begin = Reserve(node, EventKind.Waits, "", line);
-        _last = new Wait(task, awaited, kernel.Trace.Turn) { Begin = begin, Holder = awaited.Holder };
+        if (awaited.Variant == EventVariant.ForDelay)
+            _alarms.Remove((node, begin.Activity));
+        var alarm = _alarms.GetValueOrDefault((node, begin.Activity));
+        _last = new Wait(task, awaited, kernel.Trace.Turn) { Begin = begin, Holder = awaited.Holder, Alarm = alarm };
         var place = (node, begin.Activity, line);
         _open.TryAdd(place, []);
         var waits = _open[place];
@@ -176,8 +189,9 @@ internal sealed class CodeWaits(Kernel kernel)
         return open.Concat(ended).SelectMany(EventsOf).DistinctBy(happened => happened.Id).OrderBy(happened => happened.Id);
     }
 
-    private static IEnumerable<TraceEvent> EventsOf(Wait wait)
+    private IEnumerable<TraceEvent> EventsOf(Wait wait)
     {
+        bool hasAlarmAhead = wait is { Lasted: null, Alarm.Event.IsCancelled: false } && wait.Alarm.Due > Now;
         var holder = wait.Lasted is null ? wait.For.Holder : wait.Holder;
         if (holder is not null)
             yield return holder;
@@ -185,7 +199,13 @@ internal sealed class CodeWaits(Kernel kernel)
         {
             Text = wait.Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {wait.For.What}" : $"for {wait.For.What}",
             Variant = wait.For.Variant,
-            Wait = new WaitDetail { What = wait.For.What, Lasted = wait.Lasted, Event = holder?.Id ?? wait.For.Sent },
+            Wait = new WaitDetail
+            {
+                What = wait.For.What,
+                Lasted = wait.Lasted,
+                Timeout = hasAlarmAhead ? wait.Alarm!.Due - wait.Begin.At : null,
+                Event = holder?.Id ?? wait.For.Sent,
+            },
         };
     }
 
@@ -213,6 +233,11 @@ internal sealed class CodeWaits(Kernel kernel)
         /// <summary>The event that had taken the awaited lock when the wait began.</summary>
         public TraceEvent? Holder { get; init; }
 
+        /// <summary>The delay or timeout that the activity had started, and not awaited, when the wait began.</summary>
+        public Alarm? Alarm { get; init; }
+
         public TimeSpan? Lasted { get; set; }
     }
+
+    private sealed record Alarm(CancelableEvent Event, TimeSpan Due);
 }

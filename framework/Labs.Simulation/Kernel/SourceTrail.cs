@@ -47,12 +47,12 @@ internal sealed class SourceTrail
     public Origin? OriginOf(string file, int line, string method) =>
         line == 0 ? null : new Origin(new SourceLine(file, line), _callers.GetValueOrDefault(method));
 
-    public void Makes(object? reply, SourceLine line, string method)
+    public void Makes(object? reply, SourceLine line, string method, long now)
     {
         if (reply is null)
             return;
         var origin = new Origin(line, _callers.GetValueOrDefault(method));
-        _replies.AddOrUpdate(reply, origin);
+        _replies.AddOrUpdate(reply, origin with { MadeAt = now });
         Results.LastMade = origin;
     }
 

@@ -279,7 +279,11 @@ internal sealed class Trace(bool isKept, int limit)
 /// <summary>The code that caused an event.</summary>
 /// <param name="Line">The line that acted.</param>
 /// <param name="Caller">The line that called its method in the same turn; null if there is none.</param>
-internal sealed record Origin(SourceLine Line, SourceLine? Caller);
+internal sealed record Origin(SourceLine Line, SourceLine? Caller)
+{
+    /// <summary>The time at which the line has made a reply, in ticks; null for other lines.</summary>
+    public long? MadeAt { get; init; }
+}
 
 /// <summary>The kinds of events in the trace hash.</summary>
 internal enum TraceKind

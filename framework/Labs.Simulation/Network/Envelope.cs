@@ -66,12 +66,13 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
             isDelayed = Sent < newest[kind] || at.World.Now - SentAt >= Long;
         }
 
+        var variant = origin?.MadeAt < kernel.Now ? EventVariant.MadeEarlier : EventVariant.None;
         if (isDelayed)
             text += $" (the request was sent at {SentAt.TotalSeconds:0.000} s)";
         return kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), at.Address, kind, text) with
         {
             Value = value,
-            Variant = isDelayed ? EventVariant.Delayed : EventVariant.None,
+            Variant = isDelayed ? EventVariant.Delayed : variant,
             Cause = cause,
             Call = Sent,
             Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,

@@ -12,7 +12,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     private List<Measurement> _overspent = [];
 
     public void Add(Envelope call, bool isReply, long size, Origin? origin) =>
-        _messages.Add(new Message(isReply ? call.Target : call.Source, call.Type.Name, isReply, origin, size));
+        _messages.Add(new Message(isReply ? call.Target : call.Source, call.Type.Name, isReply, origin?.Line, origin?.Caller, size));
 
     /// <summary>Records that a counter of a node is read, or one of the whole network if the node is null.</summary>
     /// <returns>The counter's value.</returns>
@@ -75,13 +75,13 @@ internal sealed class TrafficMeter(Kernel kernel)
     }
 
     private static CountedTraffic.Row RowOf(Message kind, IEnumerable<Message> alike) =>
-        new(kind.Sender.Address, kind.Request, kind.IsReply, kind.Origin?.Line, kind.Origin?.Caller)
+        new(kind.Sender.Address, kind.Request, kind.IsReply, kind.Line, kind.Caller)
         {
             Count = alike.Count(),
             Bytes = alike.Sum(message => message.Size),
         };
 
-    private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, Origin? Origin, long Size);
+    private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, SourceLine? Line, SourceLine? Caller, long Size);
 
     private sealed record Counter(SimulatedNode? Node, bool IsBytes);
 

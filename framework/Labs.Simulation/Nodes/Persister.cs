@@ -54,14 +54,24 @@ internal sealed class Persister(Incarnation owner) : IPersister
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string whole = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        owner.Note(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
+        int number = owner.Note(EventKind.Save, whole, owner.Kernel.Trail?.Take(), save => save with
         {
             Value = value,
             Type = typeof(T).Name.Split('`')[0],
             Variant = snapshot is null ? EventVariant.None : EventVariant.WithSnapshot,
         });
+        var node = owner.Node;
+        node.SaveSizes.Add(new SaveSize(number, node.World.Now, node.PersistedSize, node.SnapshotSize, HasSnapshot: snapshot is not null));
     }
 }
+
+/// <summary>The bytes on a node's disk after one save.</summary>
+/// <param name="Event">The number of the save's event.</param>
+/// <param name="At">The virtual time.</param>
+/// <param name="State">The size of the saved state.</param>
+/// <param name="Snapshot">The size of the snapshot on the disk.</param>
+/// <param name="HasSnapshot">Whether this save has included a snapshot.</param>
+internal sealed record SaveSize(int Event, TimeSpan At, long State, long Snapshot, bool HasSnapshot);
 
 /// <summary>The saved data of a node, which survives crashes.</summary>
 /// <param name="State">The saved state; null if nothing was saved.</param>

@@ -71,6 +71,9 @@ public sealed partial class SimulatedNode
     /// <summary>The size of the snapshot on the node's disk, in bytes.</summary>
     public long SnapshotSize => Disk.Snapshot.Length;
 
+    /// <summary>The sizes on the disk after each save, in a run that keeps its events.</summary>
+    internal List<SaveSize> SaveSizes => field ??= [];
+
     /// <inheritdoc cref="Network.CallsSent"/>
     internal long CallsSent { get; set; }
 
@@ -240,6 +243,17 @@ public sealed partial class SimulatedNode
     /// <param name="isSnapshot">Whether a snapshot ends at this index.</param>
     public void ShowApplying<TMachine>(int index, bool isSnapshot = false) =>
         Kernel.Fields?.BeginIndex(typeof(TMachine), index, isSnapshot);
+
+    /// <summary>Adds a row about this node to the timeline of a failure. Call it just before the check fails.</summary>
+    /// <param name="at">The virtual time at which it happened.</param>
+    /// <param name="text">What the node does, in the present tense and without a subject, such as 'applies index 7'.</param>
+    /// <param name="number">The value that <see cref="CurrentEvent"/> had; 0 if the row is about no single event.</param>
+    public void Remark(TimeSpan at, string text, int number = 0)
+    {
+        var note = TraceEvent.Of(World.Now, "tester", EventKind.Note, $"at {at.TotalSeconds:0.000} s, {Address} {text}");
+        var about = new WaitDetail { Nodes = [Address], Lasted = World.Now - at, Event = number };
+        Kernel.Trace.Note(note with { Variant = EventVariant.Remark, Value = text, Wait = about });
+    }
 
     internal void Defer(Work work) => _deferred.Add(work);
 

@@ -20,7 +20,7 @@ public static class SourceMarks
 
     /// <summary>Marks a line of a method that has made a reply, or an object that may be serialized.</summary>
     public static void Makes(object? reply, string file, int line, string method) =>
-        Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method);
+        Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method, Kernel.Now);
 
     /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
     /// <param name="method">The method's name. After the name of an assembly and a colon, only a call within that is left out.</param>

@@ -248,8 +248,10 @@ public abstract partial class Cluster
             World.NoteMargin(what, World.Now - start, within);
     }
 
-    private string TimedOutText(TimeSpan within, string what) =>
-        WithState($"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}");
+    // A scenario checks without any time if it has already given that time in its own steps.
+    private string TimedOutText(TimeSpan within, string what) => WithState(within + Grace > TimeSpan.Zero
+        ? $"timed out after {TraceText.Seconds(within + Grace)}, waiting for {what}"
+        : $"the time is up for {what}");
 
     private TimeSpan Limit(TimeSpan within) => IsReal ? TimeSpan.FromDays(1) : within + Grace;
 

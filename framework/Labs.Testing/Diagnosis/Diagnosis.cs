@@ -10,6 +10,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     // Of equally relevant evidence, that of an earlier finder comes first.
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
+        RemarkFinder.Find,
         scene => scene.Chain?.Links ?? [],
         TimerFinder.Find,
         ExceptionFinder.Find,
@@ -38,8 +39,11 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>All evidence, with each folded call by itself.</summary>
     public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
 
-    /// <summary>The cause to read first; null if no cause is known.</summary>
-    public Evidence? Lead => Evidence.FirstOrDefault(evidence => evidence.IsCause);
+    /// <summary>The most relevant of the known causes; null if there is none.</summary>
+    public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
+
+    /// <summary>That cause, if its kind has earned the mark; otherwise null.</summary>
+    public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(Scene, cause.Kind) >= Trust.Turn ? cause : null;
 
     /// <summary>Explains a run. Returns null if it has kept no events.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, Finders);

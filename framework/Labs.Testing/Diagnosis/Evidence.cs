@@ -50,7 +50,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The rows that a verbose report has in its place; null if it folds nothing.</summary>
     public IEnumerable<Evidence>? InFull { get; init; }
 
-    /// <summary>Whether it is about a whole turn, so that <see cref="Source"/> is only one of the lines that ran.</summary>
+    /// <summary>Whether it is about a whole turn, whose <see cref="Source"/> has made the first change that the row lists. Without
+    /// changes, it is only one of the lines that ran.</summary>
     public bool IsOfTurn { get; init; }
 
     /// <summary>Whether it only says that the node's code has run.</summary>
@@ -64,6 +65,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
     public bool IsCited { get; init; }
+
+    /// <summary>Whether every report has it, however few rows there are.</summary>
+    public bool IsEssential { get; init; }
 
     /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
     public bool IsPlainAnswer { get; init; }

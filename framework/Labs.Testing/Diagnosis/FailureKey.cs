@@ -7,8 +7,9 @@ internal sealed class FailureKey
 {
     private readonly FieldHistory _fields;
     private readonly string _entryName;
+    private readonly HashSet<string> _otherNames;
 
-    private FailureKey(string text, bool isOfStore, FieldHistory fields)
+    private FailureKey(string text, bool isOfStore, FieldHistory fields, IEnumerable<string> allKeys)
     {
         Text = text;
         _fields = fields;
@@ -16,6 +17,7 @@ internal sealed class FailureKey
         string quoted = $"[{FieldText.Quote(text)}]";
         bool isText = isOfStore || fields.Paths.Any(path => path.Name == quoted);
         _entryName = isText ? quoted : $"[{text}]";
+        _otherNames = [.. allKeys.Where(other => other != text).Select(other => $"[{FieldText.Quote(other)}]")];
     }
 
     public string Text { get; }
@@ -24,20 +26,27 @@ internal sealed class FailureKey
     public int? Shard => _fields.Log.Shards.TryGetValue(Text, out int shard) ? shard : null;
 
     /// <summary>Returns the key of an operation; null if it has none.</summary>
-    public static FailureKey? Of(TracedOperation? operation, FieldHistory fields)
+    public static FailureKey? Of(TracedOperation? operation, FieldHistory fields, RunIndex index)
     {
         if (operation?.Begin is not { Event: EventKind.Invoke, Type: { } key } begin)
             return null;
-        return new FailureKey(key, isOfStore: begin.Operation?.Kind is not null, fields);
+        var allKeys = index.Operations.Select(other => other.Begin.Type).OfType<string>();
+        return new FailureKey(key, isOfStore: begin.Operation?.Kind is not null, fields, allKeys);
     }
 
     /// <summary>Whether a path is the key's item in a dictionary or a set.</summary>
     public bool IsEntry(int path) => _fields.Paths[path].Name == _entryName;
 
+    /// <summary>Whether a path is the item of another key that clients have used, or of another shard.</summary>
+    public bool IsEntryOfOther(int path) =>
+        _otherNames.Contains(_fields.Paths[path].Name) || (_fields.Paths[path].Name != $"[{Shard}]" && IsEntryOfAnyShard(path));
+
     /// <summary>Whether a path is the shard's item in a collection that has only the numbers of shards as its keys.</summary>
-    public bool IsEntryOfShard(int path)
+    public bool IsEntryOfShard(int path) => _fields.Paths[path].Name == $"[{Shard}]" && IsEntryOfAnyShard(path);
+
+    private bool IsEntryOfAnyShard(int path)
     {
-        if (Shard is null || _fields.Paths[path].Name != $"[{Shard}]")
+        if (Shard is null || !_fields.IsItem(path))
             return false;
         var names = _fields.PartsOf(_fields.Paths[path].Parent).Select(item => _fields.Paths[item].Name).ToHashSet();
         var shards = Enumerable.Range(0, _fields.Log.ShardCount).Select(shard => $"[{shard}]");

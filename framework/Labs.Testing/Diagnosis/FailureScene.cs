@@ -102,7 +102,7 @@ internal sealed class FailureScene
     public IReadOnlyList<string> Nodes { get; }
 
     /// <summary>The operation's key; null if there is none.</summary>
-    public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields);
+    public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields, Index);
 
     /// <summary>The part of the run that can have influenced the failure.</summary>
     public CausalPast Past => field ??= new CausalPast(this);

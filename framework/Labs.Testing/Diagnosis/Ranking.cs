@@ -3,7 +3,7 @@ using static Labs.Testing.FactKind;
 
 namespace Labs.Testing;
 
-/// <summary>Orders the facts by the kind of failure, and decides which of them are causes. The first cause is the lead.</summary>
+/// <summary>Orders the facts by the kind of failure, and decides which of them are causes. The first cause may be the lead.</summary>
 /// <remarks>A cause has a kind that ties it to such a failure, and lies in the failure's causal past.</remarks>
 internal static class Ranking
 {
@@ -28,20 +28,35 @@ internal static class Ranking
         var first = kinds.SelectMany(kind => MostTelling(kind, marked)).ToList();
         return [.. first, .. marked.Except(first).OrderBy(fact => fact.Relevance)];
 
-        bool IsCause(Evidence fact) => causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At);
+        bool IsCause(Evidence fact) =>
+            causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    private static FactKind[] KindsFor(FailureScene scene)
+    /// <summary>Returns the class of a failure.</summary>
+    public static FailureClass ClassOf(FailureScene scene)
     {
-        // A server that has got the demanded value needs no timer to get it.
         if (scene.IsStall)
-            return scene.Demand is null ? OfStall : OfDemand;
+            return scene.Demand is null ? FailureClass.Stall : FailureClass.Demand;
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
-            return OfBudget;
+            return FailureClass.Budget;
         if (!scene.IsJudged)
-            return OfFailedCode;
-        return scene.Operation is null ? OfWrongState : OfWrongResult;
+            return FailureClass.FailedCode;
+        return scene.Operation is null ? FailureClass.WrongState : FailureClass.WrongResult;
     }
+
+    /// <summary>Returns how far the first cause of a failure points at the bug, if it has this kind.</summary>
+    public static Trust TrustIn(FailureScene scene, FactKind kind) => Trust.Line;
+
+    private static FactKind[] KindsFor(FailureScene scene) => ClassOf(scene) switch
+    {
+        FailureClass.Stall => OfStall,
+        // A server that has got the demanded value needs no timer to get it.
+        FailureClass.Demand => OfDemand,
+        FailureClass.Budget => OfBudget,
+        FailureClass.WrongResult => OfWrongResult,
+        FailureClass.WrongState => OfWrongState,
+        _ => OfFailedCode,
+    };
 
     private static bool CanLead(Evidence fact)
     {
@@ -56,4 +71,32 @@ internal static class Ranking
         // The end of a chain is nearest to the bug.
         return kind == Wait ? found.TakeLast(1) : found;
     }
+}
+
+/// <summary>The classes of failures. Each has its own kinds of causes.</summary>
+internal enum FailureClass
+{
+    Stall,
+
+    /// <summary>A stall in which a server lacks a value that a declared protocol demands.</summary>
+    Demand,
+    Budget,
+    WrongResult,
+    WrongState,
+
+    /// <summary>An exception, or an endless loop.</summary>
+    FailedCode,
+}
+
+/// <summary>How far a kind of cause points at the bug, in at least two of three reports on mutants.</summary>
+internal enum Trust
+{
+    /// <summary>It gets no mark.</summary>
+    None,
+
+    /// <summary>Its turn runs the wrong code, or is the fault that this code mishandles. It gets the mark.</summary>
+    Turn,
+
+    /// <summary>Its line is in the wrong member. Annotations and editors point there, too.</summary>
+    Line,
 }

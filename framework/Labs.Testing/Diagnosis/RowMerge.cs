@@ -36,11 +36,12 @@ internal static class RowMerge
         var teller = parts.Find(fact => fact.IsOfTurn) ?? first;
         var (details, told) = DetailsOf(parts);
         var changes = parts.SelectMany(fact => fact.Changes).Where(change => !told.Contains(change.Path));
-        return teller with
+        var row = teller with
         {
             Kind = first.Kind,
             Relevance = first.Relevance,
             IsCause = parts.Exists(fact => fact.IsCause),
+            IsEssential = parts.Exists(fact => fact.IsEssential),
             IsCited = parts.Exists(fact => fact.IsCited),
             Sequel = parts.Find(fact => fact.Sequel.Length > 0)?.Sequel ?? "",
             Details = [.. details.Distinct()],
@@ -48,6 +49,9 @@ internal static class RowMerge
             Changes = [.. changes.DistinctBy(change => change.Path)],
             Paths = [.. parts.SelectMany(fact => fact.Paths).Distinct()],
         };
+        // A line below a list of changes reads as the one that has made them.
+        bool listsChanges = row is { IsOfTurn: true, Source: not null, Details: [], Changes: [_, ..] };
+        return listsChanges ? row with { Source = row.Changes[0].Line } : row;
     }
 
     // Returns the details, and the paths whose changes they tell.

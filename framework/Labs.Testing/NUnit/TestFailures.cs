@@ -25,7 +25,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 
     /// <summary>Fails a test with the whole report of a run without events.</summary>
     public static void Fail(TestResult test, FailureReport report) =>
-        test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clues: []));
+        test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 
     /// <summary>Returns a few lines about the failures other than the first.</summary>
     public IReadOnlyList<string> Others() =>
@@ -77,13 +77,12 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private static string MessageOf(List<ReportLine> lines) =>
         string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(Width) : [line.ToString()]));
 
-    // Editors jump to the frames of this text. Without an exception, they get the lines of a wrong answer or of a stall.
-    private static string? StackTraceOf(FailureReport report, List<SourceLine> clues)
+    // Editors jump to the frames of this text. Without an exception, they get the line of the lead.
+    private static string? StackTraceOf(FailureReport report, SourceLine? clue)
     {
         if (CodePlace.In(report.Details) is not null)
             return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
-        string[] frames = [.. clues.Take(2).Select(seen => $"   at Clue.WasSeenHere() in {seen.File}:line {seen.Line}")];
-        return frames.Length == 0 ? null : string.Join('\n', frames);
+        return clue is null ? null : $"   at Clue.WasSeenHere() in {clue.File}:line {clue.Line}";
     }
 
     private bool ComesFirst(FailureReport brief) => new FailureOverview([.. _reported, brief]).First.Scenario == brief.Scenario;
@@ -96,7 +95,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         shown.Keep(picture, isLast: comesFirst);
         if (picture is not null)
             TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");
-        test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLines()));
+        test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLine()));
         _reported.Add(brief);
         if (comesFirst)
             First = shown.Report;

@@ -13,9 +13,9 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
 
     public string Place(SourceLine line) => $"{pathFor(line.File)}:{line.Line}";
 
-    /// <summary>Lists the lines of a failure's known causes, the lead's first. Annotations and editors point at no other lines.</summary>
-    public IEnumerable<SourceLine> LinesOfCauses(Diagnosis? diagnosis) =>
-        (diagnosis?.Evidence ?? []).Where(evidence => evidence.IsCause).Select(LineOf).OfType<SourceLine>().Distinct();
+    /// <summary>Returns the line at which annotations and editors point; null unless the lead's kind has earned that.</summary>
+    public SourceLine? LineOfBug(Diagnosis? diagnosis) =>
+        diagnosis?.Lead is { } lead && Ranking.TrustIn(diagnosis.Scene, lead.Kind) == Trust.Line ? LineOf(lead) : null;
 
     /// <summary>Returns the line to show for some evidence; null if it has none.</summary>
     public SourceLine? LineOf(Evidence evidence)

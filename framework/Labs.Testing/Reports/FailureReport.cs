@@ -95,8 +95,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
 
     internal BugKey Bug => BugKey.Of(Kind, Violation, Places);
 
-    /// <summary>The lines that an editor should offer if there is no exception, the most telling one first.</summary>
-    internal IEnumerable<SourceLine> ClueLines => new CodeQuote(PathFor, TextOf).LinesOfCauses(Diagnosis);
+    /// <summary>The line that editors and annotations offer if there is no exception; null if none is likely to have the bug.</summary>
+    internal SourceLine? ClueLine => new CodeQuote(PathFor, TextOf).LineOfBug(Diagnosis);
 
     /// <summary>Sentences that say what the explanation lacks.</summary>
     internal IReadOnlyList<string> Notes { get; init; } = [];

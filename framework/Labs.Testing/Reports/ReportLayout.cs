@@ -7,7 +7,7 @@ namespace Labs.Testing;
 internal sealed class ReportLayout(FailureReport report)
 {
     private const int ScreenRows = 24;
-    private const int TimelineRowsMin = 12;
+    private const int TimelineRowsMin = 10;
     private const int DetailsMax = 8;
     private const string NotWritten = "not written yet";
 
@@ -27,7 +27,7 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Returns what follows the reason, for a command that has just printed the reason itself.</summary>
     public List<ReportLine> Body(int rows = ScreenRows)
     {
-        List<ReportLine> fixedLines = [.. Frames(), .. Notes()];
+        List<ReportLine> fixedLines = [.. Frames(), .. Notes(), .. Rule()];
         List<ReportLine> links = [.. Links()];
         // A timeline explains a contradiction better than the list of operations in its details does.
         bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Shown.Any() == true;
@@ -36,12 +36,11 @@ internal sealed class ReportLayout(FailureReport report)
         var timeline = Timeline(Math.Max(TimelineRowsMin - RowsOf(details), room));
         room -= RowsOf(timeline);
 
-        var rule = IfItFits("rule", report.Violation.RuleText());
         var shrink = IfItFits("shorter", report.ShrinkCommand ?? "", LineStyle.Command);
         bool hasOutput = report is { HasPrinted: true, Picture: not null };
         var console = IfItFits("console", hasOutput ? "what your code printed is in the picture" : "");
         var probe = IfItFits("probe", MissingProbe() is { } name ? $"with the optional {name}, reports name the first wrong state" : "");
-        return [.. IsVerbose ? Details() : details, .. timeline, .. fixedLines, .. rule, .. links, .. shrink, .. console, .. probe];
+        return [.. IsVerbose ? Details() : details, .. timeline, .. fixedLines, .. links, .. shrink, .. console, .. probe];
 
         ReportLine[] IfItFits(string label, string text, LineStyle style = LineStyle.Plain)
         {
@@ -92,6 +91,9 @@ internal sealed class ReportLayout(FailureReport report)
         if (report.Diagnosis?.Scene.Fields.Log.FullAt is { } time)
             yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long");
     }
+
+    /// <summary>Returns the broken rule; nothing if the check names none.</summary>
+    public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];
 
     // A program may set these two itself, without a run.
     private IEnumerable<ReportLine> GivenClues()

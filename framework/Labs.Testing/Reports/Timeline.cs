@@ -13,12 +13,13 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
     public List<ReportLine> All() =>
         Lines([.. diagnosis.InFull.Select(evidence => new Entry(evidence, Detail.Everything, HasReads: true))]);
 
-    /// <summary>Returns the most relevant evidence that fits into some rows of a small terminal. The first is always there.</summary>
+    /// <summary>Returns the most relevant evidence that fits into some rows of a small terminal.</summary>
+    /// <remarks>The first fact, the essential ones and one line of the student's code are there even if they don't fit.</remarks>
     public List<ReportLine> Within(int rowsMax)
     {
-        if ((_lead ?? diagnosis.Shown.FirstOrDefault()) is not { } first)
+        if ((diagnosis.Cause ?? diagnosis.Shown.FirstOrDefault()) is not { } first)
             return [];
-        List<Entry> shown = [new(first, Detail.Place)];
+        var shown = Essentials(first);
         foreach (var wanted in Wishes(first))
         {
             int known = shown.FindIndex(entry => entry.Evidence == wanted.Evidence);
@@ -38,7 +39,16 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         return Lines(shown);
     }
 
-    // The order in which the rows are filled.
+    private List<Entry> Essentials(Evidence first)
+    {
+        // A row that the failure cites is the result, and the others are nearer to its cause.
+        var withLine = diagnosis.Shown.OrderBy(evidence => evidence != first).ThenBy(evidence => (evidence.Relevance, evidence.IsCited))
+            .FirstOrDefault(evidence => code.LineOf(evidence) is not null);
+        var essential = diagnosis.Evidence.Where(evidence => evidence == first || evidence == withLine || evidence.IsEssential);
+        return [.. essential.Select(evidence => new Entry(evidence, evidence == withLine ? Detail.Place : Detail.Fact))];
+    }
+
+    // The order in which the other rows are filled.
     private IEnumerable<Entry> Wishes(Evidence first)
     {
         var important = diagnosis.Evidence.Where(evidence => evidence != first && evidence.Relevance == Relevance.Supporting).ToList();
@@ -48,8 +58,8 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
             .. important.OrderBy(evidence => !evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Fact)),
             .. important.Prepend(first).Select(evidence => new Entry(evidence, Detail.Fact, HasReads: true)),
             new Entry(first, Detail.Quote),
-            .. background.Select(evidence => new Entry(evidence, Detail.Fact)),
             .. important.OrderBy(evidence => evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Place)),
+            .. background.Select(evidence => new Entry(evidence, Detail.Fact)),
             .. important.Where(evidence => evidence.IsCited).Select(evidence => new Entry(evidence, Detail.Quote)),
         ];
     }

@@ -55,7 +55,41 @@ public sealed record AmountRule : Rule
         string End() => otherwise is null ? "" : $"; {otherwise}";
     }
 
+    /// <summary>Fails the run if a node keeps too much on its disk. The report shows its last snapshot, and the save that has gone over
+    /// the limit.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="count">Computes the amount from the sizes of the saved state and of the snapshot, in this order.</param>
+    /// <param name="what">What is counted, such as 'bytes of saved state'. It must be the same in every trial.</param>
+    /// <param name="otherwise">The end of the message: what to check.</param>
+    /// <exception cref="FailureException">The rule was broken.</exception>
+    public void CheckDisk(SimulatedNode node, Func<long, long, long> count, string what, string? otherwise = null)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(count);
+        long amount = count(node.PersistedSize, node.SnapshotSize);
+        if (amount > Limit && node.Kernel.Trace.IsKept)
+            RemarkOnSaves(node, count);
+        Check(node.World, amount, what, otherwise);
+    }
+
     internal static string MarginOfProgress(string what) => $"{what}: the required minimum, as a percentage of the amount done";
 
     internal static string Write(long amount) => amount.ToString("N0", CultureInfo.InvariantCulture);
+
+    private void RemarkOnSaves(SimulatedNode node, Func<long, long, long> count)
+    {
+        var saves = node.SaveSizes;
+        var snapshot = saves.FindLast(save => save.HasSnapshot);
+        var over = saves.ElementAtOrDefault(saves.FindLastIndex(save => count(save.State, save.Snapshot) <= Limit) + 1);
+        if (snapshot is null)
+            node.Remark(node.World.Now, "has never saved a snapshot");
+        else
+            node.Remark(snapshot.At, $"saves its last snapshot: {Sizes(snapshot)}", snapshot.Event);
+        if (over is not null)
+            node.Remark(over.At, $"goes over the limit of {Write(Limit)}, and stays there: {Sizes(over)}", over.Event);
+
+        static string Sizes(SaveSize save) => save.Snapshot == 0
+            ? $"the saved state has {Write(save.State)} bytes"
+            : $"the snapshot has {Write(save.Snapshot)} bytes, and the saved state {Write(save.State)}";
+    }
 }

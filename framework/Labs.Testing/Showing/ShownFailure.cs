@@ -87,17 +87,18 @@ internal sealed class ShownFailure
     public List<ReportLine> Body(bool isVerbose = false) =>
         LayOut(report => new ReportLayout(report with { Commands = [] }) { IsVerbose = isVerbose }.Body());
 
-    /// <inheritdoc cref="FailureReport.ClueLines"/>
-    public List<SourceLine> ClueLines() => LayOut(report => report.ClueLines.ToList());
+    /// <inheritdoc cref="FailureReport.ClueLine"/>
+    public SourceLine? ClueLine() => Guarded(TimelinePart, () => Report.ClueLine);
 
     /// <summary>Returns the timeline for a result, which has nothing of a reference solution.</summary>
-    /// <returns>The timeline with its notes, and the line to look at first; null if no line is known.</returns>
+    /// <returns>The timeline with its notes and the rule, and the line to look at first; null if no line is known.</returns>
     public (List<ReportLine> Lines, SourceLine? Line) OwnTimeline()
     {
         var own = LayOut(report => report with { Diagnosis = report.Diagnosis?.OnlyAbout(_place.IsOwn), Why = null, Thrown = "" });
         var rows = Guarded(TimelinePart, () => new ReportLayout(own).Timeline());
-        var line = rows is null ? null : Guarded(TimelinePart, () => own.ClueLines.FirstOrDefault());
-        return ([.. rows ?? [], .. new ReportLayout(Report).Notes()], line);
+        var line = rows is null ? null : Guarded(TimelinePart, () => own.ClueLine);
+        var layout = new ReportLayout(Report);
+        return ([.. rows ?? [], .. layout.Notes(), .. layout.Rule()], line);
     }
 
     /// <summary>Returns the picture as an HTML file; null if it can't be made.</summary>

@@ -96,6 +96,10 @@ internal sealed class FieldHistory
     public List<int> ChangesOf(string node, int path) =>
         [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
+    /// <summary>Returns the line with which a step has changed one of some paths; null if none is known.</summary>
+    public SourceLine? LineThatSets(int moment, IEnumerable<int> paths) =>
+        paths.SelectMany(AncestryOf).Select(Steps[moment].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
+
     /// <summary>Returns the text of a path just after a moment; null if the path didn't exist.</summary>
     public string? TextAt(string node, int path, int moment)
     {

@@ -11,14 +11,17 @@ internal sealed class StoredFailures(GradeRequest request, Func<TrialOrder, Tria
     private readonly Dictionary<(string Scenario, ulong Seed), ShownFailure> _shown = [];
 
     /// <summary>Creates the report of a failure in a result, without events.</summary>
-    public static FailureReport ReportOn(TestResult test, TrialFailure failure) => new(test.Part, test.Name, failure.Kind, "")
+    public static FailureReport ReportOn(Suite suite, TestResult test, TrialFailure failure) => new(test.Part, test.Name, failure.Kind, "")
     {
-        Violation = FailureCause.ViolationOf(failure),
+        Violation = FailureCause.ViolationOf(failure) with { Demand = DemandOf(suite, failure.Rule) },
         Seed = failure.Seed,
         Details = failure.Details,
         At = failure.At,
         TraceHash = failure.TraceHash,
     };
+
+    /// <summary>Returns the sentence of a rule; null if the suite has no such rule.</summary>
+    public static string? DemandOf(Suite suite, string? rule) => suite.Rules.FirstOrDefault(one => one.Id == rule)?.Sentence;
 
     /// <summary>Repeats a failure, and explains it.</summary>
     public ShownFailure Show(TestResult test, TrialFailure failure)
@@ -28,7 +31,8 @@ internal sealed class StoredFailures(GradeRequest request, Func<TrialOrder, Tria
         // A secret seed must not get into a picture.
         string[] commands = request.Secret is null ? [failure.Replay] : [];
         var place = request.Submission.InFiles() with { CommandsFor = (_, _) => commands };
-        var shown = ShownFailure.Of(scenario, ReportOn(test, failure), () => replay(TrialOrder.ToShow(test.Name, failure.Seed)), place);
+        var graded = ReportOn(request.Suite.Suite, test, failure);
+        var shown = ShownFailure.Of(scenario, graded, () => replay(TrialOrder.ToShow(test.Name, failure.Seed)), place);
         _shown[(test.Name, failure.Seed)] = shown;
         return shown;
     }

@@ -205,17 +205,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private Scenario ScenarioOf(string name) => request.Scenarios.First(scenario => scenario.Name == name);
 
-    private FailureReport Report(TestResult test)
-    {
-        var failure = BugOrder.FailureOf(test);
-        return StoredFailures.ReportOn(test, failure) with
-        {
-            Violation = FailureCause.ViolationOf(failure) with { Demand = DemandOf(failure.Rule) },
-            Count = Rate(test),
-        };
-    }
+    private FailureReport Report(TestResult test) =>
+        StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = Rate(test) };
 
-    private string? DemandOf(string? rule) => request.Suite.Suite.Rules.FirstOrDefault(one => one.Id == rule)?.Sentence;
+    private string? DemandOf(string? rule) => StoredFailures.DemandOf(request.Suite.Suite, rule);
 
     private string ReplayOf(TestResult test, int trial) => request.Submission.Replay.InTerminal(catalog)
         .For(test.Name, request.SeedOf(ScenarioOf(test.Name), trial));

@@ -51,7 +51,9 @@ internal sealed class EndStateFinder(FailureScene scene)
         var missing = group.OrderBy(run.IsRunning).GroupBy(node => WhyMissing(run, node, first, way)).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
-        if (missing.Count > 0)
+        if (group.Count > 2 && group.TrueForAll(node => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1))
+            clauses.Add($"no two of {scene.Words.Names(group)} are connected");
+        else if (missing.Count > 0)
             clauses.Add($"in a group of {group.Count}, {string.Join("; ", missing)}");
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.End) { IsCited = reached is not null };
     }

@@ -232,7 +232,11 @@ internal sealed class KeyFinder
     {
         var together = changes.Where(other => other.Moment == change.Moment).DefaultIfEmpty(change).Take(EntriesMax);
         var details = together.Select(one => new FieldChange(one.Entry, _fields.Before(one.Moment), _fields.After(one.Moment)));
-        return new TurnText(_scene).OfStep(change.Moment, details.Select(detail => detail.Describe(ValueLength)), [change.Entry]);
+        var row = new TurnText(_scene).OfStep(change.Moment, details.Select(detail => detail.Describe(ValueLength)), [change.Entry]);
+        // An earlier write may have the same value, and would then be taken for the failing one.
+        var failing = _scene.Operation!.Begin;
+        bool isEarlierWrite = failing.Operation?.Kind is nameof(OperationKind.Put) or nameof(OperationKind.Append) && row.At < failing.At;
+        return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
     }
 
     /// <summary>A change of one entry. It is a loss if it removes the entry, or sets it back to an earlier value.</summary>

@@ -60,12 +60,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
         string other = earlier.Node == later.Node ? "before its restart" : $"on {scene.Words.Name(earlier.Node)}";
         string difference = $"{_fields.NameOf(path)} is {later.Describe(path, ValueLength)}, "
             + $"but at the same index it was {earlier.Describe(path, ValueLength)} {other}{Snapshot(earlier)}";
-        var turns = new TurnText(scene);
-        var evidence = turns.OfStep(later.Moment, [difference, .. Others(paths)], [path]);
+        var evidence = new TurnText(scene).OfStep(later.Moment, [difference, .. Others(paths)], [path]);
         evidence = evidence with { Step = later.Moment, Input = null, Origin = EvidenceOrigin.TestedLab };
-        // The other lines of the turn belong to the lower lab, which only delivers the snapshot or the command.
-        if (step.Restored == step.Applied || step.Method is null)
-            evidence = evidence with { Source = turns.LineThatSets(later.Moment, [path]) };
         if (step.Restored == step.Applied)
             return evidence with { Text = $"restores a snapshot of index {step.Restored}" };
         string text = step.Method is null ? $"reaches index {step.Applied}" : evidence.Text;

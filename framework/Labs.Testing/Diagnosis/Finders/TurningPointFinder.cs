@@ -10,6 +10,15 @@ internal static class TurningPointFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
+        // A budget has no failing event, so its nodes are only those that happened to run last.
+        if (scene is { Run.Failure.Kind: FailureKind.Budget, Breach: null })
+            return [];
+        // The row of a crash or a restart also names the other nodes that have it at the same instant.
+        return OfNodes(scene).DistinctBy(point => (point.At, point.Event.Event, point.Event.Variant, TracedEvents.GroupOf(point.Node)));
+    }
+
+    private static IEnumerable<Evidence> OfNodes(FailureScene scene)
+    {
         foreach (string node in scene.Nodes.Take(NodesMax))
         {
             var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.Moment.Id).ToList();
@@ -25,6 +34,9 @@ internal static class TurningPointFinder
     private static Evidence? Describe(FailureScene scene, NodeCondition before, NodeCondition after)
     {
         var change = after.Since;
+        // A node that crashes before the run has begun has nothing to lose.
+        if (change.At == TimeSpan.Zero && !after.IsDown)
+            return null;
         if (change.Event == EventKind.Crash)
             return new Evidence("crashes", change) { Sequel = scene.Words.AlsoAtOthers(change) };
         if (change.Event == EventKind.Start && before.IsDown)
@@ -42,7 +54,7 @@ internal static class TurningPointFinder
     {
         var crash = scene.Index.ConditionsOf(start.Node).Select(condition => condition.Since)
             .LastOrDefault(happened => happened.Event == EventKind.Crash && happened.Id < start.Id);
-        string disk = start.Variant == EventVariant.WithEmptyDisk ? " with an empty disk" : "";
+        string disk = start.Variant == EventVariant.WithEmptyDisk && IsServer(scene, start.Node) ? " with an empty disk" : "";
         string outage = crash is null || crash.At == start.At ? "" : $" after its crash at {Wording.When(crash)}";
         return new Evidence($"restarts{disk}{outage}", start) { Input = start, Sequel = scene.Words.AlsoAtOthers(start) };
     }

@@ -184,7 +184,7 @@ internal sealed class SliceFinder(FailureScene scene)
             Kind = step is { Suspicion: Suspicion.UndoneByOldMessage, Distance: 1 } ? FactKind.Undoing : FactKind.Other,
             Changes = changes,
             Paths = paths,
-            Source = _text.LineThatSets(step.Moment, paths) ?? row.Source,
+            Source = _fields.LineThatSets(step.Moment, paths),
         };
     }
 

@@ -80,10 +80,11 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
 
     private static string Unfulfilled(TraceEvent wait) => wait.Variant switch
     {
-        EventVariant.ForAll => ", but not all of its tasks end",
-        EventVariant.ForAny => ", but none of its tasks ends",
+        _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {When(wait.At + time)}",
+        EventVariant.ForAll => ", but not all of its tasks end in time",
+        EventVariant.ForAny => ", but none of its tasks ends in time",
         EventVariant.ForChannel or EventVariant.ForRoom => "",
-        _ => ", which no code completes",
+        _ => ", which no code completes in time",
     };
 
     private string Missing(TracedCall[] batch, TracedCall[] missing)

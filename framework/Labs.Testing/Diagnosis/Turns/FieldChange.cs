@@ -8,6 +8,7 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
 {
     private const int ValueLength = 40;
     private const int ListLength = 102;
+    private const int NamesMax = 2;
 
     private FieldHistory Fields => Before.History;
 
@@ -18,6 +19,9 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     public bool GoesBack => After.IsNullOrAbsent(Path)
         || NumberIn(After, Path) < NumberIn(Before, Path)
         || After.PartsOf(Path).Count < Before.PartsOf(Path).Count;
+
+    /// <summary>The line that has made the change; null if it is unknown.</summary>
+    public SourceLine? Line => Fields.LineThatSets(Math.Max(After.LastChangeOf(Path), Before.Moment + 1), [Path]);
 
     /// <summary>Returns the value of a path if it is a whole number; otherwise null.</summary>
     public static long? NumberIn(NodeState state, int path) =>
@@ -40,13 +44,13 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     }
 
     /// <summary>Writes as many changes as fit into two rows.</summary>
-    /// <remarks>The others are not counted, because a finder may have passed only some of a turn's changes.</remarks>
+    /// <remarks>Others are named, but not counted, because a finder may have passed only some of a turn's changes.</remarks>
     public static string Describe(IReadOnlyList<FieldChange> changes)
     {
         // Of the same member of many items, the first one is enough.
         var kinds = changes.DistinctBy(change => change.Fields.ShapeOf(change.Path));
         List<string> shown = [];
-        int left = changes.Count;
+        List<FieldChange> left = [.. changes];
         foreach (var together in kinds.GroupBy(change => change.Transition()))
         {
             var names = together.SkipLast(1).Select(change => change.Fields.NameOf(change.Path));
@@ -54,11 +58,11 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
             if (shown.Count > 0 && shown.Sum(other => other.Length + 2) + text.Length > ListLength)
                 continue;
             shown.Add(text);
-            left -= together.Count();
+            left.RemoveAll(together.Contains);
         }
 
-        if (left > 0)
-            shown.Add("and more");
+        if (left.Count > 0)
+            shown.Add($"also {Names(left)}");
         return string.Join("; ", shown);
     }
 
@@ -68,14 +72,32 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         string name = Fields.NameOf(Path);
         string before = Before.Describe(Path, valueLength);
         string after = After.Describe(Path, valueLength);
+        // A field that holds a timer or a delegate is not recorded until it is null for the first time.
+        if (!Before.Has(Path) && After.IsNullOrAbsent(Path) && !Fields.IsItem(Path) && Before.Has(Fields.Paths[Path].Parent))
+            return $"{name}: {FieldText.Unread} -> {after}";
         if (!Before.Has(Path))
             return after == FieldText.Member ? $"adds {name}" : $"adds {name} = {after}";
         if (!After.Has(Path))
             return before == FieldText.Member ? $"removes {name}" : $"removes {name} = {before}";
-        return $"{name}: {before} -> {after}";
+        bool showsOnlyCount = after == After.TextOf(Path);
+        return $"{name}: {before} -> {after}{(showsOnlyCount ? NewItem() : "")}";
     }
 
     public override string ToString() => Describe(Before.Has(Path) && After.Has(Path) ? ValueLength / 2 : ValueLength);
+
+    private static string Names(List<FieldChange> changes)
+    {
+        string names = string.Join(", ", changes.Take(NamesMax).Select(change => change.Fields.NameOf(change.Path)));
+        return changes.Count > NamesMax ? $"{names} and more" : names;
+    }
+
+    // Names the item that a collection has gained, if that is its only change.
+    private string NewItem()
+    {
+        var changed = Fields.PartsOf(Path).Where(part => After.Differences(part, Before).Any()).Take(2).ToList();
+        bool isOneNewItem = changed is [int only] && Fields.IsItem(only) && !Before.Has(only) && Fields.IsReadWhole(only);
+        return isOneNewItem ? $" (new: {After.DescribeItem(changed[0], ValueLength)})" : "";
+    }
 
     private bool IsInItem() => Fields.AncestryOf(Path).Any(Fields.IsItem);
 

@@ -28,7 +28,7 @@ internal sealed class TurnText(FailureScene scene)
         Node = turn.Node,
         Changes = changes,
         Paths = [.. changes.Take(3).Select(change => change.Path)],
-        Source = LineOf(turn),
+        Source = changes is [var first, ..] ? first.Line : LineOf(turn),
         Caller = null,
         IsOfTurn = true,
         Input = turn.Input,
@@ -38,31 +38,22 @@ internal sealed class TurnText(FailureScene scene)
     public Evidence OfStep(int moment, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
         var step = _fields.Steps[moment];
-        // The lines of the turn's other steps have nothing to do with this change.
         var turn = Of(scene.Turns.At(moment) with { Moments = [moment] }, []) with { Details = [.. details], Paths = paths };
-        var written = LineThatSets(moment, paths);
+        turn = turn with { Source = _fields.LineThatSets(moment, paths) };
         if (!IsCommand(step))
-            return turn with { Source = written ?? turn.Source };
+            return turn;
 
         var happened = _index.Find(step.Event) ?? turn.Event;
-        // The line that delivers a command belongs to the lower lab, and is the same for all commands.
-        bool isLineOfDelivery = happened.Event == EventKind.Call && happened.Source == step.Source;
         return turn with
         {
             Text = $"{Runs(step)} at index {step.Applied}",
             Event = happened,
             Details = [.. turn.Details, .. LateRequestBefore(step)],
-            Source = written ?? (isLineOfDelivery ? null : step.Source),
             Input = null,
             Step = moment,
             Origin = EvidenceOrigin.TestedLab,
         };
     }
-
-    /// <summary>Returns the line with which a step has changed one of some paths; null if none is known.</summary>
-    public SourceLine? LineThatSets(int moment, IEnumerable<int> paths) => paths.SelectMany(_fields.AncestryOf)
-        .Select(_fields.Steps[moment].Lines.GetValueOrDefault)
-        .FirstOrDefault(line => line is not null);
 
     /// <summary>Whether a turn has changed more than flags and times.</summary>
     public bool HasChanges(Turn turn) => FieldChange.In(turn, _fields).Exists(change => !change.IsFlag);
@@ -164,7 +155,7 @@ internal sealed class TurnText(FailureScene scene)
         if (turn.Input?.Event != EventKind.Receive)
             return lines.FirstOrDefault() ?? call?.Send.Source;
         var reply = call?.Events.FirstOrDefault(step => step.Event == EventKind.Reply && step.Activity == turn.Input.Activity);
-        return reply?.At == turn.At ? reply.Source : lines.FirstOrDefault();
+        return reply?.At == turn.At && reply.Variant != EventVariant.MadeEarlier ? reply.Source : lines.FirstOrDefault();
     }
 
     private IEnumerable<string> LateRequestBefore(FieldStep step)

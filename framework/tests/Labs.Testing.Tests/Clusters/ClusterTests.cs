@@ -67,6 +67,14 @@ public sealed class ClusterTests
         Assert.That(run.Inconclusive, isFair ? Is.Null : Does.Contain("no majority of the 5 servers was up and connected"));
     }
 
+    [Test]
+    public void A_wait_without_any_time_does_not_time_out_after_0_s()
+    {
+        var run = SmallCluster.Run(1, cluster => cluster.UntilAsync(TimeSpan.Zero, "a leader", "all", () => false, "see the handout"));
+
+        Assert.That(run.Failure?.Reason, Does.StartWith("the time is up for a leader (all)"));
+    }
+
     [TestCase(2, true)]
     [TestCase(3, false)]
     public void A_wait_for_a_client_fails_only_if_a_majority_of_the_servers_is_up(int down, bool isFair)

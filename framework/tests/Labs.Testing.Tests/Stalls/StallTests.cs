@@ -51,8 +51,12 @@ public sealed class StallTests
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(report.Lines(), Has.Some.Contains("no request is sent").And.None.StartsWith(">"));
-        Assert.That(report.ClueLines, Is.Empty);
+        Assert.That(report.ClueLine, Is.Null);
     }
+
+    [Test]
+    public void A_wait_with_a_delay_says_when_that_is_due() =>
+        Assert.That(Diagnosis.Of(Run("awaits-any"))!.Shown.Select(row => row.Text), Has.Some.Match(@"is due only at 6[01]\.\d+ s$"));
 
     [Test]
     public void A_timeout_says_which_servers_lag_behind() =>

@@ -1,0 +1,155 @@
+using Labs.Framework;
+using Labs.Simulation;
+using Labs.Testing.Tests.States;
+using Labs.Toy;
+using NUnit.Framework;
+
+namespace Labs.Testing.Tests.Reports;
+
+/// <summary>Checks that rows say what has happened, and that a short report keeps what matters.</summary>
+public sealed class TrueRowTests
+{
+    private const string Source = """
+        public sealed record Note(int Number) : IRequest<Noted>;
+        public sealed record Noted(int Number);
+        public sealed record Stored(string Text);
+
+        public sealed class Toy : IToy
+        {
+            private readonly INode _node;
+            private readonly List<string> _words = [];
+            private readonly Noted _kept = new Noted(0);
+            private System.Threading.ITimer? _timer;
+            private Action? _callback = () => { };
+            private int _number;
+
+            public Toy(INode node)
+            {
+                _node = node;
+                node.Handle((Note note) => OnNote(note));
+            }
+
+            public string Ask(string command)
+            {
+                if (command == "start")
+                    _timer = _node.Clock.CreateTimer(_ => { }, null, 60.Seconds(), 60.Seconds());
+                if (command == "clear")
+                    _callback = null;
+                if (command.StartsWith("add"))
+                    _words.Add(command);
+                if (command.StartsWith("add"))
+                    _node.Persister.Save(new Stored(string.Concat(_words))); // saves
+                if (command == "compact")
+                    _node.Persister.Save(new Stored(""), new byte[7]);
+                if (command.StartsWith("note"))
+                    _ = _node.Others[0].CallAsync(new Note(command.Length - 4));
+                return $"{_timer is null} {_callback is null} {_number}";
+            }
+
+            private Noted OnNote(Note note)
+            {
+                if (note.Number == 0)
+                    return _kept;
+                _number = note.Number; // sets
+                return new Noted(_number);
+            }
+        }
+        """;
+
+    private static readonly Subject Toy = Subject.Load([FieldLab.Compile(Source)]);
+
+    [TestCase("start", "_timer: null -> (an object)")]
+    [TestCase("clear", "_callback: (an object) -> null")]
+    public void A_field_with_a_timer_or_a_delegate_is_set_and_cleared(string command, string change)
+    {
+        var scene = ReportAfter(command).Diagnosis!.Scene;
+        var call = scene.Index.Events.Last(happened => happened.Event == EventKind.Enter);
+
+        Assert.That(new TurnText(scene).Of(scene.Turns.Of(call)).Lines, Has.Member(change));
+    }
+
+    [Test]
+    public void A_long_collection_names_its_new_item() =>
+        Assert.That(ReportAfter("add first", "add second", "add third").ToString(), Does.Contain("3 items (new: [2]=\"add third\")"));
+
+    [Test]
+    public void The_line_below_a_change_has_made_it() =>
+        Assert.That(TurnOfArrival("note!!").Source?.Line, Is.EqualTo(LineOf("sets")));
+
+    [Test]
+    public void A_turn_does_not_get_the_line_that_has_made_its_reply_earlier() => Assert.That(TurnOfArrival("note").Source, Is.Null);
+
+    [Test]
+    public void A_full_disk_shows_the_last_snapshot_and_the_save_that_went_over_the_limit()
+    {
+        var small = Rule.AtMost("small", "A", "A server saves at most {} bytes.", 100);
+
+        string report = Report(async server =>
+        {
+            foreach (string command in new[] { "compact", "add a", $"add {new string('b', 100)}", "add c" })
+                await AskAsync(server, command);
+            small.CheckDisk(server, (state, _) => state, "bytes of saved state");
+        }).ToString();
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(report, Does.Contain("0.000 s  server 0  saves its last snapshot: the snapshot has 7 bytes"));
+        Assert.That(report, Does.Match($@"2.000 s  server 0  goes over the limit of 100, .*\n +Subject.cs:{LineOf("saves")}\n"));
+        Assert.That(report, Does.Contain("ends with _words = 3 items"));
+    }
+
+    [Test]
+    public void The_rule_and_one_line_of_code_stay_if_no_row_is_left()
+    {
+        var report = ReportAfter("add a");
+        var restart = new Evidence("restarts", report.Diagnosis!.Scene.End) { Source = null };
+        var withLine = restart with { Text = "votes", Source = new SourceLine("Subject.cs", 7) };
+        var links = restart with { Text = "can't reach server 1", IsEssential = true };
+        var background = restart with { Text = string.Concat(Enumerable.Repeat("crashes ", 100)), Relevance = Relevance.Background };
+        report = report with
+        {
+            Violation = new Violation("it went wrong", Rule: "votes") { Demand = "A server votes once." },
+            Diagnosis = report.Diagnosis with { Evidence = [restart, withLine, links, background] },
+        };
+
+        string timeline = string.Join('\n', new ReportLayout(report).Timeline(rows: 1));
+        string body = string.Join('\n', new ReportLayout(report).Body(rows: 1));
+
+        Assert.That(timeline, Does.Contain("Subject.cs:7").And.Contain("can't reach server 1").And.Not.Contain("crashes"));
+        Assert.That(body, Does.Contain("rule     votes: A server votes once."));
+    }
+
+    [TestCase("*Read your writes* and **monotonic reads**: a get", "Read your writes and monotonic reads: a get")]
+    [TestCase("It returns `null`, as [`Get`](README.md#get) does.", "It returns null, as Get does.")]
+    [TestCase("At most 2 * n * m calls of `a*b*c`.", "At most 2 * n * m calls of a*b*c.")]
+    public void A_rule_has_no_Markdown(string sentence, string text) =>
+        Assert.That(new Violation("", Rule: "id") { Demand = sentence }.RuleText(), Is.EqualTo($"id: {text}"));
+
+    private static int LineOf(string comment) =>
+        FieldLab.FirstLine + Array.FindIndex(Source.Split('\n'), line => line.Contains($"// {comment}", StringComparison.Ordinal));
+
+    private static Evidence TurnOfArrival(string command)
+    {
+        var scene = ReportAfter("wait", command, "wait").Diagnosis!.Scene;
+        var arrival = scene.Index.Events.Single(happened => happened.Event == EventKind.Receive);
+        return new TurnText(scene).Of(scene.Turns.Of(arrival));
+    }
+
+    private static async Task AskAsync(SimulatedNode server, string command)
+    {
+        await server.InvokeAsync((IToy toy) => toy.Ask(command));
+        await server.World.Tester.Delay(1.Seconds());
+    }
+
+    private static FailureReport ReportAfter(params string[] commands) => Report(async server =>
+    {
+        foreach (string command in commands[..^1])
+            await AskAsync(server, command);
+        await server.InvokeAsync((IToy toy) => server.World.Fail(FailureKind.Safety, $"it says {toy.Ask(commands[^1])}"));
+    });
+
+    private static FailureReport Report(Func<SimulatedNode, Task> steps)
+    {
+        var result = FieldLab.Run(Toy, trial => steps(trial.World.AddGroup("toy", 2, (node, _) => trial.Subject.Create<IToy>(node))[0]));
+        return FailureReport.Of(FieldLab.Scenario, result);
+    }
+}
