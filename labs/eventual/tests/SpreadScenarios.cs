@@ -21,10 +21,7 @@ public sealed class SpreadScenarios
 
         var links = chain.Zip(chain.Skip(1)).ToList();
         foreach (var (one, other) in links.Concat(links.AsEnumerable().Reverse()))
-        {
-            cluster.ConnectOnly(one, other);
-            await cluster.PassAsync(Limits.Link);
-        }
+            await cluster.LinkAsync(one, other, Limits.Link);
 
         cluster.ConnectOnly();
         // Each link has had its time.

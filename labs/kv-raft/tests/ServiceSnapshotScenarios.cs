@@ -92,8 +92,8 @@ public sealed class ServiceSnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         foreach (var server in cluster.Servers)
         {
-            Rules.SnapshotSize.Check(
-                cluster.World, server.Node.SnapshotSize, "bytes in a snapshot of two keys", $"look at the last save of {server}");
+            Rules.SnapshotSize.CheckDisk(
+                server.Node, (_, snapshot) => snapshot, "bytes in a snapshot of two keys", $"look at the last save of {server}");
         }
 
         await cluster.ConcludeAsync();

@@ -208,9 +208,9 @@ public sealed class ServiceScenarios
         await ServiceLimits.SettleAsync(cluster, clients[0], cluster.Servers);
         await ServiceLimits.ForceSnapshotsAsync(cluster, clients[0]);
         foreach (var server in cluster.Servers)
-            Rules.SnapshotSize.Check(
-                server.Node.World,
-                server.Node.SnapshotSize,
+            Rules.SnapshotSize.CheckDisk(
+                server.Node,
+                (_, snapshot) => snapshot,
                 "bytes in a snapshot of three short values",
                 $"look at the last save of {server}");
         cluster.CrashAll();

@@ -21,7 +21,8 @@ public sealed class ControllerScenarios
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
             // The first time, this is too long for a controller that gives up after many attempts, or that pauses longer and longer.
             await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer);
-            controller.CheckUnfinished(change, $"{down} {(isLeaving ? "has left" : "has joined")}, but all of its servers are down");
+            var method = isLeaving ? "LeaveAsync" : "JoinAsync";
+            controller.CheckUnfinished(change, $"{method} of {down} has returned, but all of its servers were down, so no shard could move");
             var now = await cluster.AddController().QueryAsync();
             Rules.RightConfiguration.Check(
                 now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");

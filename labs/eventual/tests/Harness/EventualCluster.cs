@@ -16,6 +16,9 @@ public sealed class EventualCluster : Cluster<Server>
     private Func<string>? _expected;
     private bool _isCounting;
 
+    // The first link that has had its time, and has not carried an element.
+    private string? _missedLink;
+
     /// <summary>Starts the servers.</summary>
     public EventualCluster(Trial trial)
         : base(trial)
@@ -123,6 +126,20 @@ public sealed class EventualCluster : Cluster<Server>
 
     internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
+    /// <summary>Connects only two servers for a time. If an element doesn't get across, a later failure says so.</summary>
+    internal async Task LinkAsync(Server one, Server other, TimeSpan time)
+    {
+        ConnectOnly(one, other);
+        var start = World.Now;
+        string[] held = [.. one.Elements ?? [], .. other.Elements ?? []];
+        await PassAsync(time);
+        foreach (var server in new[] { one, other })
+        {
+            if (held.Except(server.Elements ?? held).FirstOrDefault() is { } element)
+                _missedLink ??= $"{one} and {other} were connected from {TraceText.Seconds(start)} to {TraceText.Seconds(World.Now)}, but {server} did not get \"{element}\"";
+        }
+    }
+
     internal Task AgreeOnSetAsync(TimeRule rule) =>
         AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"), findLate: LackingElements);
 
@@ -141,6 +158,10 @@ public sealed class EventualCluster : Cluster<Server>
 
     // It is enough if one link works after the other.
     protected override bool NeedsMajority => false;
+
+    protected override Exception TimedOut(TimeRule rule, string what) => rule.Id == Rules.Link.Id && _missedLink is not null
+        ? rule.Broken($"{_missedLink}. At the end, {Describe()}")
+        : base.TimedOut(rule, what);
 
     private Task AgreeAsync(
         TimeRule rule,

@@ -3,17 +3,18 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The state of a server in the picture of a run.</summary>
 internal static class ShownState
 {
-    private const int ElementsMax = 12;
+    private const int KeysMax = 12;
+    private const int ExamplesMax = 2;
     private const int CharsMax = 12;
 
     /// <summary>Returns the parts of a server's state that the student has already implemented.</summary>
     public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting)
     {
         if (Try(() => server.Elements) is { Count: > 0 } elements)
-            yield return new("set", SetText(elements));
+            yield return new("set", Describe(elements));
         if (Try(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
-        foreach (var key in keys.TakeLast(ElementsMax))
+        foreach (var key in keys.TakeLast(KeysMax))
         {
             var found = Try(() => server.Find(key));
             var text = found is not { Stamp: > 0 } ? "" : found.Value is { } value ? $"\"{Shorten(value)}\", stamp {found.Stamp}" : $"deleted, stamp {found.Stamp}";
@@ -24,10 +25,10 @@ internal static class ShownState
     /// <summary>Returns the name of a key's state.</summary>
     public static string NameOf(string key) => $"\"{Shorten(key)}\"";
 
-    private static string SetText(IReadOnlyCollection<string> elements)
+    private static string Describe(IReadOnlyList<string> elements)
     {
-        var last = elements.TakeLast(ElementsMax).Select(element => $"\"{Shorten(element)}\"");
-        return $"of {elements.Count} {(elements.Count == 1 ? "element" : "elements")}: {string.Join(", ", last)}";
+        string last = string.Join(", ", elements.TakeLast(ExamplesMax).Select(element => $"\"{Shorten(element)}\""));
+        return elements.Count > ExamplesMax ? $"of {elements.Count} elements, such as {last}" : $"{{{last}}}";
     }
 
     private static string Shorten(string text) => text.Length <= CharsMax ? text : $"{text[..CharsMax]}...";

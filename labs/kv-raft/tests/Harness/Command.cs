@@ -5,6 +5,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <param name="Text">The command.</param>
 public sealed record Command(Server Server, string Text)
 {
+    private const int ShownMax = 40;
+
     private readonly TaskCompletionSource _over = new();
 
     /// <summary>Whether the server has answered, or crashed.</summary>
@@ -21,7 +23,12 @@ public sealed record Command(Server Server, string Text)
     internal Task? Call { get; set; }
 
     /// <summary>Formats the text of a command for a message.</summary>
-    internal static string Show(string text) => text.Length == 0 ? "the empty command" : text;
+    internal static string Show(string text) => text.Length switch
+    {
+        0 => "the empty command",
+        <= ShownMax => text,
+        _ => $"{text[..(ShownMax / 2)].TrimEnd('.', ' ')} ({text.Length:N0} characters)",
+    };
 
     internal void End(string? answer)
     {

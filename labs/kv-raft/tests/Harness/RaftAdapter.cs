@@ -15,6 +15,12 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     private IRaft? _raft;
     private IRaftHost? _service;
 
+    // The first entry since the last snapshot that the service got while a snapshot was due.
+    private (TimeSpan At, int Index, long Bytes)? _firstDue;
+
+    /// <summary>The limit that the service has got.</summary>
+    public long LogLimit { get; set; } = long.MaxValue;
+
     /// <summary>The Raft's current status; <see langword="null"/> if none was started.</summary>
     public RaftStatus? Status => _raft?.Status;
 
@@ -36,6 +42,14 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         return this;
     }
 
+    /// <summary>Lets the report of the failure that follows show the first entry after which the service should have created a
+    /// snapshot.</summary>
+    public void RemarkOnMissedSnapshot()
+    {
+        if (_firstDue is var (at, index, bytes))
+            server.Node.Remark(at, $"gets Apply of index {index} with {bytes:N0} bytes saved, and creates no snapshot from then on");
+    }
+
     Proposal? IRaft.Propose(ReadOnlyMemory<byte> command)
     {
         _isProposing = true;
@@ -49,6 +63,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         // Snapshots of a crashed server don't count.
         if (server.IsUp && server.Node.Incarnation == _life)
             server.Snapshots++;
+        _firstDue = null;
         Raft.Snapshot(index, snapshot);
     }
 
@@ -59,6 +74,8 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         PassAfterPropose(() =>
         {
             server.Node.ShowApplying<IStateMachine>(message.Index);
+            if (server.Node.PersistedSize >= LogLimit)
+                _firstDue ??= (server.Node.World.Now, message.Index, server.Node.PersistedSize);
             _service!.Apply(message);
         });
     }
@@ -67,6 +84,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     {
         watch.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
+        _firstDue = null;
         PassAfterPropose(() =>
         {
             server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);

@@ -45,6 +45,7 @@ public abstract class ServiceCluster : Cluster<Server>
         var server = Servers[handle.Id];
         var watch = World.AsEffects(handle, _committedLog.Watch(server));
         var adapter = OffersReads ? new ReadingAdapter(node, server, watch, UsesLeases) : new RaftAdapter(node, server, watch);
+        adapter.LogLimit = LogLimit;
         server.RaftAdapter = adapter;
         return Create(node, server, service => adapter.Start(service, StartRaft));
 
@@ -175,8 +176,10 @@ public abstract class ServiceCluster : Cluster<Server>
         var applied = Servers.Max(other => other.LastApplied);
         var advice = applied - server.LastApplied > UsualLag
             ? $"{server} has applied only up to index {server.LastApplied} of {applied}; if it is stuck, it can't compact its log"
-            : $"look at the last save of {server}";
-        rule.Check(World, server.Node.PersistedSize, "bytes of Raft's saved state", advice);
+            : $"{server} has a logLimit of {server.RaftAdapter?.LogLimit ?? LogLimit:N0}";
+        if (server.Node.PersistedSize > rule.Limit)
+            server.RaftAdapter?.RemarkOnMissedSnapshot();
+        rule.CheckDisk(server.Node, (state, _) => state, "bytes of Raft's saved state", advice);
     }
 
     private static Server? AgreedLeader(IReadOnlyList<Server> among)

@@ -71,9 +71,9 @@ public sealed class SequenceCluster : PaxosCluster
     public void CheckMemory()
     {
         foreach (var server in Servers)
-            Rules.SavedState.Check(
-                server.Node.World,
-                server.Node.PersistedSize,
+            Rules.SavedState.CheckDisk(
+                server.Node,
+                (state, _) => state,
                 "bytes of saved state after nearly all instances were forgotten",
                 $"look at the last save of {server}");
     }

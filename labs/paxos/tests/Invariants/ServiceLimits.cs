@@ -102,9 +102,9 @@ internal static class ServiceLimits
         await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {
-            Rules.SnapshotSize.Check(
-                cluster.World,
-                Math.Max(0, server.Node.SnapshotSize - data),
+            Rules.SnapshotSize.CheckDisk(
+                server.Node,
+                (_, snapshot) => Math.Max(0, snapshot - data),
                 "extra bytes in a snapshot after operations that add no data",
                 $"look at the last save of {server}");
         }
@@ -177,9 +177,9 @@ internal static class ServiceLimits
         await cluster.PassUntilAsync(1.Seconds(), () => asked.All(server => server.Node.PersistedSize <= Rules.ServiceState.Limit));
         foreach (var server in asked)
         {
-            Rules.ServiceState.Check(
-                server.Node.World,
-                server.Node.PersistedSize,
+            Rules.ServiceState.CheckDisk(
+                server.Node,
+                (state, _) => state,
                 "bytes of saved state without the snapshot, after ten short operations",
                 $"look at the last save of {server}");
         }

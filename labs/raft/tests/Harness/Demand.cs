@@ -92,7 +92,7 @@ internal static class Demand
         await cluster.PassAsync(Waits.InFlight);
         var check = new SavedStateCheck(cluster)
         {
-            Size = server => server.Node.PersistedSize + Math.Max(0, server.Node.SnapshotSize - SnapshotBytes),
+            Count = (state, snapshot) => state + Math.Max(0, snapshot - SnapshotBytes),
             Advice = server => $"{server} must remove the entries that its service's snapshots cover",
         };
         await check.RunAsync(among);

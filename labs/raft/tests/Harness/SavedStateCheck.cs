@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <param name="cluster">The group.</param>
 internal sealed class SavedStateCheck(RaftCluster cluster)
 {
-    /// <summary>The bytes of a server that count.</summary>
-    public Func<RaftServer, long> Size { get; init; } = server => server.Node.PersistedSize;
+    /// <summary>Computes the bytes that count from the sizes of a server's saved state and of its snapshot.</summary>
+    public Func<long, long, long> Count { get; init; } = (state, _) => state;
 
     /// <summary>The end of the failure's message.</summary>
     public Func<RaftServer, string> Advice { get; init; } = server => $"look at the last save of {server}";
@@ -24,7 +24,7 @@ internal sealed class SavedStateCheck(RaftCluster cluster)
         {
             foreach (var server in pending.FindAll(server => Size(server) <= Rules.SavedState.Limit || cluster.World.Now >= end))
             {
-                Rules.SavedState.Check(cluster.World, Size(server), "bytes of saved state", Advice(server));
+                Rules.SavedState.CheckDisk(server.Node, Count, "bytes of saved state", Advice(server));
                 pending.Remove(server);
             }
 
@@ -33,4 +33,6 @@ internal sealed class SavedStateCheck(RaftCluster cluster)
             await Meanwhile();
         }
     }
+
+    private long Size(RaftServer server) => Count(server.Node.PersistedSize, server.Node.SnapshotSize);
 }

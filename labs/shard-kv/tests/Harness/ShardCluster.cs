@@ -176,9 +176,9 @@ public sealed class ShardCluster : Cluster
     {
         foreach (var server in _groups.SelectMany(group => group.Servers))
         {
-            Rules.DiskAfterMove.Check(
-                World,
-                server.Node.PersistedSize + server.Node.SnapshotSize,
+            Rules.DiskAfterMove.CheckDisk(
+                server.Node,
+                (state, snapshot) => state + snapshot,
                 "bytes on the disk of a server that serves 12 values of 1,000 bytes",
                 $"look at the last save of {server}");
         }

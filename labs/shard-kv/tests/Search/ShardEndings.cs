@@ -68,9 +68,9 @@ internal sealed class ShardEndings(
         // The old owner takes a snapshot without the keys that have moved.
         await PutLongAsync(old, "a", "b", "a", "b");
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
-        Rules.DiskAfterMove.Check(
-            cluster.World,
-            Math.Max(0, node.PersistedSize + node.SnapshotSize - earlier),
+        Rules.DiskAfterMove.CheckDisk(
+            node,
+            (state, snapshot) => Math.Max(0, state + snapshot - earlier),
             "more bytes on the disk of a server that serves 12 more values of 1,000 bytes",
             $"look at the last save of {old.Servers[0]}");
 
