@@ -4,6 +4,7 @@ using BenchmarkDotNet.Running;
 using Labs.Benchmarks;
 using Labs.Checking;
 using Labs.Checking.Transactions;
+using Labs.Grader.Submissions;
 using Labs.Testing;
 
 var lab = new Argument<string>("lab") { Description = "The lab's folder under labs/." };
@@ -34,15 +35,33 @@ compile.SetAction(r => CompileFigures.Print(r.GetRequiredValue(lab)));
 var students = new Option<int>("--students") { Description = "The size of the class.", DefaultValueFactory = _ => 3000 };
 var import = new Command("import", "Prints how long the grader takes to read and match a class from each platform.") { students };
 import.SetAction(r => ImportFigures.Print(r.GetValue(students)));
+var labs = new Argument<string[]>("labs") { Description = "The labs; by default, all." };
+var mutants = new Option<int>("--mutants") { Description = "Mutants to draw in each lab.", DefaultValueFactory = _ => 10 };
+var key = new Option<string>("--key") { Description = "Any word. It orders the mutants.", DefaultValueFactory = _ => "marks" };
+var skip = new Option<int>("--skip") { Description = "Mutants of each lab to skip, such as those of an earlier draw." };
+var reports = new Option<bool>("--reports") { Description = "Prints each report, too." };
+var marks = new Command("marks", "Prints how often each kind of cause in a report points at a mutant's edit.")
+{
+    labs, mutants, key, skip, reports,
+};
+marks.SetAction(PrintMarks);
 
 var root = new RootCommand("Measures the framework and the grader.")
 {
-    heartbeat, scenarios, determinism, hashes, checker, weave, measure, compile, import,
+    heartbeat, scenarios, determinism, hashes, checker, weave, measure, compile, import, marks,
 };
 foreach (string name in (string[])["soak", "phantoms", "record", "compare"]) root.Add(MovedCommand.Make(name, "grader"));
 return root.Parse(args).Invoke(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 LabUnderTest Load(ParseResult result) => new(result.GetValue(lab)!, result.CommandResult.GetValue(submission));
+
+void PrintMarks(ParseResult result)
+{
+    var catalog = new LabCatalog(Repository.RootAbove(AppContext.BaseDirectory)!) { Progress = Console.Error };
+    var chosen = result.GetValue(labs) is [_, ..] given ? given : catalog.Labs();
+    var figures = new MarkFigures(catalog, result.GetValue(reports));
+    figures.Print(chosen, result.GetValue(mutants), result.GetValue(key)!, result.GetValue(skip));
+}
 
 static void PrintHeartbeat()
 {
