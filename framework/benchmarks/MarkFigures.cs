@@ -26,10 +26,10 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
     public void Print(IEnumerable<string> labs, int count, string key, int skipped)
     {
         List<Finding> findings = [.. labs.SelectMany(lab => Measure(lab, count, key, skipped))];
-        Console.WriteLine($"\n{"failure",-12} {"first cause",-18} reports  turn right  with a line  line right  earned");
-        foreach (var kind in findings.GroupBy(finding => (finding.Class, finding.Kind)).OrderBy(kind => kind.Key))
+        Console.WriteLine($"\n{"first cause",-18} reports  turn right  with a line  line right  earned");
+        foreach (var kind in findings.GroupBy(finding => finding.Kind).OrderBy(kind => kind.Key))
         {
-            Console.WriteLine($"{kind.Key.Class,-12} {kind.Key.Kind?.ToString() ?? "none",-18} {kind.Count(),7}"
+            Console.WriteLine($"{kind.Key?.ToString() ?? "none",-18} {kind.Count(),7}"
                 + $" {kind.Count(one => one.IsTurnRight),11} {kind.Count(one => one.IsLineRight is not null),12}"
                 + $" {kind.Count(one => one.IsLineRight == true),11}  {kind.Max(one => one.Trust)}");
         }
@@ -80,7 +80,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         var report = InTerminal(suite.Lab.Name, files).Adapt(scenario, FailureReport.Of(scenario, traced));
         var lines = new ReportLayout(report with { Count = "1 of 1 trials failed", Picture = $".labs/{scenario.Name}.html" }).Lines();
         var finding = Judge(report, edited, turns) with { Rows = ReportLine.RowsOf(lines) };
-        Console.WriteLine($"{finding.Class} {finding.Kind}, turn {finding.IsTurnRight}, line {finding.IsLineRight}, {finding.Rows} rows");
+        string kind = finding.Kind?.ToString() ?? "none";
+        Console.WriteLine($"{kind}, turn {finding.IsTurnRight}, line {finding.IsLineRight}, {finding.Rows} rows");
         if (printsReports)
             Console.WriteLine($"{mutant.Title}\n{string.Join('\n', lines)}\n");
         return finding;
@@ -97,7 +98,7 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
     private static Finding Judge(FailureReport report, EditedCode edited, HashSet<(string Node, TimeSpan At)> turns)
     {
         var diagnosis = report.Diagnosis!;
-        var finding = new Finding(Ranking.ClassOf(diagnosis.Scene), diagnosis.Cause?.Kind);
+        var finding = new Finding(diagnosis.Cause?.Kind);
         if (diagnosis.Cause is not { } cause)
             return finding;
         var line = new CodeQuote(report.PathFor, report.TextOf).LineOf(cause);
@@ -105,11 +106,11 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         {
             IsTurnRight = turns.Contains((cause.Node, cause.At)) || IsFault(cause),
             IsLineRight = line is null ? null : edited.Has(line),
-            Trust = Ranking.TrustIn(diagnosis.Scene, cause.Kind),
+            Trust = Ranking.TrustIn(cause.Kind),
         };
     }
 
-    private sealed record Finding(FailureClass Class, FactKind? Kind)
+    private sealed record Finding(FactKind? Kind)
     {
         public bool IsTurnRight { get; init; }
 

@@ -32,31 +32,26 @@ internal static class Ranking
             causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    /// <summary>Returns the class of a failure.</summary>
-    public static FailureClass ClassOf(FailureScene scene)
+    /// <summary>Returns how far a cause of this kind points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
+    public static Trust TrustIn(FactKind kind) => kind switch
     {
-        if (scene.IsStall)
-            return scene.Demand is null ? FailureClass.Stall : FailureClass.Demand;
-        if (scene.Run.Failure?.Kind == FailureKind.Budget)
-            return FailureClass.Budget;
-        if (!scene.IsJudged)
-            return FailureClass.FailedCode;
-        return scene.Operation is null ? FailureClass.WrongState : FailureClass.WrongResult;
-    }
-
-    /// <summary>Returns how far the first cause of a failure points at the bug, if it has this kind.</summary>
-    public static Trust TrustIn(FailureScene scene, FactKind kind) => Trust.Line;
-
-    private static FactKind[] KindsFor(FailureScene scene) => ClassOf(scene) switch
-    {
-        FailureClass.Stall => OfStall,
-        // A server that has got the demanded value needs no timer to get it.
-        FailureClass.Demand => OfDemand,
-        FailureClass.Budget => OfBudget,
-        FailureClass.WrongResult => OfWrongResult,
-        FailureClass.WrongState => OfWrongState,
-        _ => OfFailedCode,
+        Loss or LastTimer => Trust.Line,
+        // Correct code usually makes this change, with data that is already wrong.
+        LastWrite => Trust.None,
+        _ => Trust.Turn,
     };
+
+    private static FactKind[] KindsFor(FailureScene scene)
+    {
+        // A server that has got the demanded value needs no timer to get it.
+        if (scene.IsStall)
+            return scene.Demand is null ? OfStall : OfDemand;
+        if (scene.Run.Failure?.Kind == FailureKind.Budget)
+            return OfBudget;
+        if (!scene.IsJudged)
+            return OfFailedCode;
+        return scene.Operation is null ? OfWrongState : OfWrongResult;
+    }
 
     private static bool CanLead(Evidence fact)
     {
@@ -71,21 +66,6 @@ internal static class Ranking
         // The end of a chain is nearest to the bug.
         return kind == Wait ? found.TakeLast(1) : found;
     }
-}
-
-/// <summary>The classes of failures. Each has its own kinds of causes.</summary>
-internal enum FailureClass
-{
-    Stall,
-
-    /// <summary>A stall in which a server lacks a value that a declared protocol demands.</summary>
-    Demand,
-    Budget,
-    WrongResult,
-    WrongState,
-
-    /// <summary>An exception, or an endless loop.</summary>
-    FailedCode,
 }
 
 /// <summary>How far a kind of cause points at the bug, in at least two of three reports on mutants.</summary>

@@ -126,9 +126,15 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         var diagnosis = Diagnosis.Of(Run(client => GetAsync(client, "caught")))!;
 
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(diagnosis.Lead!.Node, Is.EqualTo("client/0"));
+        Assert.That(diagnosis.Lead?.Kind, Is.Not.EqualTo(FactKind.CaughtException));
         Assert.That(diagnosis.Shown.Select(row => row.Source), Has.Member(SourceLines.Of(Source, "caught")));
     }
+
+    [Test]
+    public void A_client_that_only_passes_an_answer_on_is_no_cause() => Assert.That(
+        Diagnosis.Of(Run(client => GetAsync(client, "caught")))!.Evidence
+            .Where(row => row is { Kind: FactKind.Result, Node: "client/0" }),
+        Is.Not.Empty.And.All.Property(nameof(Evidence.IsCause)).False);
 
     [Test]
     public void A_return_is_quoted_with_its_condition() => Assert.That(

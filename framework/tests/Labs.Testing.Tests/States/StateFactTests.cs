@@ -129,6 +129,22 @@ public sealed class StateFactTests
         Assert.That(report, Does.Match("the key \"k\" is in shard 3\n +server 0 has _used.3. = true"));
     }
 
+    [TestCase("k", true)]
+    [TestCase("other", false)]
+    public void A_difference_is_marked_only_in_the_key_of_the_failure(string key, bool isMarked)
+    {
+        string report = Report(async servers =>
+        {
+            servers[1].World.NoteOperation(servers[1], "invoke", "puts other", "other");
+            await ApplyAsync(servers[1], 1, $"put {key} a");
+            await ApplyAsync(servers[0], 1, $"put {key} b");
+            await AnswerWronglyAsync(servers[0]);
+        });
+
+        Assert.That(report, Does.Contain("but at the same index"));
+        Assert.That(report, isMarked ? Does.Match("\n> .*runs Ask") : Does.Not.Match("\n> .*runs Ask"));
+    }
+
     private static async Task ApplyAsync(SimulatedNode server, int index, string command)
     {
         await server.InvokeAsync((IToy toy) =>

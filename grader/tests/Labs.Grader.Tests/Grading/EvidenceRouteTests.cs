@@ -47,7 +47,7 @@ public sealed class EvidenceRouteTests
         outputs["batch"] = Read(folder, "feedback/one/report.md");
 
         AssertAllHave(outputs, ["throws ArgumentException", @"adds _entries\["]);
-        Assert.That(outputs["annotation"], Does.StartWith("::error file=class/one/kv-server/src/KeyValueServer.cs,line="));
+        Assert.That(outputs["annotation"], Does.Contain("kv-server/src/KeyValueServer.cs:").And.Contain("%0A  rule  "));
     }
 
     [Test]

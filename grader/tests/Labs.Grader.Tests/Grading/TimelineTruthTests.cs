@@ -66,7 +66,7 @@ public sealed class TimelineTruthTests
     [Test]
     public void A_stale_read_is_not_blamed_on_a_lost_request_of_the_log()
     {
-        var lead = Diagnosis.Of(FailureOf("kv-raft", "get-without-an-index-reads-the-copy"))!.Lead;
+        var lead = Diagnosis.Of(FailureOf("kv-raft", "get-without-an-index-reads-the-copy"))!.Cause;
 
         Assert.That(lead?.Source?.File, Does.EndWith("KeyValueServer.Reads.cs"));
     }
@@ -82,11 +82,11 @@ public sealed class TimelineTruthTests
 
     [Test]
     public void A_worker_that_reduces_wrongly_is_not_blamed_on_the_coordinator() =>
-        Assert.That(Diagnosis.Of(FailureOf("map-reduce", "value-ends-at-its-first-space"))!.Lead, Is.Null);
+        Assert.That(Diagnosis.Of(FailureOf("map-reduce", "value-ends-at-its-first-space"))!.Cause, Is.Null);
 
     [Test]
     public void A_key_that_was_never_stored_is_not_blamed_on_another_change() => Assert.That(
-        Diagnosis.Of(FailureOf("primary-backup", "key-created-during-the-transfer-is-left-out"))!.Lead!.Kind, Is.EqualTo(FactKind.Result));
+        Diagnosis.Of(FailureOf("primary-backup", "key-created-during-the-transfer-is-left-out"))!.Cause!.Kind, Is.EqualTo(FactKind.Result));
 
     [Test]
     public void A_primary_that_restarts_does_not_step_down()
@@ -105,7 +105,7 @@ public sealed class TimelineTruthTests
 
         var run = FailureOf(bug, "A_primary_does_not_return_to_an_older_view", seed: 1);
 
-        Assert.That(Diagnosis.Of(run)!.Lead!.Text, Does.EndWith("again and again"));
+        Assert.That(Diagnosis.Of(run)!.Cause!.Text, Does.EndWith("again and again"));
     }
 
     [Test]
@@ -115,7 +115,7 @@ public sealed class TimelineTruthTests
 
         var run = FailureOf(bug, "A_server_that_was_cut_off_for_minutes_catches_up", seed: 1);
 
-        Assert.That(Diagnosis.Of(run)!.Lead!.Kind, Is.EqualTo(FactKind.Delivery));
+        Assert.That(Diagnosis.Of(run)!.Cause!.Kind, Is.EqualTo(FactKind.Delivery));
     }
 
     [Test]
@@ -125,7 +125,7 @@ public sealed class TimelineTruthTests
 
         var run = FailureOf(bug, "Search_in_the_service", seed: 2);
 
-        Assert.That(Diagnosis.Of(run)!.Lead!.Kind, Is.EqualTo(FactKind.LastWrite));
+        Assert.That(Diagnosis.Of(run)!.Cause!.Kind, Is.EqualTo(FactKind.LastWrite));
     }
 
     [Test]
@@ -148,7 +148,7 @@ public sealed class TimelineTruthTests
 
         var run = FailureOf(bug, "Clients_see_one_copy_with_snapshots_through_all_faults", seed: 1);
 
-        var lead = Diagnosis.Of(run)!.Lead!;
+        var lead = Diagnosis.Of(run)!.Cause!;
         Assert.That(lead.Text, Does.StartWith("restores a snapshot"));
         Assert.That(lead.Source?.File, Is.Null.Or.EndsWith("KeyValueMachine.cs"));
         Assert.That(TextOf(run), Does.Not.Contain("OtherVersion"));
@@ -172,7 +172,7 @@ public sealed class TimelineTruthTests
         Assert.That(claims.Where(claim => !claim.Holds), Is.Empty, reason);
         Assert.That(arrivals.Select(row => row.Event.Id), Is.Unique, reason);
         Assert.That(messages.Select(row => TraceText.Line(row.Event)).Except(replayed), Is.Empty, reason);
-        Assert.That(diagnosis.Lead?.Kind, Is.Not.AnyOf(FactKind.Other, FactKind.Circumstance, FactKind.CaughtException), reason);
+        Assert.That(diagnosis.Cause?.Kind, Is.Not.AnyOf(FactKind.Other, FactKind.Circumstance, FactKind.CaughtException), reason);
         return claims.ConvertAll(claim => claim.Name);
     }
 
