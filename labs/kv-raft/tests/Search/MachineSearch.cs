@@ -158,6 +158,7 @@ internal sealed class MachineSearch : GroupSearch
                 else if (World.Now - (caller.Deposed ??= World.Now) > Rules.Release.Limit)
                 {
                     string since = caller.Term is null ? "has not led since it got" : $"no longer leads in term {caller.Term}, in which it got";
+                    World.NoteLate(caller.Command.Call!);
                     throw Rules.Release.Broken(
                         $"{server} {since} {Command.Show(caller.Command.Text)}, but after more than {TraceText.Seconds(Rules.Release.Limit)}, the caller still waits");
                 }
