@@ -27,11 +27,11 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
     {
         List<Finding> findings = [.. labs.SelectMany(lab => Measure(lab, count, key, skipped))];
         Console.WriteLine($"\n{"first cause",-18} reports  turn right  with a line  line right  earned");
-        foreach (var kind in findings.GroupBy(finding => finding.Kind).OrderBy(kind => kind.Key))
+        foreach (var kind in findings.GroupBy(finding => (finding.Kind, finding.Trust)).OrderBy(kind => kind.Key))
         {
-            Console.WriteLine($"{kind.Key?.ToString() ?? "none",-18} {kind.Count(),7}"
+            Console.WriteLine($"{kind.Key.Kind?.ToString() ?? "none",-18} {kind.Count(),7}"
                 + $" {kind.Count(one => one.IsTurnRight),11} {kind.Count(one => one.IsLineRight is not null),12}"
-                + $" {kind.Count(one => one.IsLineRight == true),11}  {kind.Max(one => one.Trust)}");
+                + $" {kind.Count(one => one.IsLineRight == true),11}  {kind.Key.Trust}");
         }
 
         var marked = findings.FindAll(finding => finding.Trust >= Trust.Turn);
@@ -106,7 +106,7 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         {
             IsTurnRight = turns.Contains((cause.Node, cause.At)) || IsFault(cause),
             IsLineRight = line is null ? null : edited.Has(line),
-            Trust = Ranking.TrustIn(cause.Kind),
+            Trust = Ranking.TrustIn(cause),
         };
     }
 

@@ -43,7 +43,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
 
     /// <summary>That cause, if its kind has earned the mark; otherwise null.</summary>
-    public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause.Kind) >= Trust.Turn ? cause : null;
+    public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
     /// <summary>Explains a run. Returns null if it has kept no events.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, Finders);

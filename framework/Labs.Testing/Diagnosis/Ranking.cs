@@ -32,12 +32,15 @@ internal static class Ranking
             causes.Contains(fact.Kind) && CanLead(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
     }
 
-    /// <summary>Returns how far a cause of this kind points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
-    public static Trust TrustIn(FactKind kind) => kind switch
+    /// <summary>Returns how far a cause points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
+    public static Trust TrustIn(Evidence cause) => cause.Kind switch
     {
         Loss or LastTimer => Trust.Line,
         // Correct code usually makes this change, with data that is already wrong.
         LastWrite => Trust.None,
+        Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
+        // Code that waits for a reply or a task is usually right. The bug is in the code that should end the wait.
+        Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,
         _ => Trust.Turn,
     };
 

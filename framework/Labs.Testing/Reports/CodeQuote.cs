@@ -15,7 +15,7 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
 
     /// <summary>Returns the line at which annotations and editors point; null unless the lead's kind has earned that.</summary>
     public SourceLine? LineOfBug(Diagnosis? diagnosis) =>
-        diagnosis?.Lead is { } lead && Ranking.TrustIn(lead.Kind) == Trust.Line ? LineOf(lead) : null;
+        diagnosis?.Lead is { } lead && Ranking.TrustIn(lead) == Trust.Line ? LineOf(lead) : null;
 
     /// <summary>Returns the line to show for some evidence; null if it has none.</summary>
     public SourceLine? LineOf(Evidence evidence)

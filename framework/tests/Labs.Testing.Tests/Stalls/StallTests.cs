@@ -39,8 +39,13 @@ public sealed class StallTests
     [TestCase("forgets", "pushes")]
     [TestCase("throws", "throws")]
     [TestCase("tells-once", null)]
-    public void The_lead_is_the_last_line_that_the_late_work_is_known_to_wait_for(string bug, string? line) =>
-        Assert.That(Diagnosis.Of(Run(bug))!.Lead?.Source, Is.EqualTo(line is null ? null : LineOf(line)));
+    public void The_cause_is_the_last_line_that_the_late_work_is_known_to_wait_for(string bug, string? line) =>
+        Assert.That(Diagnosis.Of(Run(bug))!.Cause?.Source, Is.EqualTo(line is null ? null : LineOf(line)));
+
+    [TestCase("holds-lock", true)]
+    [TestCase("awaits-all", false)]
+    public void A_wait_is_marked_only_if_it_is_for_a_delay(string bug, bool isMarked) =>
+        Assert.That(Diagnosis.Of(Run(bug))!.Lead is not null, Is.EqualTo(isMarked));
 
     [Test]
     public void Without_a_known_cause_no_row_is_marked_and_no_line_is_offered()
