@@ -49,7 +49,7 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         return isHeldUp ? [.. rows, .. waits, .. callee] : [.. rows, .. Meanwhile(link, pending, tree), .. callee, .. waits];
     }
 
-    private IEnumerable<Evidence> Waits(TracedCall[] calls, TraceEvent pending)
+    private List<Evidence> Waits(TracedCall[] calls, TraceEvent pending)
     {
         var waits = activities.LongWaits(pending, until: null).Where(wait => HoldsUp(wait, calls)).OrderBy(run.LengthOf).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);

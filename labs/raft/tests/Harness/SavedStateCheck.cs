@@ -1,5 +1,3 @@
-using Labs.Framework;
-
 namespace Labs.RaftLab.Tests;
 
 /// <summary>Checks the rule <see cref="Rules.SavedState"/>. It waits only for servers whose saved state is too large.</summary>
