@@ -85,7 +85,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
 /// <summary>What a suite must do with a stub. Scenarios in none of the sets don't run.</summary>
 /// <param name="MustLose">The names of the scenarios that must give it no points.</param>
 /// <param name="MustPass">The names of the earlier parts' scenarios, whose first trials it must pass.</param>
-/// <param name="Others">The names of other scenarios of its part. It must pass the first trial of one, if there are any.</param>
+/// <param name="Others">The names of other scenarios of its part. Passing the first trial of one shows that it works.</param>
 /// <param name="Breaks">The ids of rules, one of which it must break; empty for any.</param>
 internal sealed record StubDemands(
     IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> Others, IReadOnlyList<string> Breaks)

@@ -7,6 +7,9 @@ namespace Labs.Grader.Authoring;
 /// <summary>Whether a run shows that a stub works apart from its subject. A broken solution would lose its points, too.</summary>
 internal sealed record StubProof
 {
+    private const string Unjudged = "it fails before any rule can judge it";
+    private const string NameTheRule = "name the rule that it breaks after 'breaks:'";
+
     private static readonly StubProof Shown = new();
 
     private static readonly string[] KindsOfRules =
@@ -30,7 +33,7 @@ internal sealed record StubProof
             return byRules;
 
         if (stub.Others.Count > 0)
-            return ByOthers(stub, [.. tests.Where(test => stub.Others.Contains(test.Name))]);
+            return ByOthers(stub, [.. tests.Where(test => stub.Others.Contains(test.Name))], lost);
 
         if (stub.MustPass.Count == 0)
             return byRules;
@@ -40,14 +43,18 @@ internal sealed record StubProof
         return hasEarlier ? Shown : new() { Gap = "no scenario of an earlier part was chosen" };
     }
 
-    private static StubProof ByOthers(StubDemands stub, List<TestResult> others)
+    private static StubProof ByOthers(StubDemands stub, List<TestResult> others, List<TestResult> lost)
     {
         if (others.Exists(test => test.Passed > 0))
             return Shown;
 
-        return others.Count < stub.Others.Count
-            ? new() { Gap = "no scenario that it passes was chosen" }
-            : new() { Defect = "it passes no other scenario of its part, and names no rule after 'breaks:'", Tests = others };
+        if (others.Count < stub.Others.Count)
+            return new() { Gap = "no scenario that it passes was chosen" };
+
+        // Every scenario of the part may need the subject, so a stub that fails them all by rules may still work.
+        return FailsWithoutRule([.. lost, .. others])
+            ? new() { Defect = Unjudged, Tests = others }
+            : new() { Gap = $"it passes no other scenario of its part; {NameTheRule}" };
     }
 
     private static StubProof ByRules(StubDemands stub, List<TestResult> lost)
@@ -56,15 +63,20 @@ internal sealed record StubProof
         if (failures.Exists(failure => stub.Breaks.Contains(failure.Rule)))
             return Shown;
 
-        bool breaksNoRule = failures.Count > 0 && !failures.Exists(failure => KindsOfRules.Contains(failure.Kind));
-        if (breaksNoRule && !stub.HasScenarioToPass)
-            return new() { Defect = "it fails before any rule can judge it", Tests = lost };
+        if (FailsWithoutRule(lost) && !stub.HasScenarioToPass)
+            return new() { Defect = Unjudged, Tests = lost };
 
         if (stub.Breaks.Count == 0)
-            return new() { Gap = "it need not pass any scenario; name the rule that it breaks after 'breaks:'" };
+            return new() { Gap = $"it need not pass any scenario; {NameTheRule}" };
 
         return lost.Count < stub.MustLose.Count
             ? new() { Gap = "no scenario in which it breaks its rule was chosen" }
             : new() { Defect = $"it never fails by the rule {string.Join(" or ", stub.Breaks)}", Tests = lost };
+    }
+
+    private static bool FailsWithoutRule(List<TestResult> tests)
+    {
+        var failures = tests.SelectMany(test => test.Failures).ToList();
+        return failures.Count > 0 && !failures.Exists(failure => KindsOfRules.Contains(failure.Kind));
     }
 }

@@ -60,7 +60,9 @@ public sealed class StubTests
 
     [TestCase("", "", "lost=versions other=passed", null, null)]
     [TestCase("", "", "lost=exception other=failed next=passed", null, null)]
-    [TestCase("", "", "lost=a other=a next=a", "it passes no other scenario of its part, and names no rule after 'breaks:'", null)]
+    [TestCase(
+        "", "", "lost=a other=a next=a", null, "it passes no other scenario of its part; name the rule that it breaks after 'breaks:'")]
+    [TestCase("", "", "lost=exception other=exception next=exception", "it fails before any rule can judge it", null)]
     [TestCase("", "", "lost=versions other=failed", null, "no scenario that it passes was chosen")]
     [TestCase("whole", "versions", "lost=answers other=versions next=exception", null, null)]
     [TestCase("whole", "versions", "lost=answers other=answers next=answers", "it never fails by the rule versions", null)]
