@@ -247,7 +247,7 @@ public sealed class MutantsTests
     public void An_attack_is_written_out_as_a_submission_and_never_run()
     {
         using var folder = new ScratchFolder();
-        folder.Write("bad.attack", "title: t\nattack: new: a\nmust: refused: CS0001 no\nnew: src/Extra.cs\n<<<<<<<\n// extra\n>>>>>>>\n");
+        folder.Write("bad.attack", "title: t\nmust: refused: CS0001 no\nnew: src/Extra.cs\n<<<<<<<\n// extra\n>>>>>>>\n");
 
         var written = LabsProcess.RunIn(folder.Path, "mutants", "echo", "--mutant", "bad.attack", "--write", "out");
         var run = LabsProcess.RunIn(folder.Path, "mutants", "echo", "--mutant", "bad.attack");
