@@ -138,7 +138,14 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     };
 
     private bool HasOtherTrials(TestResult stored) =>
-        Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince) || HasLongerLoop(stored, _file.Framework);
+        Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince)
+        || HasLongerLoop(stored, _file.Framework)
+        || BreaksLoosenedRule(stored, _file.Framework, suite.Suite.Rules);
+
+    /// <summary>Whether a release has failed a trial of this scenario at a check that is more patient in this one.</summary>
+    internal static bool BreaksLoosenedRule(TestResult stored, string release, IEnumerable<Rule> rules) => rules
+        .Where(rule => Release.IsBefore(release, rule.LoosenedIn))
+        .Any(rule => stored.Failures.Any(failure => failure.Rule == rule.Id));
 
     /// <summary>Whether a release has stopped an endless loop of this scenario later than this one does.</summary>
     internal static bool HasLongerLoop(TestResult stored, string release) =>

@@ -40,6 +40,11 @@ public record Rule
     /// <summary>The reason why no search can check the rule; <see langword="null"/> if one does.</summary>
     public string? OnlyStaged { get; init; }
 
+    /// <summary>The last release in which the rule's check became more patient; <see langword="null"/> if it never did.</summary>
+    /// <remarks>Trials that kept the rule are the same as before. If an older result broke it, <c>--verify</c> compares only the
+    /// verdict of that scenario.</remarks>
+    public string? LoosenedIn { get; init; }
+
     /// <summary>For a rule of a declaration, the section that <c>labs rules --write</c> adds to <see cref="HintsFile"/> if it has
     /// none; <see langword="null"/> for a lab's own rule. The framework checks these rules, so they need no mutants.</summary>
     public string? GeneralHints { get; internal init; }

@@ -45,7 +45,10 @@ internal static class Rules
         "A",
         "A leader never returns `null` during its term, so `SubmitAsync` has no timeout. Without a majority, its callers wait, even for "
         + "minutes.",
-        "wrong-answer");
+        "wrong-answer") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // (0.07 s)
     public static readonly TimeRule Answer = Rule.Within(
@@ -215,7 +218,10 @@ internal static class Rules
         "While its commands are committed, a server's saved state shrinks to {} bytes or less within "
         + $"{LogSizeSeconds} s, if `logLimit` is 600 or less. The limit is 4,000 bytes if `logLimit` is 1,000, and 6,000 if it is 2,000.",
         2000,
-        "budget");
+        "budget") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // 6.5840 allows the same. (88)
     public static readonly AmountRule SnapshotSize = Rule.AtMost(

@@ -18,7 +18,10 @@ internal static class Rules
 
     // 6.5840 allows the same. (1.40 s)
     public static readonly TimeRule Election = Rule.Within(
-        "election", "A", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader");
+        "election", "A", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // (2.64 s)
     public static readonly TimeRule LongElection = Rule.Within(
@@ -162,7 +165,10 @@ internal static class Rules
         "If the service takes a snapshot at least every ten commands, the saved state shrinks to {} bytes or less within "
         + $"{SavedStateSeconds} s. The snapshot doesn't count. This also holds while another server is down, or commands keep arriving.",
         2000,
-        "budget");
+        "budget") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     public static readonly AmountRule SnapshotOnce = Rule.AtMost(
         "snapshot-once",

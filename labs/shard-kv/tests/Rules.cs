@@ -73,7 +73,10 @@ internal static class Rules
         "A",
         "Once all groups are up and connected, a change takes at most {}, however long it has waited for a group before.",
         10.Seconds(),
-        "no-change");
+        "no-change") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // 8.7 s for four controllers. One that waits a second before it repeats an order, and moves one shard at a time, can need over 30 s.
     public static readonly TimeRule SlowChange = Rule.Within(

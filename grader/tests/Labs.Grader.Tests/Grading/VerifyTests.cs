@@ -1,6 +1,7 @@
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
@@ -204,6 +205,17 @@ public sealed class VerifyTests
         var stored = Trials("any", failed: 1);
 
         return ResultCheck.HasLongerLoop(stored with { Failures = [stored.Failures[0] with { Kind = kind }] }, release);
+    }
+
+    [TestCase("patient", "1.8.0", ExpectedResult = true)]
+    [TestCase("patient", "1.9.0", ExpectedResult = false)]
+    [TestCase("strict", "1.8.0", ExpectedResult = false)]
+    public bool Only_a_failure_of_a_rule_that_was_loosened_since_may_run_differently(string broken, string release)
+    {
+        var stored = Trials("any", failed: 1);
+        Rule[] rules = [Rule.Safety("patient", "A", "Any.") with { LoosenedIn = "1.9.0" }, Rule.Safety("strict", "A", "Any.")];
+
+        return ResultCheck.BreaksLoosenedRule(stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
     }
 
     private static TestResult Trials(string scenario, int passed = 0, int failed = 0) => new()
