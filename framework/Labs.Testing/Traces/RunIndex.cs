@@ -55,6 +55,8 @@ public sealed class RunIndex
 
     private ILookup<(string Node, int Activity), TraceEvent> Activities => field ??= Events.ToLookup(one => (one.Node, one.Activity));
 
+    private List<TraceEvent> Gaps => field ??= [.. Events.Where(one => one.Variant == EventVariant.Gap)];
+
     /// <summary>Returns the index of a run. It is built only once.</summary>
     public static RunIndex Of(RunResult run) => Known.GetValue(run, static run => new RunIndex(run.Trace));
 
@@ -107,6 +109,9 @@ public sealed class RunIndex
 
     /// <summary>Returns the events of an activity at a node, in order.</summary>
     internal IEnumerable<TraceEvent> ActivityOf(int activity, string node) => Activities[(node, activity)];
+
+    /// <summary>Whether a full trace has dropped events between two others.</summary>
+    internal bool HasGapBetween(TraceEvent first, TraceEvent last) => Gaps.Exists(gap => gap.Id > first.Id && gap.Id < last.Id);
 
     private static bool IsPlain(TracedCall call) => call.Events.Select(happened => happened.Event).SequenceEqual(Answered);
 

@@ -61,7 +61,7 @@ internal sealed class OperationSteps(RunIndex index)
         return reason == EventVariant.AtCut ? CallFate.Cut : CallFate.Lost;
     }
 
-    private static List<OperationStep> WithPauses(List<OperationStep> steps)
+    private List<OperationStep> WithPauses(List<OperationStep> steps)
     {
         var idleFrom = TimeSpan.Zero;
         for (int i = 0; i + 1 < steps.Count; i++)
@@ -70,8 +70,9 @@ internal sealed class OperationSteps(RunIndex index)
                 continue;
             var ended = call.End?.At ?? TimeSpan.MaxValue;
             idleFrom = ended > idleFrom ? ended : idleFrom;
-            if (steps[i + 1] is { Call: not null, Event.At: var next } && next >= idleFrom)
-                steps[i] = steps[i] with { Pause = next - idleFrom };
+            // The time of calls that the trace has dropped is no pause.
+            if (steps[i + 1] is { Call: not null, Event: var next } && next.At >= idleFrom && !index.HasGapBetween(call.Send, next))
+                steps[i] = steps[i] with { Pause = next.At - idleFrom };
         }
 
         return steps;
