@@ -13,8 +13,8 @@ internal sealed class StepText(Wording words, Folding folding)
     private static readonly TimeSpan Noticeable = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(100);
 
-    // The content of the request that the last row has written in full.
-    private ulong? _written;
+    // The request that the last row has written in full.
+    private TraceEvent? _written;
 
     /// <summary>Whether each message keeps only the first fields that fit into a row.</summary>
     public bool IsBrief { get; init; }
@@ -129,9 +129,9 @@ internal sealed class StepText(Wording words, Folding folding)
     {
         var first = steps[0].Event;
         bool isConstant = steps.TrueForAll(step => step.Event.Content == first.Content);
-        if (isConstant && _written == first.Content)
+        if (isConstant && _written is not null && _written.Type == first.Type && _written.Content == first.Content)
             return $"the same {first.Type}";
-        _written = isConstant ? first.Content : null;
+        _written = isConstant ? first : null;
         return Messages(steps.Select(step => step.Event));
     }
 
