@@ -47,11 +47,12 @@ internal sealed class StepText(Wording words, Folding folding)
     private static string Until(List<OperationStep> steps) =>
         When(steps[^1].Event) == When(steps[0].Event) ? "" : $" until {When(steps[^1].Event)}";
 
-    private static string Files(List<OperationStep> steps)
+    private string Files(List<OperationStep> steps)
     {
-        List<string> names = [.. steps.Select(step => step.Event.Text)];
+        List<string> names = [.. steps.Select(step => step.Event.Text).Distinct()];
         string files = names.Count > FilesMax ? $"{names.Count} files: {names[0]}, ..., {names[^1]}" : TraceText.List(names);
-        return $"{steps[0].Event.Kind}s {files}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
+        string times = names.Count == steps.Count ? "" : $", {words.Times(steps.Count)} in all";
+        return $"{steps[0].Event.Kind}s {files}{times}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
     }
 
     private static string Pauses(List<OperationStep> steps)
@@ -115,9 +116,10 @@ internal sealed class StepText(Wording words, Folding folding)
 
     private string Counted(List<OperationStep> steps)
     {
-        if (steps[0].Call is null)
-            return steps.Count == 1 ? steps[0].Event.Text : $"{steps.Count} files";
-        return string.Join(", ", steps.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
+        if (steps[0].Call is not null)
+            return string.Join(", ", steps.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
+        int files = steps.Select(step => step.Event.Text).Distinct().Count();
+        return files == 1 ? steps[0].Event.Text : $"{files} files";
     }
 
     private string Messages(IEnumerable<TraceEvent> messages) =>
