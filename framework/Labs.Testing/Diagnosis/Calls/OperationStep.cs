@@ -24,7 +24,8 @@ internal sealed record OperationStep(TraceEvent Event)
     public IReadOnlyList<TraceEvent> Writes { get; init; } = [];
 
     /// <summary>Whether it uses a file that has only a part of its text.</summary>
-    public bool IsOfPart => Writes is [.., { Variant: EventVariant.Incomplete }];
+    /// <remarks>A read that has found no file has no text at all.</remarks>
+    public bool IsOfPart => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];
 
     /// <summary>Whether its caller can't know if or when it was executed, or whether it has used only a part of a file.</summary>
     public bool IsDoubtful => IsOfPart || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, Answer: null };
