@@ -9,7 +9,7 @@ internal static class FailedOperation
     public static TracedOperation? CitedTask(RunIndex index, TraceEvent failure)
     {
         var note = index.Events.LastOrDefault(note => note.Variant == EventVariant.FailedTask && note.Id < failure.Id);
-        return note is null ? null : TaskUpTo(index, note);
+        return note is null || note.At != failure.At ? null : TaskUpTo(index, note);
     }
 
     /// <summary>Returns the work of a client or a worker up to an exception; null if a server has thrown it.</summary>
