@@ -21,9 +21,11 @@ internal sealed class TaskWaiters
     {
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
         var ahead = new Stack<object>([open]);
-        while (ahead.TryPop(out object? link))
+        while (ahead.Count > 0)
         {
-            if (!seen.Add(link))
+            object link = ahead.Pop();
+            bool isNew = seen.Add(link);
+            if (!isNew)
                 continue;
             foreach (object next in After(link).OfType<object>())
                 ahead.Push(next);

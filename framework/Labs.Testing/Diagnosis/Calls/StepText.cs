@@ -40,7 +40,8 @@ internal sealed class StepText(Wording words, Folding folding)
     {
         var kinds = steps.GroupBy(step => step.Event.Kind, (verb, alike) => $"{verb}s {Counted([.. alike])}");
         int unanswered = steps.Count(step => step is { Call.Receive: not null, Call.Answer: null });
-        string remark = unanswered == 0 ? "" : $"; {unanswered} {(unanswered == 1 ? "arrives, but gets" : "arrive, but get")} no reply";
+        string verbs = unanswered == 1 ? "arrives, but gets" : "arrive, but get";
+        string remark = unanswered == 0 ? "" : $"; {unanswered} {verbs} no reply";
         return new Evidence($"{TraceText.List([.. kinds])}{Until(steps)}{remark}", steps[0].Event) { Source = steps[^1].Source };
     }
 
@@ -77,7 +78,9 @@ internal sealed class StepText(Wording words, Folding folding)
         var (last, isCopy, _) = arrivals.LastOrDefault(one => one.IsCopy || one.IsLate);
         if (last is null)
             return "";
-        return isCopy ? $"; a copy arrives at {When(last)}" : $"; {(steps.Count == 1 ? "it" : "one")} arrives only at {When(last)}";
+        if (isCopy)
+            return $"; a copy arrives at {When(last)}";
+        return $"; {(steps.Count == 1 ? "it" : "one")} arrives only at {When(last)}";
     }
 
     private static bool IsLate(TraceEvent arrival, TracedCall call) => arrival.Variant == EventVariant.Delayed && arrival.Id > call.End?.Id;
