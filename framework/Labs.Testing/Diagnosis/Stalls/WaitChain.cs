@@ -73,8 +73,12 @@ internal sealed class WaitChain
     // A check without a wait may be about any of several open calls, so the suite must name the one that it means.
     private List<TraceEvent> Candidates()
     {
-        var open = Run.Events.Where(call => call.Event == EventKind.Pending && Run.IsRunning(call.Node)).ToList();
-        return Run.Expected is null && open.Count > 1 ? open.FindAll(call => call.Variant == EventVariant.Awaited) : open;
+        var pending = Run.Events.Where(call => call.Event == EventKind.Pending).ToList();
+        var named = pending.FindAll(call => call.Variant == EventVariant.Awaited);
+        if (named.Count > 0)
+            return named.FindAll(call => Run.IsRunning(call.Node));
+        var open = pending.FindAll(call => Run.IsRunning(call.Node));
+        return Run.Expected is null && open.Count > 1 ? [] : open;
     }
 
     private TracedOperation OperationOf(TraceEvent call) =>
