@@ -17,7 +17,7 @@ public sealed class EvidenceRouteTests
     [TestCase("raft", "vote-cleared-by-the-leader-of-the-term", @"_votedFor: \d -> null", "becomes leader")]
     [TestCase("raft", "log-not-saved", "restarts[^>]* loses \"c1\"", "servers hold|is held by")]
     [TestCase("raft", "truncates-on-every-append-with-entries", "late: it was sent")]
-    [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "and keeps doing so", "ends with")]
+    [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "and keeps doing so", "agreement: Once a majority")]
     [TestCase("kv-server", "lock-is-watched-forever", @"sends GetRequest [\d,]+ times")]
     [TestCase("kv-raft", "request-numbers-restart-after-a-crash", @"restarts with an empty disk _number: \d+ -> 0", "answers")]
     [TestCase("broadcast", "does-not-count-itself", "gets Relay", "ends with _waiting")]
