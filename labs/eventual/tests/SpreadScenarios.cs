@@ -21,7 +21,11 @@ public sealed class SpreadScenarios
 
         var links = chain.Zip(chain.Skip(1)).ToList();
         foreach (var (one, other) in links.Concat(links.AsEnumerable().Reverse()))
-            await cluster.LinkAsync(one, other, Limits.Link);
+        {
+            var link = cluster.Link(one, other);
+            await cluster.PassAsync(Limits.Link);
+            cluster.NoteEnd(link);
+        }
 
         cluster.ConnectOnly();
         // Each link has had its time.

@@ -126,17 +126,21 @@ public sealed class EventualCluster : Cluster<Server>
 
     internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
-    /// <summary>Connects only two servers for a time. If an element doesn't get across, a later failure says so.</summary>
-    internal async Task LinkAsync(Server one, Server other, TimeSpan time)
+    /// <summary>Connects only two servers.</summary>
+    internal OpenLink Link(Server one, Server other)
     {
         ConnectOnly(one, other);
-        var start = World.Now;
-        string[] held = [.. one.Elements ?? [], .. other.Elements ?? []];
-        await PassAsync(time);
-        foreach (var server in new[] { one, other })
+        return new OpenLink(one, other, World.Now, [.. one.Elements ?? [], .. other.Elements ?? []]);
+    }
+
+    /// <summary>Notes that a link has had its time. If an element has not got across, a later failure says so.</summary>
+    internal void NoteEnd(OpenLink link)
+    {
+        string when = $"from {TraceText.Seconds(link.Start)} to {TraceText.Seconds(World.Now)}";
+        foreach (var server in new[] { link.One, link.Other })
         {
-            if (held.Except(server.Elements ?? held).FirstOrDefault() is { } element)
-                _missedLink ??= $"{one} and {other} were connected from {TraceText.Seconds(start)} to {TraceText.Seconds(World.Now)}, but {server} did not get \"{element}\"";
+            if (link.Held.Except(server.Elements ?? link.Held).FirstOrDefault() is { } element)
+                _missedLink ??= $"{link.One} and {link.Other} were connected {when}, but {server} did not get \"{element}\"";
         }
     }
 
@@ -226,3 +230,6 @@ public sealed class EventualCluster : Cluster<Server>
         }
     }
 }
+
+/// <summary>A link between two servers, with the elements that they held when it was connected.</summary>
+internal sealed record OpenLink(Server One, Server Other, TimeSpan Start, string[] Held);
