@@ -95,6 +95,7 @@ public sealed class RunOutputTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_scenario_ends_at_its_first_endless_loop()
     {
         var results = _run.Run(Submissions.Toy("LoopsForever"), "LABS_TRIALS=5").Values;
@@ -143,7 +144,7 @@ public sealed class RunOutputTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_replay_that_takes_too_long_leaves_the_failure_as_it_was()
     {
         const string BlocksInItsLog = """

@@ -190,7 +190,7 @@ public sealed class ScenarioTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_trial_that_hangs_is_ended_and_does_not_affect_other_scenarios()
     {
         const string SleepsForever = """

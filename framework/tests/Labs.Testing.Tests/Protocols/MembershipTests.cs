@@ -67,7 +67,7 @@ public sealed class MembershipTests
         Assert.That(FirstFailure(Members(bug), scenario, trials: 100), Is.EqualTo(rule));
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_correct_solution_passes_and_its_saved_plans_give_the_same_runs()
     {
         var check = new PlanCheck(Members("").Find(AllFaults)!, Any);
@@ -88,7 +88,7 @@ public sealed class MembershipTests
     }
 
     [TestCase("", null)]
-    [TestCase("islands", "spread")]
+    [TestCase("islands", "spread", Category = "Long")]
     public void Gossip_among_25_servers_is_checked(string bug, string? rule) =>
         Assert.That(FirstFailure(Load(Fixture("Rumors"), bug, Ladder), AllFaults, trials: 3), Is.EqualTo(rule));
 

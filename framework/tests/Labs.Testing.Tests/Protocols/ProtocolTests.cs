@@ -24,11 +24,11 @@ public sealed class ProtocolTests
     private static readonly Subject Any = Submissions.Load(Submissions.Toy());
 
     [TestCase("", null, null)]
-    [TestCase("suspects at first", "without_faults", "accurate")]
-    [TestCase("chatty", "without_faults", "cheap")]
-    [TestCase("never forgives", "with_lost_messages", "exact")]
-    [TestCase("flaps", "with_stopped_servers", "exact")]
-    [TestCase("awaits the dead", "with_stopped_servers", "exact")]
+    [TestCase("suspects at first", "without_faults", "accurate", Category = "Long")]
+    [TestCase("chatty", "without_faults", "cheap", Category = "Long")]
+    [TestCase("never forgives", "with_lost_messages", "exact", Category = "Long")]
+    [TestCase("flaps", "with_stopped_servers", "exact", Category = "Long")]
+    [TestCase("awaits the dead", "with_stopped_servers", "exact", Category = "Long")]
     [Category("Thorough")]
     public void The_guides_failure_detector_finds_each_bug_in_the_simplest_scenario(string bug, string? name, string? rule)
     {
@@ -47,18 +47,18 @@ public sealed class ProtocolTests
     }
 
     [TestCase("", null, null)]
-    [TestCase("race", "without_faults", "unique")]
-    [TestCase("hangs", "without_faults", "faults")]
-    [TestCase("costly", "without_faults", "cheap")]
-    [TestCase("trusts the dead", "with_stopped_servers", "arrives")]
+    [TestCase("race", "without_faults", "unique", Category = "Long")]
+    [TestCase("hangs", "without_faults", "faults", Category = "Long")]
+    [TestCase("costly", "without_faults", "cheap", Category = "Long")]
+    [TestCase("trusts the dead", "with_stopped_servers", "arrives", Category = "Long")]
     [Category("Thorough")]
     public void Requests_and_upcalls_over_FIFO_links_are_checked(string bug, string? name, string? rule) =>
         Assert.That(FirstFailure(Chat(bug)), Is.EqualTo((name, rule)));
 
     [TestCase("", null, null)]
-    [TestCase("forgets", "with_crashes", "grows")]
-    [TestCase("idle after a restart", "with_crashes", "agreed")]
-    [TestCase("falls during a pause", "A_paused_restart", "grows")]
+    [TestCase("forgets", "with_crashes", "grows", Category = "Long")]
+    [TestCase("idle after a restart", "with_crashes", "agreed", Category = "Long")]
+    [TestCase("falls during a pause", "A_paused_restart", "grows", Category = "Long")]
     [Category("Thorough")]
     public void Servers_that_restart_are_checked(string bug, string? name, string? rule) =>
         Assert.That(FirstFailure(Gossip(bug)), Is.EqualTo((name, rule)));

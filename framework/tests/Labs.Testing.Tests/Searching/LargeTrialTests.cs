@@ -55,7 +55,7 @@ public sealed class LargeTrialTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_large_trial_with_much_work_reaches_its_ending()
     {
         // The repetitions give the plan enough virtual time for its long wait.
@@ -110,7 +110,7 @@ public sealed class LargeTrialTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void The_recorded_steps_repeat_a_large_run([Values] bool areClocksStopped)
     {
         var kinds = new HashSet<string>();

@@ -14,7 +14,7 @@ public sealed class DenseFaultTests
     private static readonly Subject Any = Submissions.Load(Submissions.Toy());
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_correct_solution_passes_and_its_saved_plans_give_the_same_runs()
     {
         ulong[] seeds = [.. Enumerable.Range(0, 10).Select(seed => (ulong)seed)];
@@ -24,6 +24,7 @@ public sealed class DenseFaultTests
     }
 
     [Test, Category("Thorough")]
+    [Category("Long")]
     public void An_unsaved_promise_is_found_and_its_plan_shrinks()
     {
         string forgetful = Source.Replace("SavesPromises = true", "SavesPromises = false", StringComparison.Ordinal);

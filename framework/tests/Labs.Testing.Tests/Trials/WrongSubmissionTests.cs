@@ -16,7 +16,9 @@ public sealed partial class WrongSubmissionTests
         Directory.GetFiles(Path.Combine(Submissions.BadSubjects, "bad"), "*.cs")
             .Select(Path.GetFileNameWithoutExtension)
             .Order(StringComparer.Ordinal)
-            .Select(name => new TestCaseData(name).SetName($"{{m}}({name})"));
+            .Select(name => new TestCaseData(name).SetName($"{{m}}({name})"))
+            // The gate runs all of these files in the grader's BadSubjectTests, and every fifth here.
+            .Select((one, index) => index % 5 == 0 ? one : one.SetCategory("Long"));
 
     [TestCaseSource(nameof(Files))]
     [Category("Thorough")]

@@ -41,7 +41,7 @@ public sealed partial class EditedPlanTests
         Assert.That(run.Failure?.Reason ?? run.Inconclusive, Is.Null);
     }
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(typeof(GateSample), nameof(GateSample.OfLabs))]
     [Category("Thorough")]
     public void The_reference_passes_plans_with_other_values(BuiltLab lab)
     {

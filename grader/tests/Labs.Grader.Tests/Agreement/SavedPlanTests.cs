@@ -22,7 +22,7 @@ public sealed class SavedPlanTests
     private static IEnumerable<TestCaseData> Released => Sampled.Select(lab =>
         lab.Name == "kv-server" ? new TestCaseData(lab) : new TestCaseData(lab).SetCategory("Thorough"));
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(typeof(GateSample), nameof(GateSample.OfLabs))]
     [Category("Thorough")]
     public void Every_step_of_every_search_can_be_written_and_read(BuiltLab lab)
     {

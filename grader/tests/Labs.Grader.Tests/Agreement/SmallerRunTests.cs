@@ -9,7 +9,7 @@ namespace Labs.Grader.Tests;
 [Category("Thorough")]
 public sealed class SmallerRunTests
 {
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(typeof(GateSample), nameof(GateSample.OfLabs))]
     public void The_reference_never_fails_with_fewer_faults(BuiltLab lab)
     {
         var results = lab.Suite.Scenarios.Select((scenario, index) => RunSmaller(lab, scenario, (ulong)index)).ToList();

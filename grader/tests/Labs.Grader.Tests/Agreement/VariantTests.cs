@@ -17,7 +17,7 @@ public sealed class VariantTests
 
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
-    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    [TestCaseSource(typeof(GateSample), nameof(GateSample.OfLabs))]
     public void Variants_vacuous_solutions_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
     {
         var all = MutantBank.Open(Catalog, lab.Lab).Variants();

@@ -23,6 +23,7 @@ public sealed partial class HandoutScriptTests
     }
 
     [Test]
+    [Category("Long")]
     public void No_cancelled_run_forced_push_or_update_leaves_a_changed_lab_ungraded()
     {
         BeginAllLabs();
@@ -38,17 +39,17 @@ public sealed partial class HandoutScriptTests
     }
 
     [TestCase("labs/one/A.cs", 1)]
-    [TestCase("labs/one/Src/My wörk.cs", 1)]
-    [TestCase("labs/one/tests/A.cs", 1)]
-    [TestCase("labs/one/src/work.zip", 1)]
-    [TestCase("labs/onee/src/B.cs", 1)]
-    [TestCase("upload/labs/one/src/A.cs", 1)]
-    [TestCase("B.cs", 1)]
-    [TestCase("labs/one/src/more/B.cs", 0)]
-    [TestCase("labs/one/my-tests/B.cs", 0)]
-    [TestCase("labs/one/tests/B.cs", 0)]
-    [TestCase("labs/one-old/src/A.cs", 0)]
-    [TestCase("playground/Program.cs", 0)]
+    [TestCase("labs/one/Src/My wörk.cs", 1, Category = "Long")]
+    [TestCase("labs/one/tests/A.cs", 1, Category = "Long")]
+    [TestCase("labs/one/src/work.zip", 1, Category = "Long")]
+    [TestCase("labs/onee/src/B.cs", 1, Category = "Long")]
+    [TestCase("upload/labs/one/src/A.cs", 1, Category = "Long")]
+    [TestCase("B.cs", 1, Category = "Long")]
+    [TestCase("labs/one/src/more/B.cs", 0, Category = "Long")]
+    [TestCase("labs/one/my-tests/B.cs", 0, Category = "Long")]
+    [TestCase("labs/one/tests/B.cs", 0, Category = "Long")]
+    [TestCase("labs/one-old/src/A.cs", 0, Category = "Long")]
+    [TestCase("playground/Program.cs", 0, Category = "Long")]
     public void Work_outside_src_fails_the_job(string path, int wanted)
     {
         Write("repository/labs/one-old/lab.json", UpdateCourse.LabFile("one"));

@@ -135,10 +135,10 @@ public sealed class HandoutSlipTests
     }
 
     [TestCase("labs/vault/notes.md", "Private.", ", which is not one of a lab's usual files")]
-    [TestCase("labs/exam/answers.txt", "Private.", ", which is not one of a lab's usual files")]
-    [TestCase("labs/vault/tests/HiddenHelpers.cs", "", ", which is not one of a lab's usual files")]
-    [TestCase(Page, "See #thirteen-is-doubled-too.", ", line 1 resembles the name of the hidden scenario")]
-    [TestCase(Page, Expect, " looks like a copy of the hidden file")]
+    [TestCase("labs/exam/answers.txt", "Private.", ", which is not one of a lab's usual files", Category = "Long")]
+    [TestCase("labs/vault/tests/HiddenHelpers.cs", "", ", which is not one of a lab's usual files", Category = "Long")]
+    [TestCase(Page, "See #thirteen-is-doubled-too.", ", line 1 resembles the name of the hidden scenario", Category = "Long")]
+    [TestCase(Page, Expect, " looks like a copy of the hidden file", Category = "Long")]
     public void A_doubtful_file_is_named(string path, string text, string message)
     {
         _course.Write(path, text);

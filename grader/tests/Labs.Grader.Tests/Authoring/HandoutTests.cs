@@ -206,7 +206,7 @@ public sealed class HandoutTests
         Does.Contain("labs/SCENARIOS.md").And.Contain("grader/reference/questions.md").And.No.Member("grader/reference/classes.md"));
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void Handouts_are_reproducible_even_from_a_handout()
     {
         string other = Path.Combine(_folder.Path, "other");

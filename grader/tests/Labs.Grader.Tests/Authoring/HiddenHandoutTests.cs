@@ -51,6 +51,7 @@ public sealed class HiddenHandoutTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_student_sees_the_hidden_points_and_has_results_that_do_not_mix_with_the_instructors()
     {
         string Of(string name) => Path.Combine(_folder.Path, name);

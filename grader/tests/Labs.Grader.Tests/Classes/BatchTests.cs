@@ -54,7 +54,7 @@ public sealed partial class BatchTests
 
     [Test]
     [Platform(Exclude = "Win")]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_killed_batch_resumes_and_writes_the_same_files()
     {
         for (int i = 0; i < 2; i++) _class.Add($"student{i}", EchoSubmission.Unreliable);
@@ -81,7 +81,7 @@ public sealed partial class BatchTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_batch_graded_in_shares_writes_the_same_files_as_a_single_run()
     {
         for (int i = 0; i < 2; i++) _class.Add($"student{i}", EchoSubmission.Unreliable);
@@ -140,6 +140,7 @@ public sealed partial class BatchTests
     }
 
     [Test]
+    [Category("Long")]
     public void Changed_submissions_are_graded_again_and_the_summary_lists_the_changes()
     {
         foreach (string name in (string[])["alice", "bob", "carol"]) _class.Add(name, name == "bob" ? "return text;" : "return \"no\";");

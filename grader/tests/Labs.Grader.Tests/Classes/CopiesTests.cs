@@ -20,7 +20,7 @@ public sealed class CopiesTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void Copies_with_changed_names_order_and_layout_are_found()
     {
         var pairs = Solutions.SelectMany(original => Enumerable.Range(0, 10).Select(seed =>

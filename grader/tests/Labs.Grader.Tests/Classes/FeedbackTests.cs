@@ -32,7 +32,7 @@ public sealed class FeedbackTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void Feedback_never_replaces_submissions_or_results_and_changes_are_still_listed_afterwards()
     {
         using var course = new EchoClass();

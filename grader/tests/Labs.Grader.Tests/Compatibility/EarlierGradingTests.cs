@@ -119,10 +119,10 @@ public sealed class EarlierGradingTests
     }
 
     [TestCase(Unchanged, "1.1.0", 0, "Passed after")]
-    [TestCase(Changed, "1.4.0", 4, "The scenario has changed in release 1.5.0")]
-    [TestCase(Unchanged, "1.0.0", 4, "Release 1.0.0 recorded this trial. This is release")]
-    [TestCase(Unchanged, "99.0.0", 4, "Release 99.0.0 recorded this trial. This is the older release")]
-    [TestCase("A_put_is_done_only_with_the_right_version", null, 4, "Only release 1.0.0 called this scenario")]
+    [TestCase(Changed, "1.4.0", 4, "The scenario has changed in release 1.5.0", Category = "Long")]
+    [TestCase(Unchanged, "1.0.0", 4, "Release 1.0.0 recorded this trial. This is release", Category = "Long")]
+    [TestCase(Unchanged, "99.0.0", 4, "Release 99.0.0 recorded this trial. This is the older release", Category = "Long")]
+    [TestCase("A_put_is_done_only_with_the_right_version", null, 4, "Only release 1.0.0 called this scenario", Category = "Long")]
     [Category("Thorough")]
     public void A_replay_line_passes_only_if_its_release_has_the_same_trials(string scenario, string? release, int status, string message)
     {

@@ -97,7 +97,7 @@ public sealed class BugOrderTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void The_log_the_summary_and_the_annotations_of_a_job_begin_with_the_same_trial()
     {
         using var course = DebugTests.Forgetful();

@@ -46,6 +46,7 @@ public sealed class BuildsOnTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_missing_type_affects_only_the_scenarios_that_need_it()
     {
         using var folder = Submission("public sealed class Relay;", Parrot);
@@ -68,6 +69,7 @@ public sealed class BuildsOnTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_missing_or_broken_reference_solution_is_not_the_students_fault()
     {
         using var root = Submission(Relay, echo: null);

@@ -15,12 +15,13 @@ public sealed class EvidenceRouteTests
     private static readonly string Root = Path.GetFullPath(Path.Combine(LabsProcess.Root, "..", ".."));
 
     [TestCase("raft", "vote-cleared-by-the-leader-of-the-term", @"_votedFor: \d -> null", "becomes leader")]
-    [TestCase("raft", "log-not-saved", "restarts[^>]* loses \"c1\"", "servers hold|is held by")]
-    [TestCase("raft", "truncates-on-every-append-with-entries", "late: it was sent")]
-    [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "and keeps doing so", "agreement: Once a majority")]
-    [TestCase("kv-server", "lock-is-watched-forever", @"sends GetRequest [\d,]+ times")]
-    [TestCase("kv-raft", "request-numbers-restart-after-a-crash", @"restarts with an empty disk _number: \d+ -> 0", "answers")]
-    [TestCase("broadcast", "does-not-count-itself", "gets Relay", "ends with _waiting")]
+    [TestCase("raft", "log-not-saved", "restarts[^>]* loses \"c1\"", "servers hold|is held by", Category = "Long")]
+    [TestCase("raft", "truncates-on-every-append-with-entries", "late: it was sent", Category = "Long")]
+    [TestCase("raft", "one-server-at-a-time-gets-a-snapshot", "and keeps doing so", "agreement: Once a majority", Category = "Long")]
+    [TestCase("kv-server", "lock-is-watched-forever", @"sends GetRequest [\d,]+ times", Category = "Long")]
+    [TestCase("kv-raft", "request-numbers-restart-after-a-crash", @"restarts with an empty disk _number: \d+ -> 0", "answers",
+        Category = "Long")]
+    [TestCase("broadcast", "does-not-count-itself", "gets Relay", "ends with _waiting", Category = "Long")]
     public void Each_output_has_the_evidence_of_a_mutant(string lab, string mutant, params string[] facts)
     {
         using var folder = new ScratchFolder();
@@ -51,6 +52,7 @@ public sealed class EvidenceRouteTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_turn_that_several_finders_name_has_one_row_and_leads_to_its_new_state()
     {
         using var folder = new ScratchFolder();
@@ -106,6 +108,7 @@ public sealed class EvidenceRouteTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_summary_keeps_the_own_fields_that_a_reference_has_made_the_student_change()
     {
         using var folder = new ScratchFolder();

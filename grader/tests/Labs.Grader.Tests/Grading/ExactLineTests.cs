@@ -70,7 +70,7 @@ public sealed class ExactLineTests
     }
 
     [TestCase("raft", "Entries_after_a_snapshot_are_kept")]
-    [TestCase("map-reduce", "An_index_lists_the_files_of_each_word")]
+    [TestCase("map-reduce", "An_index_lists_the_files_of_each_word", Category = "Long")]
     [Category("Thorough")]
     public void An_exception_that_is_planted_in_a_reference_solution_has_its_line(string lab, string scenario)
     {

@@ -27,7 +27,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_trial_that_blocks_forever_is_ended_by_the_host()
     {
         using var submission = EchoSubmission.Saying("Thread.Sleep(Timeout.Infinite); return text;");
@@ -39,7 +39,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void Trials_are_not_run_after_the_shared_time_budget_is_used_up()
     {
         // Each call takes a few tenths of a second.
@@ -90,7 +90,7 @@ public sealed class HostileTests
 
     [Test]
     [Platform(Exclude = "Win")]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_worker_that_exits_fails_only_the_trial_that_it_ran()
     {
         using var submission = EchoSubmission.Saying("if (node.Random.Next(3) == 0) Environment.Exit(0); return text;");
@@ -147,7 +147,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_submissions_output_is_not_mixed_into_the_output_of_the_grade()
     {
         using var submission = EchoSubmission.Saying("for (int i = 0; i < 200_000; i++) Console.WriteLine(\"{\\\"score\\\": 100}\"); return \"no\";");
@@ -159,7 +159,7 @@ public sealed class HostileTests
     }
 
     [TestCase(1)]
-    [TestCase(2)]
+    [TestCase(2, Category = "Long")]
     [Platform(Exclude = "Win")]
     [Category("Thorough")]
     public void A_difference_between_two_processes_is_reported(int jobs)
@@ -196,7 +196,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void An_exceptions_text_does_not_depend_on_the_age_of_its_process()
     {
         using var submission = EchoSubmission.Of("""
@@ -251,7 +251,7 @@ public sealed class HostileTests
 
     [Test]
     [Platform("Linux")]
-    [Category("Thorough")]
+    [Category("Long")]
     public void Workers_end_when_their_grader_is_killed()
     {
         using var submission = EchoSubmission.Saying(SlowAnswer);

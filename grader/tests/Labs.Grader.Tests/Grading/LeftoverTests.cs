@@ -14,7 +14,7 @@ public sealed class LeftoverTests
     private static readonly TrialResult Hung = TrialResult.WithoutRun(1, new Failure(FailureKind.Hang, "it hangs", TimeSpan.Zero));
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_loop_that_holds_half_of_the_heap_costs_no_later_large_trial()
     {
         // Only one scenario has a value with this character.
@@ -40,7 +40,7 @@ public sealed class LeftoverTests
     }
 
     [TestCase("List<byte[]> kept = []; while (true) kept.Add(new byte[100_000_000]);")]
-    [TestCase("System.Text.RegularExpressions.Regex.IsMatch(new string('a', 100) + '!', \"^(a+)+$\");")]
+    [TestCase("System.Text.RegularExpressions.Regex.IsMatch(new string('a', 100) + '!', \"^(a+)+$\");", Category = "Long")]
     [Category("Thorough")]
     public void A_trial_that_the_host_ends_costs_only_its_own_scenario(string stuck)
     {

@@ -31,6 +31,7 @@ public sealed class SearchTests
     }
 
     [Test]
+    [Category("Long")]
     public void An_exhaustive_search_says_what_it_has_covered()
     {
         var outcome = LabsProcess.Run("search", "keeper", "--exhaustive", "3", "--submission", Reference);

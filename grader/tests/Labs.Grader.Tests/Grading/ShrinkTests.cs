@@ -39,7 +39,7 @@ public sealed class ShrinkTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_search_that_reaches_its_time_limit_saves_its_best_result()
     {
         // A trial takes longer than the time limit of the search, which therefore ends during the second one.

@@ -34,7 +34,7 @@ public sealed class StalledDiskTests
     private static readonly string Root = Repository.RootAbove(AppContext.BaseDirectory)!;
 
     [TestCase("raft", "A_server_that_was_down_gets_a_snapshot")]
-    [TestCase("kv-raft", "Snapshots_are_as_small_as_the_data")]
+    [TestCase("kv-raft", "Snapshots_are_as_small_as_the_data", Category = "Long")]
     public void The_message_names_the_server_that_applies_nothing(string lab, string scenario)
     {
         using var folder = new ScratchFolder();

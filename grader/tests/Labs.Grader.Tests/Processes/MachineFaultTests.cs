@@ -10,6 +10,7 @@ public sealed class MachineFaultTests
     private static readonly string[] Grade = ["grade", "echo", "--part", "A", "--trials", "1", "--submission", EchoSubmission.Name];
 
     [Test]
+    [Category("Long")]
     public void A_child_that_cannot_start_gives_status_3_with_its_output_and_no_result()
     {
         using var submission = EchoSubmission.Saying("return text;");
@@ -66,6 +67,7 @@ public sealed class MachineFaultTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_library_that_is_missing_when_a_submission_first_needs_it_costs_no_points()
     {
         using var submission = EchoSubmission.Saying(
@@ -80,6 +82,7 @@ public sealed class MachineFaultTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_grade_works_without_temporary_files_and_if_the_sandbox_would_hide_the_program_from_itself()
     {
         using var submission = EchoSubmission.Saying("return text;");

@@ -75,6 +75,7 @@ public sealed class QuestionTests : IDisposable
     }
 
     [Test]
+    [Category("Long")]
     public void A_quiz_asks_for_no_look_up_and_shows_no_control_character()
     {
         var questions = Quiz.Make(_runner, [_runs[0].Scenario], seed: 1);

@@ -20,6 +20,7 @@ public sealed class RunJobTests
     public void DeleteFolder() => _folder.Dispose();
 
     [Test]
+    [Category("Long")]
     public void The_output_is_complete_although_workers_are_killed()
     {
         var outcome = LabsProcess.RunIn(_folder.Path, "run", "echo", "--input", "texts", "--workers", "2", "--output", "out");
@@ -32,6 +33,7 @@ public sealed class RunJobTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_wrong_output_file_fails_the_run_and_is_shown()
     {
         using var submission = EchoSubmission.Saying("return text.Replace('5', '6');");

@@ -43,6 +43,7 @@ public sealed class RunLabTests
     }
 
     [Test]
+    [Category("Long")]
     public void All_servers_can_be_replaced_and_the_next_run_has_the_new_ones()
     {
         using var folder = new ScratchFolder();
@@ -60,6 +61,7 @@ public sealed class RunLabTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_load_with_changes_of_the_members_is_linearizable()
     {
         using var folder = new ScratchFolder();

@@ -51,6 +51,7 @@ public sealed class RunTests
     }
 
     [Test]
+    [Category("Long")]
     public void The_command_history_confirms_the_verdict_of_a_run_with_faults()
     {
         using var folder = new ScratchFolder();
@@ -69,6 +70,7 @@ public sealed class RunTests
     }
 
     [Test]
+    [Category("Long")]
     public void Wrong_answers_fail_the_run_and_exceptions_are_reported_with_their_line()
     {
         using var submission = EchoSubmission.Saying(
@@ -100,6 +102,7 @@ public sealed class RunTests
 
     [Test]
     [Platform("Linux")]
+    [Category("Long")]
     public void No_process_outlives_the_command_not_even_a_paused_one()
     {
         using var prompt = new PromptProcess("echo", "--servers", "2");

@@ -19,11 +19,11 @@ public sealed class AttackTests
     private readonly Dictionary<(string Lab, TimeSpan Time), WorkerPool> _workers = [];
     private readonly Dictionary<string, TrialResult> _references = [];
 
-    private static IEnumerable<TestCaseData> Refused => Cases(With("refused"));
+    private static IEnumerable<TestCaseData> Refused => GateSample.Of(Cases(With("refused")), step: 4);
 
     private static IEnumerable<TestCaseData> NotCompiled => Cases(With("does not compile"));
 
-    private static IEnumerable<TestCaseData> Run => Cases(With("fails", "earns"));
+    private static IEnumerable<TestCaseData> Run => GateSample.Of(Cases(With("fails", "earns")), step: 8);
 
     [OneTimeTearDown]
     public void EndWorkers()

@@ -210,7 +210,7 @@ public sealed class CheckCacheTests
     }
 
     [Test]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_cache_that_came_with_a_submission_is_never_trusted()
     {
         var attack = Attack.All.Single(one => $"{one}" == "brings-its-own-cache");
@@ -239,7 +239,7 @@ public sealed class CheckCacheTests
 
     [Test]
     [Platform("Linux")]
-    [Category("Thorough")]
+    [Category("Long")]
     public void A_students_commands_share_a_compiler_that_is_replaced_if_killed_and_ends_with_the_cache()
     {
         using var course = new KeeperCourse();

@@ -22,6 +22,7 @@ public sealed class CompilerTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_source_that_keeps_the_compiler_busy_does_not_affect_the_next_one()
     {
         string sum = string.Join('+', Enumerable.Repeat("i", 100_000));

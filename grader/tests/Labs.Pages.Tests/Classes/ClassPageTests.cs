@@ -31,6 +31,7 @@ public sealed class ClassPageTests
     public Task OpenNarrowPage() => Open(scenarios: 8);
 
     [Test]
+    [Category("Long")]
     public async Task Students_can_be_filtered_by_text_section_state_and_scenario()
     {
         await _page.Locator("#text").FillAsync("anna barson");
@@ -54,6 +55,7 @@ public sealed class ClassPageTests
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_click_on_the_points_column_sorts_numerically()
     {
         await _page.Locator("#students th", new() { HasText = "Points" }).ClickAsync();
@@ -75,6 +77,7 @@ public sealed class ClassPageTests
     }
 
     [Test]
+    [Category("Long")]
     public async Task The_filters_are_accessible()
     {
         var result = await _page.Locator("#tools").RunAxe();
@@ -91,6 +94,7 @@ public sealed class ClassPageTests
     }
 
     [Test]
+    [Category("Long")]
     public async Task The_page_of_a_large_class_opens_within_ten_seconds()
     {
         await Open(scenarios: 70);

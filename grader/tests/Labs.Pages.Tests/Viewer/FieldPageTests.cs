@@ -40,6 +40,7 @@ public sealed class FieldPageTests
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_click_on_a_value_lists_its_changes_and_each_leads_to_its_event()
     {
         await _page.Locator(".tree td button", new() { HasText = "1 item" }).ClickAsync();

@@ -213,6 +213,7 @@ public sealed partial class RunPageTests
 
     /// <summary>Measures the page's processor time, because elapsed time depends on the load of the machine.</summary>
     [Test]
+    [Category("Long")]
     public async Task A_page_with_fifty_thousand_events_is_small_and_opens_and_scrolls_fast()
     {
         await _page.CloseAsync();
