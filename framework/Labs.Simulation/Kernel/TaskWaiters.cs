@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Labs.Simulation;
 
 /// <summary>Finds the tasks that wait for a task, through any number of awaits, <c>Task.WhenAll</c> and <c>Task.WhenAny</c>.</summary>
-/// <remarks>It reads a task's continuations, as a debugger does. A continuation of its own could change the order of the run.</remarks>
+/// <remarks>It reads a task's continuations, as a debugger does. Adding a continuation could change the order of the run.</remarks>
 internal sealed class TaskWaiters
 {
     private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
@@ -34,7 +34,7 @@ internal sealed class TaskWaiters
         return seen.Contains(waiter);
     }
 
-    // The task of an async method is itself the target of its continuations. The runtime may wrap them in objects of its own.
+    // The task of an async method is itself the target of its continuations. The runtime may wrap them in other objects.
     private IEnumerable<object?> After(object link) => link switch
     {
         Task task => [Continuations?.GetValue(task), _promised.TryGetValue(task, out var promised) ? promised : null],

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 internal static class Bystander
 {
     /// <summary>Whether a fact is about another key or operation, or about a client that only passes an answer on.</summary>
-    /// <remarks>A change of the failure's own key is no bystander, whichever operation has made it.</remarks>
+    /// <remarks>A change of the failure's own key is not a bystander, whichever operation has made it.</remarks>
     public static bool Is(FailureScene scene, Evidence fact)
     {
         if (scene.Followed is not { } operation)

@@ -70,7 +70,7 @@ internal sealed class OperationSteps(RunIndex index)
                 continue;
             var ended = call.End?.At ?? TimeSpan.MaxValue;
             idleFrom = ended > idleFrom ? ended : idleFrom;
-            // The time of calls that the trace has dropped is no pause.
+            // The time of calls that the trace has dropped is not a pause.
             if (steps[i + 1] is { Call: not null, Event: var next } && next.At >= idleFrom && !index.HasGapBetween(call.Send, next))
                 steps[i] = steps[i] with { Pause = next.At - idleFrom };
         }

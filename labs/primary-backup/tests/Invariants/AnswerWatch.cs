@@ -11,7 +11,7 @@ internal sealed class AnswerWatch(Service service)
     private int _operationsSeen;
     private View _view = View.None;
 
-    // The last time at which the primary may have lacked the current view through no fault of its own.
+    // The last time at which the primary may have lacked the current view without being at fault.
     private TimeSpan _excusedUntil;
     private bool _cannotLearnView;
 

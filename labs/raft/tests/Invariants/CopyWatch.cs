@@ -15,7 +15,7 @@ internal sealed class CopyWatch(IReadOnlyList<RaftServer> servers, Rule rule, Fu
     public static CopyWatch InMemory(IReadOnlyList<RaftServer> servers) =>
         new(servers, Rules.Majority, server => server.Events, "have received nothing since it was proposed");
 
-    /// <summary>Creates that check with counts of its own, which begin now.</summary>
+    /// <summary>Creates that check with new counts, which begin now.</summary>
     public static CopyWatch InMemory(World world, IReadOnlyList<RaftServer> servers)
     {
         long[] events = new long[servers.Count];
