@@ -30,7 +30,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         scene => new SliceFinder(scene).OfCaller(),
     ];
 
-    /// <summary>The type of the exception that a finder has thrown; null if all finders have ended.</summary>
+    /// <summary>The type of the exception that a finder or the chain of waits has thrown; null if there was none.</summary>
     public string? Error { get; private init; }
 
     /// <summary>The evidence that a report shows if it has room.</summary>
@@ -46,31 +46,36 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
     /// <summary>Explains a run. Returns null if it has kept no events.</summary>
-    public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, Finders);
+    public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, WaitChain.Of, Finders);
 
-    /// <summary>Explains a run that has kept its events, with the given finders.</summary>
-    public static Diagnosis Create(RunResult run, IEnumerable<Func<FailureScene, IEnumerable<Evidence>>> finders)
+    /// <summary>Explains a run that has kept its events, with the given code for its waits and its evidence.</summary>
+    public static Diagnosis Create(
+        RunResult run, Func<RunResult, WaitChain?> follow, IEnumerable<Func<FailureScene, IEnumerable<Evidence>>> finders)
     {
-        var scene = new FailureScene(run);
+        string? failed = null;
+        WaitChain? chain = null;
+        Guarded(() => chain = follow(run));
+        var scene = new FailureScene(run, chain);
         if (run.Failure is null || run.Failure.Violation.IsUnwritten())
             return new Diagnosis(scene, []);
 
         List<Evidence> found = [];
-        string? failed = null;
         foreach (var find in finders)
+            Guarded(() => found.AddRange(find(scene)));
+        return new Diagnosis(scene, RowMerge.Of(Ranking.Order(scene, found))) { Error = failed };
+
+        void Guarded(Action step)
         {
             try
             {
-                found.AddRange(find(scene));
+                step();
             }
             catch (SystemException error)
             {
-                // A bug in a finder must not cost a student the grade. The report says that evidence is missing.
+                // A bug in one step must not cost a student the others. The report says that evidence is missing.
                 failed = error.GetType().Name;
             }
         }
-
-        return new Diagnosis(scene, RowMerge.Of(Ranking.Order(scene, found))) { Error = failed };
     }
 
     /// <summary>Puts evidence in the order of the run.</summary>

@@ -8,7 +8,9 @@ internal sealed class FailureScene
     private const int CausesMax = 12;
 
     /// <summary>Finds the scene of a run that has events.</summary>
-    public FailureScene(RunResult run)
+    /// <param name="run">The run.</param>
+    /// <param name="chain">Its waits; null if it didn't stall, or if they are unknown.</param>
+    public FailureScene(RunResult run, WaitChain? chain)
     {
         Run = run;
         Index = RunIndex.Of(run);
@@ -17,7 +19,7 @@ internal sealed class FailureScene
         Turns = new TurnIndex(Index, Fields);
         End = Index.Last(EventKind.Failure) ?? Index.Events[^1];
         Citations = [.. FindCitations()];
-        Chain = WaitChain.Of(run);
+        Chain = chain;
         Operation = WrongOperation();
         Violation = FindViolation();
         IsStall = run.Failure?.Kind == FailureKind.Liveness && Operation?.End is null && run.Explanation is null;

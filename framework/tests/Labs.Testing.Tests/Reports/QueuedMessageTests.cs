@@ -42,7 +42,7 @@ public sealed class QueuedMessageTests
     [Test]
     public void Two_equal_messages_at_one_instant_show_as_a_duplicate_with_its_change([Range(1, 8)] int seed)
     {
-        var scene = new FailureScene(FieldLab.Run(Toy, RunAsync, (ulong)seed).Run);
+        var scene = new FailureScene(FieldLab.Run(Toy, RunAsync, (ulong)seed).Run, chain: null);
 
         var row = new TurnText(scene).Of(scene.Turns.Of(scene.Index.Last(EventKind.Log)!));
 

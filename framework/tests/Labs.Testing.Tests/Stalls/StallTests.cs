@@ -218,12 +218,24 @@ public sealed class StallTests
     [Test]
     public void A_finder_that_throws_costs_only_its_own_evidence_and_the_report_says_so()
     {
-        var diagnosis = Diagnosis.Create(Run("declines"), [_ => throw new InvalidOperationException(), scene => scene.Chain!.Links]);
+        var diagnosis = Diagnosis.Create(
+            Run("declines"), WaitChain.Of, [_ => throw new InvalidOperationException(), scene => scene.Chain!.Links]);
 
         var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
 
         Assert.That(report.ToString(), Does.Contain("client 0  begins its operation")
             .And.Contain("incomplete because of a bug in Labs (InvalidOperationException)"));
+    }
+
+    [Test]
+    public void A_chain_that_throws_leaves_the_other_evidence()
+    {
+        var diagnosis = Diagnosis.Create(
+            Run("declines"), _ => throw new InvalidOperationException(), [scene => [new Evidence("another fact", scene.End)]]);
+
+        var report = new FailureReport("A", "Numbers", "liveness", "timed out") { Diagnosis = diagnosis };
+
+        Assert.That(report.ToString(), Does.Contain("another fact").And.Contain("incomplete because of a bug in Labs"));
     }
 
     [TestCase(100_000, "has never sent a request to server 1")]
