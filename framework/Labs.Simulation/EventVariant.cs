@@ -96,4 +96,7 @@ public enum EventVariant
 
     /// <summary>A note has a row that the suite adds to the timeline of its failure.</summary>
     Remark,
+
+    /// <summary>A read lists the names in a folder, and opens no file.</summary>
+    Listing,
 }

@@ -64,7 +64,7 @@ internal sealed class ShownFailure
         else if (replayed.Run.Trace.Count == 0)
             shown.Note("there is no timeline: the run could not be repeated with its events");
         else
-            shown.Note("there is no timeline: the run with events took another course; does a Log call have side effects?");
+            shown.Note("there is no timeline: the run with events took another course; does reading or logging your state change it?");
         return shown;
     }
 

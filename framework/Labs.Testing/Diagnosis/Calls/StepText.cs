@@ -48,10 +48,18 @@ internal sealed class StepText(Wording words, Folding folding)
     private static string Until(List<OperationStep> steps) =>
         When(steps[^1].Event) == When(steps[0].Event) ? "" : $" until {When(steps[^1].Event)}";
 
+    private static string PluralOf(OperationStep step) => (step.Event.Event, step.Event.Variant) switch
+    {
+        (EventKind.Read, EventVariant.Listing) => "lists of names",
+        (EventKind.Read, EventVariant.Incomplete) => "missing files",
+        (EventKind.Write, EventVariant.Incomplete) => "parts of files",
+        _ => "files",
+    };
+
     private string Files(List<OperationStep> steps)
     {
         List<string> names = [.. steps.Select(step => step.Event.Text).Distinct()];
-        string files = names.Count > FilesMax ? $"{names.Count} files: {names[0]}, ..., {names[^1]}" : TraceText.List(names);
+        string files = names.Count > FilesMax ? $"{names.Count} {PluralOf(steps[0])}: {names[0]}, ..., {names[^1]}" : TraceText.List(names);
         string times = names.Count == steps.Count ? "" : $", {words.Times(steps.Count)} in all";
         return $"{steps[0].Event.Kind}s {files}{times}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
     }
@@ -121,8 +129,8 @@ internal sealed class StepText(Wording words, Folding folding)
     {
         if (steps[0].Call is not null)
             return string.Join(", ", steps.CountBy(step => step.Event.Type!).Select(type => $"{type.Key} {words.Times(type.Value)}"));
-        int files = steps.Select(step => step.Event.Text).Distinct().Count();
-        return files == 1 ? steps[0].Event.Text : $"{files} files";
+        var kinds = steps.DistinctBy(step => step.Event.Text).GroupBy(PluralOf);
+        return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
     }
 
     private string Messages(IEnumerable<TraceEvent> messages) =>

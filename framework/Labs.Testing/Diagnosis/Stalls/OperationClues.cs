@@ -64,10 +64,19 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
     // An operation may start timers and tasks beside its calls. It waits for one of them only if its calls stop meanwhile.
     private bool HoldsUp(TraceEvent wait, TracedCall[] calls)
     {
+        if (IsAmongDroppedCalls(wait, calls))
+            return false;
         var end = wait.At + run.LengthOf(wait);
         if (wait.Variant == EventVariant.ForDelay)
             return !calls.Any(call => call.Send.At < end && (call.End?.At ?? run.End) > wait.At);
         return !calls.Any(call => call.Send.At > wait.At && call.Send.At < end && end - call.Send.At < run.Long);
+    }
+
+    // A full trace drops calls, but keeps waits. So it doesn't show whether the calls have stopped during such a wait.
+    private bool IsAmongDroppedCalls(TraceEvent wait, TracedCall[] calls)
+    {
+        int next = Array.FindIndex(calls, call => call.Send.Id > wait.Id);
+        return next > 0 && run.Index.HasGapBetween(calls[next - 1].Send, wait);
     }
 
     // A server that refuses may be waiting for something itself. An exchange with a peer that has begun late is most likely to be that.

@@ -108,6 +108,30 @@ public sealed class CallTreeTests
     }
 
     [Test]
+    public void A_delay_beside_the_calls_is_not_blamed_even_if_the_trace_has_dropped_them([Values(200_000, 3000)] int traceLimit)
+    {
+        var run = Run(toy => toy.LateAsync(toy.Begin(0, node => AskAsync(toy, node))), keepsTrace: true, traceLimit);
+        // Only woven code records its waits, so a note marks the place of this one.
+        var note = run.Trace.Single(happened => happened.Text == "a delay begins");
+        var wait = new WaitDetail { What = "a delay", Lasted = 600.Milliseconds() };
+        var delay = note with { Kind = "waits", Node = "client/0", Incarnation = 1, Variant = EventVariant.ForDelay, Wait = wait };
+
+        var diagnosis = Diagnosis.Of(run with { Trace = [.. run.Trace.Select(happened => happened == note ? delay : happened)] })!;
+
+        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.StartsWith("sends Ask").And.None.Contains("a delay"));
+
+        static async Task AskAsync(ToyCluster toy, INode node)
+        {
+            for (int round = 0; ; round++)
+            {
+                if (round == 100)
+                    toy.World.Tell("a delay begins");
+                await node.Connect("server/0").CallAsync(new Ask("k", 0));
+            }
+        }
+    }
+
+    [Test]
     public void A_handler_has_its_own_calls_below_the_request()
     {
         var run = Run(toy => toy.WrongAsync(node => node.Connect("server/0").CallAsync(new Relay())));
@@ -159,6 +183,30 @@ public sealed class CallTreeTests
     }
 
     [Test]
+    public void Listings_and_missing_files_are_not_counted_as_files()
+    {
+        var run = Run(toy => toy.WrongAsync(async node =>
+        {
+            var folder = new SharedFolder(toy.World).Open(toy.Clients[0]);
+            string[] names = ["a", "b", "c", "d"];
+            foreach (string name in names)
+            {
+                await folder.ListAsync(name);
+                await folder.ReadAsync(name);
+                await folder.WriteAsync(name, "text");
+                await folder.ReadAsync(name);
+            }
+        }));
+        var reads = run.Trace.Where(read => read.Event == EventKind.Read).Select(read => new OperationStep(read)).ToList();
+        var listings = reads.FindAll(read => read.Event.Variant == EventVariant.Listing);
+        var text = new StepText(new Wording(RunIndex.Of(run)), new Folding());
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(text.Summary(reads).Text, Does.StartWith("reads 4 lists of names, 4 missing files, 4 files"));
+        Assert.That(text.Of(new Fold([listings])).Text, Does.StartWith("reads 4 lists of names: "));
+    }
+
+    [Test]
     public void A_read_of_the_store_names_the_request_that_wrote_the_value_and_not_an_equal_one()
     {
         var rows = Rows(async toy =>
@@ -192,9 +240,9 @@ public sealed class CallTreeTests
         return traced;
     }
 
-    private static RunResult Run(Func<ToyCluster, Task> scenario, bool keepsTrace)
+    private static RunResult Run(Func<ToyCluster, Task> scenario, bool keepsTrace, int traceLimit = 200_000)
     {
-        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace });
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = keepsTrace, TraceLimit = traceLimit });
         var trial = new Trial(world, NoCode, 4);
         return world.Run(async () =>
         {
