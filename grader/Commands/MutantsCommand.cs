@@ -183,14 +183,19 @@ internal sealed class MutantsCommand(CommandContext context)
             ? chosen
             : throw new InputException($"no mutant expects '{kind}'; {Nearest.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
 
-    // Removes generated mutants that were found to be correct.
+    // Removes generated mutants that are known to survive.
     private static IReadOnlyList<Mutant> Sift(MutantBank bank, IReadOnlyList<Mutant> mutants, MutantsReport report)
     {
-        var equivalent = Equivalents.Read(bank.Folder);
-        if (equivalent.Keys.Except(mutants.Select(mutant => mutant.Name)).FirstOrDefault() is { } stale)
-            throw new InputException($"{Path.Combine(bank.Folder, Equivalents.FileName)} lists '{stale}', but no such mutant is generated; remove it");
-        report.PrintDetail($"{equivalent.Count:N0} generated mutants are skipped because they are equivalent; see {Equivalents.FileName} for the reasons.");
-        return [.. mutants.Where(mutant => !equivalent.ContainsKey(mutant.Name))];
+        List<Mutant> skipped = [];
+        foreach (var list in SurvivorList.All)
+        {
+            var listed = list.Find(bank.Folder, mutants);
+            skipped.AddRange(listed);
+            if (listed.Count > 0)
+                report.PrintDetail($"{listed.Count:N0} generated mutants are skipped because they are {list.Judgment}; see {list.FileName} for the reasons.");
+        }
+
+        return [.. mutants.Except(skipped)];
     }
 
     private void Write(IReadOnlyList<Mutant> mutants, UserPath folder, bool areGenerated)
