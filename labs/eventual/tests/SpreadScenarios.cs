@@ -36,11 +36,13 @@ public sealed class SpreadScenarios
 
     /// <summary>Two halves that were separated for half a minute soon agree, and send only the elements that differ.</summary>
     /// <remarks>Usual bugs: servers always send all their data; they send all their data whenever anything differs.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Reconnected_halves_send_only_what_differs(EventualCluster cluster)
     {
         const int Each = 10;
         await FillAsync(cluster);
+        // A server may send an element until the receiver confirms it, even if that one has got it from a third server.
+        await cluster.PassAsync(2.Seconds());
         var half = cluster.Draw(cluster.RandomFor(0), 2);
         cluster.Partition(half, cluster.Except(half));
         for (var round = 0; round < Each; round++)

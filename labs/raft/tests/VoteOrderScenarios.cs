@@ -61,7 +61,7 @@ public sealed class VoteOrderScenarios
     /// <summary>A voter that crashes while it enters a newer term doesn't vote again in the older one.</summary>
     /// <remarks>The second request comes from a server that was paused meanwhile. Usual bug: a server saves its term and its vote one after
     /// the other. Between the two saves, the disk says that it has not voted in the older term.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.9.0")]
     public async Task A_crash_between_two_terms_gives_no_second_vote(RaftCluster cluster)
     {
         for (var round = 0; round < 8; round++)
@@ -90,6 +90,8 @@ public sealed class VoteOrderScenarios
             voter.Restart();
             sleeper.Node.Resume();
             await cluster.PassAsync(600.Milliseconds());
+            // A timer that was set by the slow clock keeps its time.
+            voter.Crash();
             cluster.EndFaults();
         }
 

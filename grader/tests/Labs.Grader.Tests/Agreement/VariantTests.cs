@@ -80,6 +80,20 @@ public sealed class VariantTests
         Assert.That((report.Result!.Run.Failure, report.Result.Run.Inconclusive), Is.EqualTo(((Failure?)null, (string?)null)));
     }
 
+    // In raft, both followers have had slow clocks. In eventual, the servers agree before all elements are confirmed.
+    [TestCase("raft", "late-and-seldom", "A_crash_between_two_terms_gives_no_second_vote", 0xd2194676c3f78163)]
+    [TestCase("eventual", "pushes-what-was-not-confirmed", "Reconnected_halves_send_only_what_differs", 0xd1cc93983ad1df47)]
+    public void An_earlier_step_of_a_scenario_does_not_count_against_a_later_limit(string lab, string name, string scenario, ulong seed)
+    {
+        var variant = MutantBank.Open(Catalog, Catalog.LabOf(lab)).CorrectVariants().Single(one => one.Name == name);
+        var solution = new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: true)
+            .All([variant], "solution", CancellationToken.None).Single();
+
+        var result = new TrialExecutor(solution.Submission.Job).Answer(new TrialOrder(scenario, 0, seed)).Result!;
+
+        Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Reason);
+    }
+
     private static IEnumerable<Scenario> InTurn(IEnumerable<Scenario> scenarios, int place, int turns) =>
         scenarios.Where((_, index) => index % turns == place % turns);
 
