@@ -35,7 +35,7 @@ internal sealed class EarlierHandout
         }
     }
 
-    /// <summary>Whether a handout of some labs may be this same one. Nobody may have worked in the folder.</summary>
+    /// <summary>Whether a handout of some labs may equal this one. It is false if someone has worked in the folder.</summary>
     public bool MayEqual(IReadOnlyList<string> labs)
     {
         if (_manifest.Framework != Release.Current || !Labs.ToHashSet().SetEquals(labs)) return false;
