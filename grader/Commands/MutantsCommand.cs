@@ -191,8 +191,7 @@ internal sealed class MutantsCommand(CommandContext context)
         {
             var listed = list.Find(bank.Folder, mutants);
             skipped.AddRange(listed);
-            if (listed.Count > 0)
-                report.PrintDetail($"{listed.Count:N0} generated mutants are skipped because they are {list.Judgment}; see {list.FileName} for the reasons.");
+            if (listed.Count > 0) report.PrintSkipped(list, listed.Count);
         }
 
         return [.. mutants.Except(skipped)];

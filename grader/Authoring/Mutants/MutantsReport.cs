@@ -28,6 +28,10 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     /// <summary>Prints what the run doesn't check.</summary>
     public void PrintUnchecked(string what) => console.Print($"Not checked: {what}.");
 
+    /// <summary>Prints how many generated mutants a list keeps out of the run, because the summary doesn't count them.</summary>
+    public void PrintSkipped(SurvivorList list, int count) =>
+        console.Print($"{count:N0} generated mutants are skipped because they are {list.Judgment}; see {list.FileName} for the reasons.");
+
     /// <summary>Updates the progress when a trial ends.</summary>
     public void Tried()
     {
