@@ -17,37 +17,33 @@ internal sealed record SurvivorList(string FileName, string Judgment)
     public IReadOnlyList<Mutant> Find(string folder, IReadOnlyList<Mutant> generated)
     {
         string path = Path.Combine(folder, FileName);
-        var reasons = Read(path);
-        if (reasons.Keys.Except(generated.Select(mutant => mutant.Name)).FirstOrDefault() is { } stale)
+        var names = ReadNames(path);
+        if (names.Except(generated.Select(mutant => mutant.Name)).FirstOrDefault() is { } stale)
             throw new InputException($"{path} lists '{stale}', but no such mutant is generated; remove it");
-        return [.. generated.Where(mutant => reasons.ContainsKey(mutant.Name))];
+        return [.. generated.Where(mutant => names.Contains(mutant.Name))];
     }
 
-    private static Dictionary<string, string> Read(string path)
+    private static List<string> ReadNames(string path)
     {
-        var found = new Dictionary<string, string>();
-        if (!File.Exists(path)) return found;
-        string? name = null;
-        int number = 0;
-        foreach (string line in File.ReadLines(path))
+        List<string> names = [];
+        if (!File.Exists(path)) return names;
+        var lines = File.ReadLines(path)
+            .Select((text, index) => (Text: text.TrimEnd(), Number: index + 1))
+            .Where(line => line.Text.Length > 0 && line.Text[0] != '#');
+        foreach (var entry in lines.Chunk(2))
         {
-            number++;
-            if (line.Trim().Length == 0 || line[0] == '#') continue;
-            if (!char.IsWhiteSpace(line[0]))
-            {
-                if (name is not null) throw new InputException($"{path}:{number - 1}: '{name}' has no reason; write it on an indented line");
-                name = line.TrimEnd();
-            }
-            else if (name is null || !found.TryAdd(name, line.Trim()))
-            {
+            var (name, number) = entry[0];
+            if (IsReason(name))
                 throw new InputException($"{path}:{number}: this reason has no name above it; write one name and one reason for each mutant");
-            }
-            else
-            {
-                name = null;
-            }
+            if (entry.Length == 1 || !IsReason(entry[1].Text))
+                throw new InputException($"{path}:{number}: '{name}' has no reason; write it on an indented line");
+            if (names.Contains(name))
+                throw new InputException($"{path}:{number}: '{name}' is listed twice; remove one entry");
+            names.Add(name);
         }
 
-        return name is null ? found : throw new InputException($"{path}:{number}: '{name}' has no reason; write it on an indented line");
+        return names;
     }
+
+    private static bool IsReason(string line) => char.IsWhiteSpace(line[0]);
 }

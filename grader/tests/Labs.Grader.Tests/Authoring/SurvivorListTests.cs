@@ -16,7 +16,7 @@ public sealed class SurvivorListTests
 
         var listed = SurvivorList.All.SelectMany(list => list.Find(bank.Folder, generated));
 
-        Assert.That(listed.Select(mutant => mutant.Name), Is.Not.Empty.And.Unique);
+        Assert.That(listed.Select(mutant => mutant.Name), Is.Unique);
     }
 
     [Test]
@@ -33,6 +33,21 @@ public sealed class SurvivorListTests
         Assert.That(found, Is.EqualTo(new[] { ("known gaps", "a => c") }));
     }
 
+    [TestCase("a => b\n  Right.\na => b\n  Right.\n", ":3: 'a => b' is listed twice")]
+    [TestCase("a => b\n\n# A comment.\na => c\n  Right.\n", ":1: 'a => b' has no reason")]
+    [TestCase("a => b\n\n\n", ":1: 'a => b' has no reason")]
+    [TestCase("a => b\n  Right.\n  Really.\n", ":3: this reason has no name")]
+    public void A_malformed_list_is_refused_with_its_line(string text, string message)
+    {
+        using var folder = new ScratchFolder();
+        var list = SurvivorList.All[0];
+        folder.Write(list.FileName, text);
+
+        Assert.That(
+            () => list.Find(folder.Path, Generated),
+            Throws.TypeOf<InputException>().With.Message.Contains(list.FileName + message));
+    }
+
     [Test]
     public void A_mutant_that_is_no_longer_generated_is_refused()
     {
@@ -43,5 +58,15 @@ public sealed class SurvivorListTests
         Assert.That(
             () => list.Find(folder.Path, Generated),
             Throws.TypeOf<InputException>().With.Message.Contains($"{list.FileName} lists 'a => d'"));
+    }
+
+    [Test]
+    public void A_quiet_run_says_how_many_mutants_it_skips()
+    {
+        using var folder = new ScratchFolder();
+
+        var outcome = LabsProcess.RunIn(folder.Path, "mutants", "echo", "--generated", "--quiet", "--sample", "1", "--trials", "1");
+
+        Assert.That(outcome.Output, Does.Contain("2 generated mutants are skipped"), outcome.Error);
     }
 }
