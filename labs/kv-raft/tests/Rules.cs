@@ -74,7 +74,10 @@ internal static class Rules
         "A",
         "A follower returns `null` within {}. A deposed leader does the same for all waiting callers, once it can learn of the new leader.",
         1.Seconds(),
-        "never-released");
+        "never-released") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // (100)
     public static readonly AmountRule IdleWork = Rule.AtMost(

@@ -54,6 +54,19 @@ public sealed class WithModelTests
         Assert.That(replayed.Output, Does.Contain("the relay passed on 'x' for 'hello'"), replayed.Error);
     }
 
+    // With this seed, a leader wins a later term after the step that submits a command, but before it gets that command.
+    [Test]
+    [Category("Thorough")]
+    public void A_caller_may_wait_in_the_term_in_which_its_command_was_proposed()
+    {
+        var lab = BuiltLab.All.Single(one => one.Name == "kv-raft");
+
+        var result = TrialRunner.Run(lab.Suite.Find("Search_in_the_state_machine")!, lab.Subject.WithModels(["raft"]), 0x63da54a76271671c);
+
+        Assert.That(result.Run.Calls, Is.Zero, "the model sends no requests");
+        Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Reason);
+    }
+
     [TestCase(null, "", "echo")]
     [TestCase(null, "echo", "")]
     [TestCase("", "", "")]

@@ -27,6 +27,9 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     /// <summary>The last index that Raft has applied.</summary>
     public int LastApplied { get; private set; }
 
+    /// <summary>The last term in which Raft has accepted a command of the service; 0 if it has accepted none.</summary>
+    public int LastProposalTerm { get; private set; }
+
     RaftStatus IRaft.Status => Raft.Status;
 
     /// <summary>The student's Raft.</summary>
@@ -55,6 +58,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         _isProposing = true;
         var place = Raft.Propose(command);
         _isProposing = false;
+        LastProposalTerm = place?.Term ?? LastProposalTerm;
         return place;
     }
 

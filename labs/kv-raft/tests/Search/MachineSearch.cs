@@ -151,7 +151,9 @@ internal sealed class MachineSearch : GroupSearch
             foreach (var caller in _waiting.Where(caller => !caller.Command.IsOver && !caller.Command.Server.Node.IsPaused))
             {
                 var server = caller.Command.Server;
-                if (server.Leads && server.Term == (caller.Term ??= server.Term))
+                if (server.Leads)
+                    caller.Term ??= server.Term;
+                if (caller.MayWait)
                 {
                     caller.Deposed = null;
                 }
@@ -197,7 +199,12 @@ internal sealed class MachineSearch : GroupSearch
         /// <summary>The first term in which the server was seen to lead while the caller waited.</summary>
         public int? Term { get; set; } = command.Server.Leads ? command.Server.Term : null;
 
-        /// <summary>The time since which the server has run, and has not led in this term.</summary>
+        /// <summary>Whether the server leads in a term in which it may have proposed the command.</summary>
+        /// <remarks>That can be later than <see cref="Term"/>: a call takes a turn to arrive, and a server may batch commands.</remarks>
+        public bool MayWait => command.Server is { Leads: true } server
+            && (server.Term == Term || server.Term == server.RaftAdapter?.LastProposalTerm);
+
+        /// <summary>The time since which the server has run, and has not led in such a term.</summary>
         public TimeSpan? Deposed { get; set; }
     }
 }
