@@ -38,7 +38,7 @@ public sealed class SearchMessages
         HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Narrow(message => !message.IsReply));
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
             DeliverAll([], message => message.IsReply && message.To == node));
-        DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.ListOf(StepWord.OneOf(world.Nodes)), group =>
+        DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
             DeliverAll(group, message => group.Contains(message.From) && group.Contains(message.To)));
         _deliver = steps.Passive.Define(
             "deliver {}",

@@ -105,6 +105,17 @@ public static partial class StepWord
         };
     }
 
+    /// <summary>Creates a word for a list in which a repeated value counts once.</summary>
+    internal static StepWord<IReadOnlyList<T>> SetOf<T>(StepWord<T> word)
+    {
+        var list = ListOf(word);
+        return list with
+        {
+            Write = values => list.Write([.. values.Distinct()]),
+            Read = text => list.Read(string.Join(", ", text.Split(',', StringSplitOptions.TrimEntries).Distinct())),
+        };
+    }
+
     private static string Write(TimeSpan time) => time >= TimeSpan.FromSeconds(1)
         ? string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerSecond:0.#######} s")
         : string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerMillisecond:0.####} ms");

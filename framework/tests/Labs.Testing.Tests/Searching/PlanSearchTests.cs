@@ -25,6 +25,7 @@ public sealed class PlanSearchTests
     [TestCase("told 1, the count is 1", "pause server/0 forever", "add", "wait 1 s")]
     [TestCase("told 1, told 2, the count is 2", "wait 1 ms", AtAdd + "lose it", "add", "add")]
     [TestCase("told nothing, the count is 1", "add", "at the 1st reply to request from server/0 to client/0: lose it")]
+    [TestCase("told 1, the count is 1", "add", "deliver the held messages among server/0, server/0")]
     public void Each_step_does_what_it_says(string expected, params string[] steps)
     {
         Assert.That(Said(Run(Plan(steps))), Is.EqualTo(expected));

@@ -40,6 +40,17 @@ public sealed class SavedPlanTests
         Assert.That(all.Except(read), Is.Empty);
     }
 
+    // This seed has a single server, which is both the first and the last one of a list.
+    [Test]
+    [Category("Thorough")]
+    public void A_plan_that_draws_a_server_twice_can_be_saved()
+    {
+        var lab = BuiltLab.All.Single(one => one.Name == "paxos");
+        var check = new PlanCheck(lab.Suite.Find("Search_in_a_sequence")!, lab.Subject);
+
+        Assert.That(check.Run([0x00437f9fd4180b9d]), Is.Null);
+    }
+
     [TestCaseSource(nameof(Released))]
     public void A_plan_of_an_earlier_release_gives_the_same_run(BuiltLab lab)
     {
