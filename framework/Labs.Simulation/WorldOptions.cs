@@ -67,6 +67,9 @@ public sealed record WorldOptions
     /// <summary>Whether the steps of a plan ignore the limits that keep drawn trials cheap.</summary>
     internal bool IsFullSize { get; init; }
 
+    /// <summary>Whether a search checks that each step that it draws can be read from a saved plan.</summary>
+    internal bool ChecksSteps { get; init; }
+
     /// <summary>The number by which the limits that find endless loops are divided.</summary>
     internal int LoopLimitDivisor { get; init; } = 1;
 

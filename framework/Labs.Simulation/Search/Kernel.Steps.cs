@@ -20,6 +20,9 @@ internal sealed partial class Kernel
     /// <inheritdoc cref="WorldOptions.IsFullSize"/>
     public bool IsFullSize => _options.IsFullSize;
 
+    /// <inheritdoc cref="WorldOptions.ChecksSteps"/>
+    public bool ChecksSteps => _options.ChecksSteps;
+
     /// <summary>Whether the run reads probes.</summary>
     public bool Explains => _options.Explains;
 

@@ -36,6 +36,9 @@ public sealed record SearchNotes
     /// <summary>Whether a step has done less than it says, because of a limit on the trial's work, time or history.</summary>
     internal bool IsCutShort { get; init; }
 
+    /// <summary>Whether a drawn step has a value that can't be read from its text; false unless the run has checked that.</summary>
+    internal bool HasUnreadableStep { get; init; }
+
     /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>
     public int WrongStep { get; init; }
 }

@@ -43,6 +43,9 @@ public sealed record TrialOptions
     /// <inheritdoc cref="WorldOptions.IsFullSize"/>
     internal bool IsFullSize { get; init; }
 
+    /// <inheritdoc cref="WorldOptions.ChecksSteps"/>
+    internal bool ChecksSteps { get; init; }
+
     /// <inheritdoc cref="WorldOptions.LoopLimitDivisor"/>
     internal int LoopLimitDivisor { get; init; } = 1;
 

@@ -133,6 +133,7 @@ public static class TrialRunner
             IsNearHostLimit = options.IsNearHostLimit,
             SlowSince = options.SlowSince,
             IsFullSize = options.IsFullSize,
+            ChecksSteps = options.ChecksSteps,
             LoopLimitDivisor = options.LoopLimitDivisor,
             Cancel = options.Cancel,
         };

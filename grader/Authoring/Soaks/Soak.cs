@@ -51,18 +51,21 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
                 tally.Print(threads.Output, scenario.Name, Stopwatch.GetElapsedTime(start));
             }
 
-            havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario));
+            havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario, tally));
         }
 
         pairs.Print(threads.Output);
         return havePassed;
     }
 
-    private bool CanSavePlans(TextWriter output, Scenario search)
+    private bool CanSavePlans(TextWriter output, Scenario search, SoakTally tally)
     {
         var check = new PlanCheck(search, Subject);
         int plans = Math.Min(TrialsOf(search), PlansMax);
-        string? problem = check.Run([.. Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i))]);
+        var seeds = Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i)).ToList();
+        // The first plans seldom have a rare step.
+        if (tally.UnreadableSeed is { } unreadable) seeds.Add(unreadable);
+        string? problem = check.Run(seeds);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
         foreach (string step in check.Unchecked.Where(_ => problem is null))
             output.WriteLine($"  this step was not checked, because no trial drew it and one of its arguments has no Examples: {step}");
@@ -73,7 +76,8 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         Subsets == 0 && Servers is null ? [TrialRunner.Run(scenario, Subject, seed, Options(scenario))] : RunSubsets(scenario, seed);
 
     // A search counts its situations only if it may read probes.
-    private static TrialOptions Options(Scenario scenario) => new() { Probing = scenario.IsSearch ? Probing.Always : Probing.AfterFailure };
+    private static TrialOptions Options(Scenario scenario) =>
+        new() { Probing = scenario.IsSearch ? Probing.Always : Probing.AfterFailure, ChecksSteps = true };
 
     // Runs a trial with all its deviations, and then with random subsets of them. Inconclusive results are left out, because a scenario
     // may rely on its faults.

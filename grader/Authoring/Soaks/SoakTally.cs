@@ -21,6 +21,9 @@ internal sealed class SoakTally
     /// <summary>Whether all trials have passed. A scenario has none if it can't run on the requested number of servers.</summary>
     public bool HavePassed => _trials.Count == 0 || VerdictRule.AllMustPass.Judge(_trials) == Verdict.Passed;
 
+    /// <summary>The lowest seed whose plan has a step that can't be read; null if there is none.</summary>
+    public ulong? UnreadableSeed { get; private set; }
+
     /// <summary>Adds a trial, and the real time that it took; any thread may call it.</summary>
     public void Add(TrialResult result, TimeSpan time)
     {
@@ -28,6 +31,7 @@ internal sealed class SoakTally
         {
             _trials = _trials.Add(result);
             _hasUncheckedHistory |= result.Run.HasUncheckedHistory;
+            if (result.Run.Search is { HasUnreadableStep: true }) UnreadableSeed = Math.Min(UnreadableSeed ?? result.Seed, result.Seed);
             if (time > _slowest.Time) _slowest = (time, result.Seed);
             if (result.Verdict != Verdict.Passed)
                 _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");

@@ -233,6 +233,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     {
         if (_hasChangedTexts)
             call = call.WithTexts((text, _) => text.Length > DrawnLettersMax ? text[..DrawnLettersMax] : text);
+        if (_kernel.ChecksSteps && !call.IsReadable)
+            world.Search = (world.Search ?? new()) with { HasUnreadableStep = true };
         Do(call, ++_recorded, _kernel.Deviations is not null || _kernel.Trace.IsKept ? WithPoint(call) : null);
     }
 

@@ -8,6 +8,9 @@ internal readonly record struct StepCall(StepForm Form, object?[] Values)
 
     public bool HasTexts => Texts > 0;
 
+    /// <summary>Whether each value can be read from the text that its word writes.</summary>
+    public bool IsReadable => Form.Words.Zip(Values, (word, value) => word.TryRead(word.Write(value), out _)).All(isRead => isRead);
+
     /// <summary>Returns the step with other texts. The function gets each text, and its place among the step's texts. Keys
     /// come last.</summary>
     public StepCall WithTexts(Func<string, int, string> change)
