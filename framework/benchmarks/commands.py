@@ -27,7 +27,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-RELEASE = "923536bd"
+RELEASE = "427ed2b8"
 SET_CHILD_SUBREAPER = 36
 LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
