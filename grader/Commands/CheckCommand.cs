@@ -8,7 +8,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary><c>labs check LAB</c>: compiles a submission and checks it against the rules, without running a trial.</summary>
 internal sealed class CheckCommand(CommandContext context)
-    : LabsCommand(context, "check", "Compiles a submission and lists the rules that it breaks, without running it.")
+    : LabsCommand(context, "check", "Compiles a submission, and lists its errors, warnings and forbidden code.")
 {
     protected override Symbol[] Symbols => [LabArgument, SubmissionOption, ReferenceOption, ModelOption];
 

@@ -20,7 +20,7 @@ internal static class CommandLine
         try
         {
             var root = Root(context);
-            var parsed = root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+            var parsed = root.Parse(WithHelpOption(root, arguments), new ParserConfiguration { ResponseFileTokenReplacer = null });
             if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments));
             RefuseEmpty(parsed);
             RefuseOptions(parsed, context);
@@ -69,6 +69,15 @@ internal static class CommandLine
         foreach (var command in Audience.CommandsOf(audiences)) root.Add(command);
         root.Options.OfType<HelpOption>().Single().Action = new Overview(audiences, () => IsInHandout(context));
         return root;
+    }
+
+    // 'help grade' means 'grade --help'.
+    private static string[] WithHelpOption(RootCommand root, string[] arguments)
+    {
+        if (arguments is not ["help", .. var rest]) return arguments;
+        if (rest is [] or ["help" or ['-', ..], ..]) return ["--help"];
+        if (root.Subcommands.All(command => command.Name != rest[0])) throw new InputException(ExplainUnknown(root, rest[0]));
+        return [rest[0], "--help"];
     }
 
     // The instructors' repository has Instructor.props, also if it uses the packages.

@@ -41,10 +41,11 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
     private readonly Option<bool> _verbose =
         Inputs.Flag("--verbose", "Print a table of all scenarios, and the whole report of each different failure");
 
+    // The options that students use come first.
     protected override Symbol[] Symbols =>
     [
-        LabArgument, SubmissionOption, _part, _scenario, _trials, _seed, _jobs, _timeLimit, _seedSecret, _verify, ReferenceOption,
-        ModelOption, _requireIsolation, _journal, _resume, _shard, _quiet, _verbose, _mine, _totalTimeLimit, _due,
+        LabArgument, _part, _scenario, _trials, _seed, _verbose, _mine, _due, ModelOption, _jobs, _quiet,
+        SubmissionOption, ReferenceOption, _seedSecret, _verify, _requireIsolation, _timeLimit, _totalTimeLimit, _journal, _resume, _shard,
         .. _files.Options,
     ];
 

@@ -32,9 +32,16 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
         return ExitStatus.Passed;
     }
 
+    private static string[] Example() =>
+    [
+        $"Example: {ShellWord.Launcher} grade LAB --part A --trials 1",
+        "  This runs each scenario of part A once, and shows the failure to fix first.",
+        $"  For LAB, write a name from '{ShellWord.Launcher} list'.",
+    ];
+
     private IEnumerable<string> ForAll(RootCommand root) =>
     [
-        $"{root.Description}", "", "Usage:", "  labs COMMAND [options]",
+        $"{root.Description}", "", .. Example(), "", "Usage:", "  labs COMMAND [options]",
         .. audiences.SelectMany(audience => Table(audience).Prepend($"Commands for {audience.Name}:").Prepend("")),
         "", "'labs COMMAND --help' lists a command's options, and 'labs --version' prints the version.",
     ];
@@ -45,7 +52,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
         var others = Audience.CommandsOf(audiences).Except(audiences[0].Commands).Select(command => command.Name);
         return
         [
-            "Tests your code in labs/LAB/src, and explains its failures.", "", $"Usage: {lab} COMMAND [options]", "",
+            "Tests your code in labs/LAB/src, and explains its failures.", "", .. Example(), "", $"Usage: {lab} COMMAND [options]", "",
             .. Table(audiences[0]), "",
             .. ReportLine.Prose($"Course staff also use: {string.Join(", ", others)}."), "",
             "To begin, read labs/README.md. Then:",

@@ -5,7 +5,8 @@ public sealed class CommandLineTests
     private static readonly TestCaseData[] Mistakes =
     [
         Mistake("unknown command 'gade'; did you mean 'grade'?", "gade", "echo"),
-        Mistake("unknown command 'help'; see labs --help", "help"),
+        Mistake("unknown command 'manual'; see labs --help", "manual"),
+        Mistake("unknown command 'grde'; did you mean 'grade'?", "help", "grde"),
         Mistake("unknown option '--colour'; see labs grade --help", "grade", "echo", "--colour"),
         Mistake("--quiet and --verbose contradict each other; remove one of them", "grade", "echo", "--quiet", "--verbose"),
         Mistake("there is no lab 'ecko'; did you mean 'echo'?", "grade", "ecko"),
@@ -102,6 +103,16 @@ public sealed class CommandLineTests
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(outcome.Output, Does.Contain("--submission <PATH>"));
     }
+
+    [TestCase("help", "--help")]
+    [TestCase("help --help", "--help")]
+    [TestCase("help grade", "grade --help")]
+    public void The_word_help_works_like_the_option(string word, string option) =>
+        Assert.That(LabsProcess.Run(word.Split(' ')), Is.EqualTo(LabsProcess.Run(option.Split(' '))));
+
+    [Test]
+    public void The_help_of_grade_begins_with_the_options_for_students() => Assert.That(
+        LabsProcess.Run("grade", "--help").Output, Does.Match(@"(?s)Options:\s+--part .* --verbose .* --mine .* --submission .* --shard "));
 
     [Test]
     public void Without_a_command_the_grader_says_how_to_begin()

@@ -21,6 +21,8 @@ public sealed class CommandReferenceTests
 
     private static readonly string Root = Path.GetFullPath(Path.Combine(LabsProcess.Root, "..", ".."));
 
+    private static readonly string? LabMeaning = Inputs.Lab(CommandHost.Silent()).Description;
+
     private static readonly (int Status, string Meaning)[] Statuses =
     [
         (ExitStatus.Passed, "Success: the submission has all points, the trial passed, the history is legal, or the command did its work."),
@@ -80,6 +82,7 @@ public sealed class CommandReferenceTests
         var page = new StringBuilder(Introduction + "\n");
         AddTable(page, ["for", "commands"], audiences.Select(audience =>
             (string[])[audience.Name, string.Join(", ", audience.Commands.Select(command => $"[{command.Name}](#{command.Name})"))]));
+        page.Append($"\n`LAB`: {Plain(LabMeaning)}.\n");
         var shared = SharedOptions(audiences.SelectMany(audience => audience.Commands).Distinct());
         var described = new HashSet<Command>();
         foreach (var audience in audiences)
@@ -117,11 +120,13 @@ public sealed class CommandReferenceTests
             .. options.Any(option => !option.Required) ? ["[options]"] : Array.Empty<string>(),
         ];
         page.Append($"\n### {command.Name}\n\n{Plain(command.Description)}\n\n    {string.Join(' ', usage)}\n");
-        AddTable(page, ["argument or option", "meaning"],
+        string[][] rows =
         [
-            .. arguments.Select(argument => (string[])[$"`{argument.Name}`", Plain(argument.Description)]),
+            .. arguments.Where(argument => argument.Description != LabMeaning)
+                .Select(argument => (string[])[$"`{argument.Name}`", Plain(argument.Description)]),
             .. options.Select(RowOf).Except(shared).Select(row => (string[])[$"`{row.Usage}`", row.Meaning]),
-        ]);
+        ];
+        if (rows.Length > 0) AddTable(page, ["argument or option", "meaning"], rows);
         string names = string.Join(", ", options.Select(RowOf).Intersect(shared).Select(row => $"`{row.Usage}`"));
         if (names.Length > 0) page.Append($"\n[Shared options](#shared-options): {names}\n");
     }
