@@ -6,6 +6,7 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>The tables of rules in a lab's pages. Each follows a line <c>&lt;!-- rules: NAME --&gt;</c>, and is written from the
 /// suite.</summary>
+/// <remarks>If the same page has a line <c>&lt;!-- limits: NAME --&gt;</c>, the rules with a time or a number go there instead.</remarks>
 /// <param name="folder">The lab's folder.</param>
 /// <param name="suite">The lab's suite.</param>
 internal sealed partial class RuleTables(string folder, Suite suite)
@@ -14,11 +15,13 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private string[] Pages => [.. Directory.EnumerateFiles(folder, "*.md").Order(StringComparer.Ordinal)];
 
-    private IEnumerable<string> Tables =>
-        Pages.SelectMany(page => Table().Matches(File.ReadAllText(page))).Select(table => table.Groups["name"].Value);
+    private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(File.ReadAllText(page)));
 
     private HashSet<string?> Anchors =>
         [.. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile).SelectMany(File.ReadLines).Select(Handout.AnchorOf)];
+
+    /// <summary>Returns the name of the table that a line marks; <see langword="null"/> for any other line.</summary>
+    public static string? NameIn(string line) => MarksIn(line.Trim() + "\n").FirstOrDefault()?.Name;
 
     /// <summary>Writes the tables again, and adds the general hints of a declared service that the lab has not replaced.</summary>
     public void Write()
@@ -42,24 +45,28 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     {
         string text = TextDecoder.Decode(page.Content).Text;
         if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
-            throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
+            throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> or <!-- limits: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
         string current = WithTables(text);
         return current == text ? page : SourceFile.OfText(page.Path, current);
     }
 
     /// <summary>Lists the tables that no page has.</summary>
-    public IEnumerable<string> Missing() => suite.KeptRules.Select(rule => rule.Table).Except(Tables).Select(table =>
-        $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong");
+    public IEnumerable<string> Missing()
+    {
+        var marks = Marks.ToList();
+        var unstated = suite.KeptRules.Where(rule => !marks.Exists(mark => mark.Accepts(rule)));
+        return unstated.Select(rule => rule.Table).Distinct().Select(table =>
+            $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong");
+    }
 
     /// <summary>Lists the ways in which the pages differ from the rules that are checked.</summary>
     public IEnumerable<string> Problems()
     {
         var texts = Pages.ToDictionary(page => Name(page), File.ReadAllText);
         foreach (string problem in Missing()) yield return problem;
-        foreach (string table in Tables.Except(suite.Rules.Select(rule => rule.Table)))
-            yield return $"no rule belongs to the table '{table}'; remove the line <!-- rules: {table} -->";
         foreach (var (page, text) in texts)
         {
+            foreach (string problem in MarksIn(text).SelectMany(ProblemsOf)) yield return $"{page}: {problem}";
             if (WithTables(text) != text)
                 yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
             foreach (var table in Table().Matches(text).Where(table => IsFolded(text[..table.Index])))
@@ -74,15 +81,38 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     private static bool IsFolded(string before) =>
         before.LastIndexOf("<details>", StringComparison.Ordinal) > before.LastIndexOf("</details>", StringComparison.Ordinal);
 
+    private static IEnumerable<TableMark> MarksIn(string text) => Table().Matches(text).Select(MarkOf);
+
+    private static TableMark MarkOf(Match table) => new(
+        table.Groups["line"].Value,
+        table.Groups["name"].Value,
+        table.Groups["limits"].Success,
+        table.Groups["except"].Value.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries));
+
+    private IEnumerable<string> ProblemsOf(TableMark mark)
+    {
+        var ids = suite.Rules.Where(rule => rule.Table == mark.Name).Select(rule => rule.Id).ToList();
+        if (ids.Count == 0) return [$"no rule belongs to the table '{mark.Name}'; remove the line {mark.Line}"];
+        return mark.Exceptions.Except(ids).Select(id => $"the table '{mark.Name}' has no rule '{id}'; correct the line {mark.Line}");
+    }
+
+    private IEnumerable<Rule> RulesBelow(TableMark mark, string text)
+    {
+        var rules = suite.Rules.Where(mark.Accepts);
+        if (mark.IsOfLimits) return rules;
+        var limits = MarksIn(text).Where(other => other.IsOfLimits).ToList();
+        return rules.Where(rule => !limits.Exists(other => other.Accepts(rule)));
+    }
+
     private string Name(string page) => $"labs/{suite.Lab.Name}/{Path.GetFileName(page)}";
 
     private string WithTables(string text) => Table().Replace(text, table =>
     {
-        string name = table.Groups["name"].Value;
-        var rows = suite.Rules.Where(rule => rule.Table == name).Select(rule =>
+        var mark = MarkOf(table);
+        var rows = RulesBelow(mark, text).Select(rule =>
             $"| [{rule.Id}]({Rule.HintsFile}#{rule.Hints}) | {rule.Sentence.Replace("|", "\\|", StringComparison.Ordinal)}{Note(rule)} |");
         string end = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
-        return string.Join(end, [$"<!-- rules: {name} -->", Header, "|---|---|", .. rows]) + end;
+        return string.Join(end, [mark.Line, Header, "|---|---|", .. rows]) + end;
     });
 
     private string Note(Rule rule) =>
@@ -90,8 +120,17 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     // A formatter of Markdown puts a blank line above a table, and pads its cells.
     [GeneratedRegex(
-        @"^<!-- rules: (?<name>[^\r\n]+) --> *\r?\n(?:\s*(?=\| *rule *\|))?(?:\|[^\n]*(?:\n|\z))*",
+        @"^(?<line><!-- (?:rules: (?<name>[^\r\n]+)|(?<limits>limits): (?<name>[^\r\n]+?)(?: except (?<except>[^\r\n]+))?) -->)"
+            + @" *\r?\n(?:\s*(?=\| *rule *\|))?(?:\|[^\n]*(?:\n|\z))*",
         RegexOptions.Multiline,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Table();
+
+    // The line above a table. Its exceptions are the ids of rules that have a limit, but stay in the first table.
+    private sealed record TableMark(string Line, string Name, bool IsOfLimits, IReadOnlyList<string> Exceptions)
+    {
+        public bool Accepts(Rule rule) => rule.Table == Name && (!IsOfLimits || IsLimit(rule));
+
+        private bool IsLimit(Rule rule) => rule is TimeRule or AmountRule && !Exceptions.Contains(rule.Id);
+    }
 }

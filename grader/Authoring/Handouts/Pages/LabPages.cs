@@ -59,8 +59,8 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
         var hints = _suite.Rules.Except(_suite.KeptRules).Select(rule => rule.Hints).ToHashSet();
         page.RemoveSections(heading =>
             IsOfDroppedPart(heading) || (name == Rule.HintsFile && hints.Contains(Handout.AnchorOf(heading)!) && !IsLinked(name, heading)));
-        page.RemoveTables(line => _suite.DroppedParts.Any(part => line.Trim() == $"<!-- rules: {part} -->"));
-        page.RemoveCode(line => IsDropped(PartOption().Match(line)));
+        page.RemoveTables(line => _suite.DroppedParts.Any(part => RuleTables.NameIn(line) == part));
+        page.RemoveCode(line => IsDropped(PartOfCode().Match(line)));
         page.RemoveSentences(sentence => IsDropped(AboutPart().Match(sentence)));
 
         bool IsDropped(Match match) => _suite.DroppedParts.Contains(match.Groups["part"].Value);
@@ -91,8 +91,9 @@ internal sealed partial class LabPages(BuiltSuite built, bool hasHints)
         .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
         .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
 
-    [GeneratedRegex(@"--part (?<part>[A-Z])(?![\w,])", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex PartOption();
+    [GeneratedRegex(
+        @"--part (?<part>[A-Z])(?![\w,])|[;}] +// part (?<part>[A-Z])$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex PartOfCode();
 
     [GeneratedRegex(
         @"^\(?(In\s+part|Part|The\s+optional\s+part)\s+(?<part>[A-Z])(?!\w|,?\s+(and|or|to)\s)",

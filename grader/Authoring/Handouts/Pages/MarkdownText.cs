@@ -49,9 +49,16 @@ internal sealed partial class MarkdownText
             Remove(begin, begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.Text.StartsWith('|')).Count());
     }
 
-    /// <summary>Removes certain lines of code blocks.</summary>
-    public void RemoveCode(Func<string, bool> isUnwanted) =>
-        _lines.RemoveAll(line => (line.IsCode || line.IsIndented) && isUnwanted(line.Text));
+    /// <summary>Removes certain lines of code blocks, and each class that loses all its members.</summary>
+    public void RemoveCode(Func<string, bool> isUnwanted)
+    {
+        while (_lines.FindIndex(line => (line.IsCode || line.IsIndented) && isUnwanted(line.Text)) is >= 0 and var at)
+        {
+            bool isOnlyMember = _lines[..at] is [.., { IsCode: true }, _, { Text: "{" }] && _lines.ElementAtOrDefault(at + 1)?.Text == "}";
+            if (isOnlyMember) RemoveClass(at - 2, at + 2);
+            else _lines.RemoveAt(at);
+        }
+    }
 
     /// <summary>Removes each <c>&lt;details&gt;</c> block, and the sentence with a colon that leads to it.</summary>
     /// <param name="isKept">Whether a heading inside a block must stay.</param>
@@ -142,6 +149,12 @@ internal sealed partial class MarkdownText
 
         _lines.RemoveRange(begin, end - begin);
         _lines.InsertRange(begin, changed.Split('\n').Select(text => new Line(text)));
+    }
+
+    private void RemoveClass(int begin, int end)
+    {
+        int first = _lines[begin - 1].Text.Length == 0 ? begin - 1 : begin;
+        _lines.RemoveRange(first, end - first);
     }
 
     // Only one of the two blank lines around the removed ones stays.

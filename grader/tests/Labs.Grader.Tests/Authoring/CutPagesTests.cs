@@ -28,7 +28,21 @@ public sealed class CutPagesTests
             ```
             ## Part C: only code
             ./lab grade kv-server --part C
+            class Clerk
+            {
+                void Get();   // part B
+                void Wait();  // part C
+            }
+
+            class Lock
+            {
+                void Acquire();  // part C
+                void Release();  // part C
+            }
             ```
+
+            <!-- limits: C except fast-lock -->
+            | rule |
 
             <!-- rules: C -->
             | rule |
@@ -64,6 +78,10 @@ public sealed class CutPagesTests
 
             ```
             ## Part C: only code
+            class Clerk
+            {
+                void Get();   // part B
+            }
             ```
 
             - In parts B and C, see the lock.
@@ -163,7 +181,7 @@ public sealed class CutPagesTests
             string text = string.Concat(pages.Where(page => page.Key.Split('/')[1] == lab).Select(page => page.Value));
             Assert.That(built.Suite.Rules.Where(rule => text.Contains($"| [{rule.Id}](")), Is.EqualTo(built.Suite.KeptRules), lab);
             Assert.That(text.Contains("<details>"), Is.EqualTo(hasHints), lab);
-            Assert.That(built.Suite.DroppedParts.Where(part => text.Contains($"# Part {part}")), Is.Empty, lab);
+            Assert.That(built.Suite.DroppedParts.Where(part => Regex.IsMatch(text, $"(# Part|// part) {part}")), Is.Empty, lab);
         }
     }
 

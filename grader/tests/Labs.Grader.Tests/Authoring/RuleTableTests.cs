@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Testing;
 
@@ -54,6 +55,21 @@ public sealed class RuleTableTests
         Assert.That(Tables().Problems(), Is.Empty);
     }
 
+    [TestCase("<!-- limits: A -->", "kept", "answer calls")]
+    [TestCase("<!-- limits: A except answer -->", "kept answer", "calls")]
+    public void A_second_table_takes_the_times_and_counts(string mark, string rules, string limits)
+    {
+        File.WriteAllText(Readme, $"{Page}\n{mark}\n");
+
+        Tables().Write();
+
+        var tables = File.ReadAllText(Readme).Split(mark).Select(text => string.Join(' ', Regex.Matches(text, @"(?<=\| \[)\w+")));
+        Assert.That(tables, Is.EqualTo([rules, limits]));
+        Assert.That(Tables().Problems(), Is.Empty);
+    }
+
+    [TestCase("rules: A", "limits: A", "no page of labs/toy states the rules of 'A'")]
+    [TestCase("More text.", "<!-- limits: A except answer, cals -->", "the table 'A' has no rule 'cals'")]
     [TestCase("1.5 s", "2 s", "labs/toy/README.md differs from the suite's rules")]
     [TestCase("<!-- rules: A -->", "", "no page of labs/toy states the rules of 'A'")]
     [TestCase("# Toy", "<details>", "the rules of 'A' are inside a <details> block")]
