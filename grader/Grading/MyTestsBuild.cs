@@ -55,7 +55,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public Suite Require()
     {
         if (Suite.Scenarios.Count > 0) return Suite;
-        string help = HasUnitTests ? UnitTestNote : "labs/README.md#your-own-tests says how to write one";
+        string help = HasUnitTests ? UnitTestNote : "labs/REFERENCE.md#your-own-tests says how to write one";
         throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
     }
 

@@ -13,6 +13,9 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
     private const string Agents = "AGENTS.md";
     private const string OwnAgents = $"labs/{Agents}";
 
+    // Messages link to these pages, so a course that lacks one hands out the page of a new course.
+    private static readonly string[] LinkedPages = ["labs/DEBUGGING.md", "labs/REFERENCE.md"];
+
     /// <summary>Lists the files of the students' repository, sorted by path.</summary>
     /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
     public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs)
@@ -21,7 +24,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         course.CheckExamples(labs);
         var more = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == Agents ? OwnOr(file) : file);
         var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
-        return Complete(files.Select(command.WriteInto), more.OfType<SourceFile>().Select(command.WriteInto));
+        var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
+        return Complete(withPages.Select(command.WriteInto), more.OfType<SourceFile>().Select(command.WriteInto));
     }
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
@@ -40,6 +44,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
 
         return Complete(course.Of(course.WithNeeded(lab), isForStudents: false), more);
     }
+
+    private static SourceFile StandardPage(string path) => Kit.Files.Read($"{Kit.Scaffolding}/course/{path}.template") with { Path = path };
 
     // The file in the root of a clone is for the instructor's own assistant. Only in a course that began as a handout is it the students'.
     private SourceFile? OwnOr(SourceFile standard)

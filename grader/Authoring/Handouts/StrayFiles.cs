@@ -36,7 +36,7 @@ internal static partial class StrayFiles
 
     [GeneratedRegex(
         """
-        ^labs/( (README|CSHARP|SCENARIOS|RELEASES|AGENTS)\.md
+        ^labs/( (README|CSHARP|DEBUGGING|REFERENCE|SCENARIOS|RELEASES|AGENTS)\.md
               | [^/]+/( (README|FAILURES|OPTIONAL)\.md | lab\.json
                       | (api|src|tests)/(?!.*[Hh]idden).+\.(cs|csproj) | tests/Hidden/.+\.(cs|plan)
                       | my-tests/(MyScenarios\.cs|[^/]+\.csproj) ) )$

@@ -51,7 +51,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, ReplayL
         string command = replay.Submission is null ? replay.Plan(path.Shown) : (replay with { Submission = null }).Plan("FILE");
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
-            "You can remove, change and add steps; see labs/README.md#the-search. To run it:",
+            "You can remove, change and add steps; see labs/REFERENCE.md#the-search. To run it:",
             $"  {command}");
         OutputFile.Write(path, Encoding.UTF8.GetBytes(text));
     }

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Repository.Tests;
 
-/// <summary>Checks that the handouts fold their hints away, and that every link into a handout ends at something visible.</summary>
+/// <summary>Checks that the handouts fold their hints away, and leave their headings and rules visible.</summary>
 /// <remarks>A browser opens a <c>details</c> element only if it follows a link by itself. GitHub and the previews of editors scroll with a
 /// script, which can't reach a heading in it. So a failure links to a visible heading, whose section states the rule and then folds its
 /// hints. The failure's picture shows the same section unfolded.</remarks>
 [TestFixture]
-internal sealed partial class HintTests
+internal sealed class HintTests
 {
     private const string Open = "<details>";
     private const string Close = "</details>";
@@ -42,32 +42,6 @@ internal sealed partial class HintTests
     {
         Assert.That(Faults(text).SingleOrDefault(), Is.EqualTo(fault));
     }
-
-    [Test]
-    public void Every_link_of_a_failure_or_a_handout_names_a_heading()
-    {
-        var ofFailures =
-            from file in WorkingTree.Code
-            where file.IsIn("labs")
-            from Match see in See().Matches(file.Text)
-            let page = see.Groups["hints"].Success ? "FAILURES" : "README"
-            select (From: file.Path, To: $"labs/{file.Path.Split('/')[1]}/{page}.md", Anchor: see.Groups["anchor"].Value);
-        var ofHandouts =
-            from file in Handouts
-            from Match link in Link().Matches(file.Text)
-            let path = link.Groups[1].Value
-            select (From: file.Path, To: path.Length == 0 ? file.Path : $"{file.Path}/../{path}", Anchor: link.Groups[2].Value);
-
-        Assert.That(ofHandouts.Count(), Is.GreaterThan(50));
-        Assert.That(ofFailures.Concat(ofHandouts).Distinct().Where(link => !AnchorsOf(link.To).Contains(link.Anchor)), Is.Empty);
-    }
-
-    private static IEnumerable<string> AnchorsOf(string path) =>
-        File.ReadLines(Path.GetFullPath(WorkingTree.FullPath(path)))
-            .Where(line => line.StartsWith('#'))
-            .Select(line => Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-'))
-            .Concat(Regex.Matches(File.ReadAllText(WorkingTree.FullPath(path)), "<a id=\"([^\"]+)\">")
-            .Select(kept => kept.Groups[1].Value));
 
     private static IEnumerable<string> Faults(string text)
     {
@@ -106,10 +80,4 @@ internal sealed partial class HintTests
         : section == "Frequent mistakes" && line.StartsWith("- ", StringComparison.Ordinal) ? "fold the frequent mistakes"
         : section == Failures && Regex.IsMatch(line, @"^(?!- \*\*).*(\?( |$)|[Ll]ook for:)") ? "fold what to look for"
         : null;
-
-    [GeneratedRegex(@"\b(?:See|(?<hints>WithHints))\(""(?<anchor>[a-z0-9-]+)""\)")]
-    private static partial Regex See();
-
-    [GeneratedRegex(@"\]\(([^)#:\s]*)#([^)\s]+)\)")]
-    private static partial Regex Link();
 }

@@ -3,7 +3,7 @@ using Labs.KeeperLab.Tests;
 namespace Labs.KeeperLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade keeper --mine
-// labs/README.md#your-own-tests explains them, and ../tests has more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A", Servers = 1)]
