@@ -32,7 +32,7 @@ internal sealed partial class BatchCommand
     private readonly Option<string?> _gradeColumn = Inputs.Value(
         "--grade-column",
         "NAME",
-        "The name or number of the assignment in the grade file (default: the one named like the lab)",
+        "The name or number of the assignment in the grade file (default: the one named like the lab, or like the graded part)",
         "--canvas-column");
 
     private readonly Option<string?> _feedback = Inputs.Value(
