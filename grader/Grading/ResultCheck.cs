@@ -83,11 +83,17 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         if (_file.Tests.Any(HasOtherTrials))
         {
             output.WriteLine(
-                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherTrials)} of these scenarios have changed. "
+                $"Since release {_file.Framework}, the trials of {_file.Tests.Count(HasOtherTrials)} of these scenarios may have changed. "
                 + "Of these, only the verdicts were compared; only that release can repeat their trials.");
         }
 
         var differences = saved.Differences(AsInFile(request, now));
+        if (differences.Count == 0)
+        {
+            PrintVerified(now);
+            return ExitStatus.Passed;
+        }
+
         var otherVerdicts = _file.Tests.Zip(now.Tests)
             .Where(pair => IsOfEarlierRelease && pair.First.Verdict != pair.Second.Verdict)
             .ToList();
@@ -97,7 +103,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
         PrintVerdicts("These scenarios give other verdicts, although they are not marked as changed:", [.. otherVerdicts.Except(changed)]);
         if (differences.Any(difference => difference.Member == Difference.Tests)) PrintAdvice(request, hasChanged: changed.Count > 0);
-        return differences.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
+        return ExitStatus.PointsLost;
     }
 
     private static int TrialsOf((Scenario Scenario, TestResult Stored) pair) => pair.Stored.Trials is > 0 and <= TrialsMax
@@ -140,12 +146,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     private bool HasOtherTrials(TestResult stored) =>
         Release.IsBefore(_file.Framework, suite.Suite.Find(stored.Name)?.DrawnSince)
         || HasLongerLoop(stored, _file.Framework)
-        || BreaksLoosenedRule(stored, _file.Framework, suite.Suite.Rules);
+        || MayBreakLoosenedRule(stored, _file.Framework, suite.Suite.Rules);
 
-    /// <summary>Whether a release has failed a trial of this scenario at a check that is more patient in this one.</summary>
-    internal static bool BreaksLoosenedRule(TestResult stored, string release, IEnumerable<Rule> rules) => rules
+    /// <summary>Whether a release may have failed a trial of this scenario at a check that is more patient in this one.</summary>
+    /// <remarks>A result lists only the first failures, so each later one may have broken any rule.</remarks>
+    internal static bool MayBreakLoosenedRule(TestResult stored, string release, IEnumerable<Rule> rules) => rules
         .Where(rule => Release.IsBefore(release, rule.LoosenedIn))
-        .Any(rule => stored.Failures.Any(failure => failure.Rule == rule.Id));
+        .Any(rule => stored.Failed > stored.Failures.Count || stored.Failures.Any(failure => failure.Rule == rule.Id));
 
     /// <summary>Whether a release has stopped an endless loop of this scenario later than this one does.</summary>
     internal static bool HasLongerLoop(TestResult stored, string release) =>
@@ -181,6 +188,12 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
     };
 
+    // The scores can differ only if the points were taken from the file, where anyone could have moved them.
+    private void PrintVerified(LabResult now) => output.WriteLine(now.Score == _file.Score && now.MaxScore == _file.MaxScore
+        ? "Verified: the second grading has the same result as the file."
+        : "Verified: the verdicts are the same, but the points could not be checked. "
+            + $"Today's score differs: {now.Score} of {now.MaxScore}, not {_file.Score} of {_file.MaxScore}.");
+
     private void PrintVerdicts(string heading, List<(TestResult Stored, TestResult Now)> tests)
     {
         if (tests.Count > 0) output.WriteLine(heading);
@@ -209,9 +222,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
     private void Print(IReadOnlyList<Difference> differences, IReadOnlyList<Difference> shown)
     {
-        output.WriteLine(differences.Count == 0
-            ? "Verified: the second grading has the same result as the file."
-            : "Not verified: the second grading differs from the file.");
+        output.WriteLine("Not verified: the second grading differs from the file.");
         foreach (var difference in shown.Take(DifferencesMax)) output.WriteLine($"  {difference.Line}");
         if (shown.Count > DifferencesMax) output.WriteLine($"  ... and {shown.Count - DifferencesMax} more");
         if (Has("suiteHash"))

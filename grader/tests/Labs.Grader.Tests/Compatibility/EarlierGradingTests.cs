@@ -25,15 +25,15 @@ public sealed class EarlierGradingTests
         var outcome = Run("grade", "--verify", "1.1.0/result.json", "--quiet", "--jobs", "1");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")), outcome.Output);
-        Assert.That(outcome.Output, Does.Contain("since release 1.1.0 gave 11 of 22 points").And.EndWith(Verified));
+        Assert.That(outcome.Output, Does.Contain("since release 1.1.0 gave 11 of 22 points").And.EndWith("8 of 17, not 11 of 22.\n"));
     }
 
-    [TestCase("1.7.0/result.json", false)]
-    [TestCase("1.4.0/result.json", false)]
-    [TestCase("1.3.0/result.json", false)]
-    [TestCase("1.2.0/result.json", false)]
-    [TestCase("1.2.0/secret-result.json", true)]
-    public void A_result_of_a_recent_release_is_verified(string file, bool isSecret)
+    [TestCase("1.7.0/result.json", false, Verified)]
+    [TestCase("1.4.0/result.json", false, Verified)]
+    [TestCase("1.3.0/result.json", false, "Today's score differs: 8 of 17, not 9 of 18.\n")]
+    [TestCase("1.2.0/result.json", false, "Today's score differs: 8 of 17, not 9 of 18.\n")]
+    [TestCase("1.2.0/secret-result.json", true, "Today's score differs: 4 of 4, not 5 of 5.\n")]
+    public void A_result_of_a_recent_release_is_verified(string file, bool isSecret, string ending)
     {
         using var folder = new ScratchFolder();
         folder.Write("secret", Secret);
@@ -42,7 +42,7 @@ public sealed class EarlierGradingTests
         var outcome = Run("grade", ["--verify", file, "--quiet", "--jobs", "1", .. secret]);
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")), outcome.Output);
-        Assert.That(outcome.Output, Does.EndWith(Verified));
+        Assert.That(outcome.Output, Does.Contain("\nVerified: ").And.EndWith(ending));
     }
 
     [Test]

@@ -215,7 +215,40 @@ public sealed class VerifyTests
         var stored = Trials("any", failed: 1);
         Rule[] rules = [Rule.Safety("patient", "A", "Any.") with { LoosenedIn = "1.9.0" }, Rule.Safety("strict", "A", "Any.")];
 
-        return ResultCheck.BreaksLoosenedRule(stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
+        return ResultCheck.MayBreakLoosenedRule(stored with { Failures = [stored.Failures[0] with { Rule = broken }] }, release, rules);
+    }
+
+    [TestCase(11, "1.9.0", "1.10.0", ExpectedResult = true)]
+    [TestCase(10, "1.9.0", "1.10.0", ExpectedResult = false)]
+    [TestCase(11, "1.10.0", "1.9.0", ExpectedResult = false)]
+    [TestCase(11, "1.9.0", null, ExpectedResult = false)]
+    public bool A_failure_that_is_not_listed_may_have_broken_a_loosened_rule(int failed, string release, string? loosenedIn)
+    {
+        var rule = Rule.Safety("patient", "A", "Any.") with { LoosenedIn = loosenedIn };
+
+        return ResultCheck.MayBreakLoosenedRule(Trials("any", failed: failed), release, [rule]);
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void The_last_line_has_the_score_of_today_if_unchecked_points_differ()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        var file = ResultReader.Read(System.Text.Encoding.UTF8.GetBytes(submission.GradeToFile("--part", "A").Json));
+        var edited = file with
+        {
+            Framework = "1.9.0",
+            SuiteHash = "0",
+            Tests = [.. file.Tests.Select(test => test with { Points = test.Points + 1, Score = test.Score + 1 })],
+        };
+        using (var stream = File.Create(Path.Combine(submission.Folder, "result.json"))) ResultFile.Write(stream, edited);
+
+        var outcome = Verify(submission);
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Output + outcome.Error);
+        Assert.That(
+            outcome.Output,
+            Does.EndWith($"Today's score differs: {file.Score} of {file.MaxScore}, not {edited.Score} of {edited.MaxScore}.\n"));
     }
 
     private static TestResult Trials(string scenario, int passed = 0, int failed = 0) => new()
