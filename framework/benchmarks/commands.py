@@ -8,6 +8,7 @@ starts, also the build servers that outlive it. Packages that are not in NuGet's
 import argparse
 import contextlib
 import ctypes
+import functools
 import hashlib
 import itertools
 import json
@@ -33,6 +34,7 @@ LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
 GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
 EDITS = 5
+LABS = sorted(path.parent.name for path in REPOSITORY.glob("labs/*/lab.json"))
 MUTANT_LABS = ("kv-server", "paxos", "raft")
 GENERATED_LABS = ("raft", "kv-raft")
 PLAIN_FILES = {
@@ -314,6 +316,16 @@ def first_command(side: Side) -> Cost:
     return side.run(side.fresh_clone(), command)
 
 
+def reference_grade(side: Side, lab: str) -> Cost:
+    """Grades the reference solution of a lab, after a short grade has built all that it needs."""
+    clone = side.folder / "clone"
+    if not clone.exists():
+        side.fresh_clone()
+    command = ["./lab", "grade", lab, "--submission", "solutions-private"]
+    side.run(clone, [*command, "--part", "A", "--trials", "1"])
+    return side.run(clone, command)
+
+
 class WrongCode:
     """Compares the processor time of generated mutants with that of the reference, in a handout."""
 
@@ -395,6 +407,7 @@ ROWS: dict[str, Callable[[Side], Cost]] = {
     "handout-test": lambda side: side.run(side.fresh_handout(), ["dotnet", "test", "-e", "LABS_TRIALS=1"]),
     "first-command": first_command,
     "clone-test": lambda side: side.run(side.fresh_clone(), ["dotnet", "test"]),
+    **{lab: functools.partial(reference_grade, lab=lab) for lab in LABS},
     "gate": lambda side: side.run(side.fresh_clone(), [".ci/run"]),
 }
 

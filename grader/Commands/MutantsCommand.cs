@@ -113,7 +113,7 @@ internal sealed class MutantsCommand(CommandContext context)
         var compiled = isGenerated ? compiler.Some(tested, Context.Cancel) : compiler.All(tested, kind, Context.Cancel);
         if (isGenerated) report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
         var reference = areVariants ? null : compiler.Reference(bank);
-        var matrix = RunAll(parsed, plan, compiled, reference, report, kind);
+        var matrix = RunAll(parsed, suite.Suite.Lab, plan, compiled, reference, report, kind);
         if (areVariants)
         {
             if (parsed.GetValue(_variants) && parsed.GetValue(_sample) is null) report.PrintPartsWithoutStub(plan.Scenarios, mutants);
@@ -141,11 +141,11 @@ internal sealed class MutantsCommand(CommandContext context)
         parsed.GetValue(_best));
 
     private KillMatrix RunAll(
-        ParseResult parsed, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string kind)
+        ParseResult parsed, Lab lab, MutantPlan plan, CompiledMutant[] compiled, WorkerJob? reference, MutantsReport report, string kind)
     {
         MutantResult[] results = [];
         var limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory);
-        var runner = new MutantRunner(plan, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, limits);
+        var runner = new MutantRunner(lab, plan, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, limits);
         report.PrintDetail(
             $"{Quantity.Count(compiled.Length, kind)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");

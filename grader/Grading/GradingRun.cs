@@ -52,7 +52,7 @@ internal sealed class GradingRun : IDisposable
         var limits = hasDefaultBudget
             ? request.Limits with { TotalTime = TimeBudget.For(request.Suite.Suite.Lab, Trials, request.Limits.Time) }
             : request.Limits;
-        _pool = new WorkerPool(request.Jobs, limits, Trials);
+        _pool = new WorkerPool(request.Jobs, limits, ExpectedWork.IsLong(request.Suite.Suite.Lab, Trials));
         _shown = new ShownRuns(_pool, _queue.Job);
     }
 

@@ -6,10 +6,11 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Runs a suite on several mutants at a time.</summary>
 /// <remarks>The mutants share workers, because starting one takes as long as many trials.</remarks>
+/// <param name="lab">The lab.</param>
 /// <param name="plan">The trials of each mutant.</param>
 /// <param name="jobs">The number of trials that run at the same time.</param>
 /// <param name="limits">The limits at which the host ends a trial.</param>
-internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limits)
+internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
     /// <param name="mutants">The compiled mutants.</param>
@@ -30,7 +31,7 @@ internal sealed class MutantRunner(MutantPlan plan, int jobs, WorkerLimits limit
         var open = mutants.Select(mutant => new MutantTrials(plan, mutant, shares)).ToArray();
         // A mutant that runs until it dies usually needs only a few trials.
         int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
-        using var pool = new WorkerPool(jobs, limits, trials);
+        using var pool = new WorkerPool(jobs, limits, ExpectedWork.IsLong(lab, trials));
         var results = new MutantResult[mutants.Count];
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shares), jobs, Work, cancel);

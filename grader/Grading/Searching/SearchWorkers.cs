@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 /// <param name="end">Ends the search.</param>
 internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, CancellationToken end) : IDisposable
 {
-    private readonly WorkerPool _pool = new(jobs, WorkerLimits.Default, trials: isLong ? int.MaxValue : 0);
+    private readonly WorkerPool _pool = new(jobs, WorkerLimits.Default, isLong);
 
     /// <summary>Whether the time is up, or the user has stopped the search.</summary>
     public bool HasEnded => end.IsCancellationRequested;

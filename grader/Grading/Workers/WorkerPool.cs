@@ -11,13 +11,10 @@ namespace Labs.Grader.Grading;
 /// the worker can't start or the runtime crashes, the trial begins again at no cost.</remarks>
 /// <param name="size">The number of workers.</param>
 /// <param name="limits">The limits at which the host ends a trial.</param>
-/// <param name="trials">The number of trials to expect, if there are many.</param>
-internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) : IDisposable
+/// <param name="isLong">Whether so much work will follow that slower starts pay off; see <see cref="ExpectedWork"/>.</param>
+internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = false) : IDisposable
 {
     private const int Unknown = -1;
-
-    // The number of trials after which a worker has made up for a slower start.
-    private const int LongRun = 2500;
 
     // The number of failed starts and crashes of the runtime in one trial after which the command gives up.
     private const int CrashesMax = 3;
@@ -141,7 +138,7 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, int trials = 0) 
     private TrialResult RunOnce(int place, WorkerJob job, TrialOrder order, CancellationToken cancel)
     {
         if (_budget.IsSpent) return _budget.Refuse(order);
-        var worker = _workers[place] ??= new WorkerProcess(job, limits.Memory, _former, isLong: trials / size >= LongRun);
+        var worker = _workers[place] ??= new WorkerProcess(job, limits.Memory, _former, isLong);
         try
         {
             return Run(worker, job, order, limits.Time, cancel);

@@ -67,7 +67,7 @@ public sealed class MutantsTests
         var bank = MutantBank.Open(catalog, suite.Suite.Lab).All();
         var mutants = new MutantCompiler(suite, catalog, hasRules: false).All(bank, "mutant", CancellationToken.None);
         var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: 1, StopsAtDeath: false, Best: null);
-        var runner = new MutantRunner(plan, jobs: 1, new WorkerLimits(WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory));
+        var runner = new MutantRunner(suite.Suite.Lab, plan, jobs: 1, WorkerLimits.Default);
         List<MutantResult> reported = [];
 
         // The first mutant fails one of the two scenarios, and stands for a wrong reference. The second fails both.
