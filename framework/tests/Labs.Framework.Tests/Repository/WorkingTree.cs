@@ -9,8 +9,8 @@ internal static class WorkingTree
     public static IReadOnlyList<string> TopLevel { get; } =
     [
         ".ci", ".editorconfig", ".gitattributes", ".github", ".gitignore", "Directory.Build.props", "Directory.Packages.props",
-        "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework", "global.json", "grader", "lab",
-        "lab.cmd", "labs", "solutions-private",
+        "Directory.Solution.props", "Directory.Solution.targets", "Instructor.props", "LICENSE", "Labs.sln", "README.md", "framework",
+        "global.json", "grader", "lab", "lab.cmd", "labs", "solutions-private",
     ];
 
     private static readonly string[] TextExtensions =
