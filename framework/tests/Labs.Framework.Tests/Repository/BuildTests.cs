@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
 namespace Labs.Repository.Tests;
@@ -24,6 +25,17 @@ internal sealed class BuildTests
 
         Assert.That(names, Is.Not.Empty);
         Assert.That(names.Where(name => !page.Contains(name, StringComparison.Ordinal)), Is.Empty);
+    }
+
+    // MSBuild pastes both before it parses the expression, so an apostrophe in them would end the quoted text.
+    [TestCase(@"[(,] ?'[^']*%\((\w+\.)?Identity\)", TestName = "No_function_gets_the_text_of_an_item_in_quotes")]
+    [TestCase(@"->'[^']*\$\(", TestName = "No_transform_contains_a_property")]
+    public void No_build_file_has(string pattern)
+    {
+        var files = WorkingTree.Files.Where(file => Path.GetExtension(file.Path) is ".props" or ".targets" or ".csproj").ToList();
+
+        Assert.That(files, Is.Not.Empty);
+        Assert.That(files.Where(file => Regex.IsMatch(file.Text, pattern)).Select(file => file.Path), Is.Empty);
     }
 
     [Test]
