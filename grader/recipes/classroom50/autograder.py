@@ -6,7 +6,8 @@ student's checkout. The student may have changed the tool and the suites there, 
 - If the repository with your handout is public, set COURSE to its URL.
 - If it is private, the job can't clone it. Put the handout's handout.json beside this file instead, again after each release. The script
   then takes those files from the student's checkout that have the right hashes. The due parts come from handout.json, and a student needn't
-  have the newest labs. A student with any other difference is asked to update.
+  have the newest labs. A student with any other difference is asked to update. If the student has the newer release, the result asks you
+  to replace handout.json.
 """
 
 import hashlib
@@ -64,6 +65,33 @@ def refuse_old_handout(path: Path) -> None:
         sys.exit(1)
 
 
+def explain_newer_student(course: Path) -> str:
+    """Says what the instructor must do if the student has a newer release than a folder's manifest. Otherwise the text is empty."""
+    ours, theirs = release_of(course), release_of(Path.cwd())
+    if not ours or not theirs or theirs[0] <= ours[0]:
+        return ""
+    fix = "replace handout.json beside autograder.py" if MANIFEST.exists() else "publish it in the repository that autograder.py names"
+    return f"You have release {theirs[0]} of the course, but the autograder still has release {ours[0]}. Your instructor must {fix}."
+
+
+def refuse_newer_student(course: Path) -> None:
+    """Ends the script if the student has a newer release than a folder's manifest."""
+    reason = explain_newer_student(course)
+    if reason:
+        print(f"::error::Not graded. {reason} Then submit again.")
+        REPORT.write_text(f"**Not graded.** {reason} Then submit again.\n", encoding="utf-8")
+        sys.exit(1)
+
+
+def due_parts(repository: Path) -> object:
+    """Returns the parts of the lab that are due in a repository; None if all are. A damaged file stands for itself."""
+    settings = as_hashed(repository / "labs" / "course.json")
+    try:
+        return json.loads(settings or b"{}").get("dueParts", {}).get(LAB)
+    except (ValueError, AttributeError):
+        return settings
+
+
 def is_of_absent_lab(path: str, paths: set[str]) -> bool:
     """Returns whether a file belongs to another lab of the handout, which the student doesn't have yet."""
     for prefix in ("labs/", "course/suites/"):
@@ -88,6 +116,7 @@ def copy_course(course):
         if hashlib.sha256(content).hexdigest() == entry["hash"]:
             files[path] = content
         elif path.startswith(NEEDED) and not path.endswith((".md", ".slnf", ".cmd")):
+            refuse_newer_student(MANIFEST.parent)
             print(f"::error::Not graded: your {path} is not that of release {manifest['release']} of the course. "
                   "Run ./lab update --force, commit, and submit again.")
             sys.exit(1)
@@ -100,7 +129,7 @@ def release_of(repository):
     """Returns the number and the id of a repository's release, or None."""
     try:
         manifest = json.loads(as_hashed(repository / MANIFEST.name))
-        return manifest["release"], manifest["id"]
+        return int(manifest["release"]), manifest["id"]
     except (ValueError, KeyError, TypeError):
         return None
 
@@ -152,6 +181,9 @@ def main():
             refuse_old_handout(course / MANIFEST.name)
         else:
             sys.exit(f"{COURSE} can't be cloned; if it is private, put its handout.json beside autograder.py")
+        if due_parts(course) != due_parts(Path.cwd()) or not (course / "labs" / LAB).is_dir():
+            refuse_newer_student(course)
+        newer = explain_newer_student(course)
         install_sdk(course)
         status = run(
             "sh", "lab", "grade", LAB, "--due", "--submission", Path.cwd(), "--total-time-limit", TOTAL_TIME_LIMIT,
@@ -159,6 +191,8 @@ def main():
         release = release_of(course)
     if release and release != release_of(Path.cwd()) and REPORT.exists():
         notice = f"**Update the course.** This was graded with release {release[0]} ({release[1]}), which you don't have. Run `./lab update`.\n\n"
+        if newer:
+            notice = f"**The autograder is out of date.** {newer} The same parts are due in both releases.\n\n"
         REPORT.write_bytes(notice.encode() + REPORT.read_bytes())
     shorten_report()
     # Lost points (1) and a submission that does not compile (2) are results. Classroom 50 discards the result of any other status than 0.

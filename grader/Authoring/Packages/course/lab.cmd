@@ -38,8 +38,8 @@ if not defined labs_error if not exist "%labs_tool%\labs.dll" (
     )
     if not exist "%labs_tool%\labs.dll" set "labs_error=the grader could not be moved into .labs\tools. A virus scanner may hold its files. Delete .labs\tools, and try again."
   ) else (
-    set "labs_error=Labs.Tool %labs_version% could not be installed from the feed 'labs' in nuget.config. Check that feed, delete .labs\tools, and try again."
-    if exist "%~dp0course\packages\pieces.config" set "labs_error=Labs.Tool %labs_version% could not be installed from course\packages. Restore that folder, with Git or from the handout, and try again."
+    set "labs_error=Labs.Tool %labs_version% could not be installed from the feed 'labs' in nuget.config. If the disk is full, free some space. Otherwise check that feed, delete .labs\tools, and try again."
+    if exist "%~dp0course\packages\pieces.config" set "labs_error=Labs.Tool %labs_version% could not be installed from course\packages. If the disk is full, free some space. Otherwise restore that folder, with Git or from the handout, and try again."
   )
   rmdir /s /q "%labs_new%" 2> nul
 )

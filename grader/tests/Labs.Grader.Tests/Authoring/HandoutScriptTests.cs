@@ -266,6 +266,38 @@ public sealed partial class HandoutScriptTests
         Assert.That(_folder.Read("job-output"), Is.EqualTo("status=success\nsummary=classroom50 autograde: 3/3 (only part B)\n"));
     }
 
+    [TestCase("B", "old", 1, "**Not graded.**")]
+    [TestCase("A", "new", 1, "**Not graded.**")]
+    [TestCase("A", "old", 0, "**The autograder is out of date.**")]
+    public void The_autograder_asks_for_the_instructor_if_the_student_is_ahead(string due, string suite, int status, string start)
+    {
+        HandOut("## 9", "bundle", ("labs/course.json", """{"dueParts": {"one": ["A"]} }"""), ("course/suite", "old"));
+        Write("repository/handout.json", """{ "release": 10, "id": "0a" }""");
+        Write("repository/labs/course.json", $$"""{"dueParts": {"one": ["{{due}}"]} }""");
+        Write("repository/course/suite", suite);
+        FakeDotnet("[[ -z $classroom50 ]] || echo {} | tee \"$markdown\" > \"$classroom50\"");
+
+        var run = RunBundle();
+
+        Assert.That((run.Status, File.Exists(At("repository/result.json"))), Is.EqualTo((status, status == 0)), run.Output + run.Error);
+        Assert.That(_folder.Read("repository/release-body.md"), Does.StartWith(start).And.Contain("instructor must replace handout.json"));
+    }
+
+    [TestCase("12", "failed")]
+    [TestCase("900000", "No space left on device")]
+    public void The_launcher_names_a_full_disk(string kilobytes, string message)
+    {
+        Write("repository/lab", File.ReadAllText(Path.Combine(Templates, "..", "Packages", "course", "lab")));
+        Write("repository/course/version", "1.10.0\n");
+        FakeProgram("dotnet", $"[[ $1 != tool ]] || {{ echo '{message}'; exit 1; }}; echo 'Microsoft.NETCore.App 10.0.3 [/any]'");
+        FakeProgram("df", $"echo heading; echo disk 1000000 5 {kilobytes} 99% /");
+
+        var (status, _, error) = Bash("repository/lab list", []);
+
+        Assert.That(status, Is.EqualTo(3));
+        Assert.That(error, Does.Contain(" is full").And.EndWith("Free some space, and try again.\n"));
+    }
+
     [Test]
     public void The_autograder_says_what_to_publish_if_the_template_is_too_old_for_it()
     {
