@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Pushes each report to the branch 'report' of the student's repository, and changes no other branch:
+# Pushes each report to a branch of the student's repository, and changes no other branch:
 #   push-feedback.sh FEEDBACK CLASS [BRANCH]
+# The report replaces all files of BRANCH, which is 'report' by default. So give each lab or week its own, such as report-raft-b.
 # Don't use the branch 'feedback': Classroom 50 and GitHub Classroom create it for their pull requests.
 # FEEDBACK is the folder that 'labs batch --feedback' wrote, CLASS the folder with the clones that were graded.
 set -euo pipefail
 feedback=$(realpath "$1") class=$(realpath "$2") branch=${3:-report}
+git check-ref-format "refs/heads/$branch" || { echo "'$branch' is not a valid branch name; choose one such as report-raft-b" >&2; exit 2; }
 index=$(mktemp -d)
 trap 'rm -rf "$index"' EXIT
 for report in "$feedback"/*/; do

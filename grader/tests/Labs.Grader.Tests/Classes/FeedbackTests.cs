@@ -76,6 +76,27 @@ public sealed class FeedbackTests
         Assert.That(Bash(folder, "git -C origin.git show report:report.md && git -C class/lab-ana status --short"), Is.EqualTo("report\n"));
     }
 
+    [Test]
+    [Category("Thorough")]
+    [Platform(Exclude = "Win")]
+    public void With_the_command_of_the_guide_each_week_keeps_its_report()
+    {
+        using var folder = new ScratchFolder();
+        string guide = File.ReadAllText(Path.Combine(LabsProcess.Root, "../recipes/class.md"));
+        string command = guide.Split('`').Single(code => code.Contains("push-feedback.sh feedback", StringComparison.Ordinal));
+
+        string output = Bash(folder, $"""
+            ln -s '{LabsProcess.Root}/..' grader && git init -q --bare origin.git
+            for week in a b; do
+              mkdir -p term/$week/feedback/ana && git clone -q origin.git term/$week/class/ana
+              (cd term/$week && echo "week $week" > feedback/ana/report.md && {command})
+            done
+            rm grader && git -C origin.git show report-a:report.md report-b:report.md
+            """);
+
+        Assert.That(output, Does.EndWith("week a\nweek b\n"));
+    }
+
     private static string Bash(ScratchFolder folder, string command)
     {
         var start = new ProcessStartInfo("bash", ["-c", $"exec 2>&1; {command}"])
