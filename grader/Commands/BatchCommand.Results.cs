@@ -65,7 +65,8 @@ internal sealed partial class BatchCommand
         : hasQuestions || hasLostPoints ? ExitStatus.PointsLost
         : ExitStatus.Passed;
 
-    private LabNames LabsOf(Lab lab) => new(lab.Name, Catalog.Labs());
+    private LabNames LabsOf(Suite suite, IReadOnlyList<Scenario> scenarios) =>
+        new(suite.Lab.Name, Catalog.Labs()) { Parts = GradedParts.Of(suite, scenarios) };
 
     // Reports problems with the grade file now, not after hours of grading.
     private ClassFiles FilesOf(ParseResult parsed, BatchRequest request, ResultsFolder results)
@@ -73,7 +74,7 @@ internal sealed partial class BatchCommand
         UserPath labFile = Path.Combine(Catalog.LabsFolder, request.Suite.Suite.Lab.Name, Lab.FileName);
         var inputs = new[] { _classOptions.RosterOf(parsed, Context), PathOf(parsed, _deadline), labFile }.OfType<UserPath>();
         var path = PathOf(parsed, _gradeFile);
-        var grades = GradeFile.Read(path, LabsOf(request.Suite.Suite.Lab), parsed.GetValue(_gradeColumn));
+        var grades = GradeFile.Read(path, LabsOf(request.Suite.Suite, request.Scenarios), parsed.GetValue(_gradeColumn));
         return new ClassFiles(request, results)
         {
             GradeFile = grades,

@@ -95,7 +95,7 @@ internal sealed partial class BatchCommand(CommandContext context)
     // Applies all rules that need no trials. Reading a clone takes several processes, so that is done for many at once.
     private GradedSubmission[] Plan(IReadOnlyList<ClassSubmission> submissions, BatchRequest request, ResultsFolder results)
     {
-        var clones = submissions.Select(submission => submission.First.Git).OfType<Lazy<CloneState>>();
+        var clones = submissions.SelectMany(submission => submission.Candidates, (_, version) => version.Git).OfType<Lazy<CloneState>>();
         Threads.ForEach(clones, request.Jobs, (clone, _, _) => _ = clone.Value, Context.Cancel);
         return [.. submissions.Select(submission => request.Rules.Apply(submission, stored: null, results.Of(submission).Find))];
     }
@@ -123,7 +123,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         }
 
         foreach (string line in new KeptResults(request, results).Describe(rows).Concat(files.Incomplete(rows))) report.Write(line);
-        foreach (string line in files.Warnings) report.Write(line);
+        foreach (string line in files.Warnings.Concat(run.Changes(Context.Cancel))) report.Write(line);
         report.PrintSummary(rows);
         if (!run.Failed.IsEmpty) return ExitStatus.GraderFailed;
         var share = request.Share.Select(submission => submission.Name).ToHashSet();
@@ -163,24 +163,27 @@ internal sealed partial class BatchCommand(CommandContext context)
         var course = ChoiceOf(parsed);
         // Otherwise, a wrong name would cost all students their points.
         course.CheckReferences(lab);
-        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), LabsOf(lab), parsed.GetValue(_gradeColumn))
+        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
+        var labs = LabsOf(suite.Suite, scenarios);
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), labs, parsed.GetValue(_gradeColumn))
             .For(Catalog, lab, [.. course.WithReference, .. course.ModelsOf(lab)]);
         var import = ClassImport.Read(
             Context.PathOf(parsed.GetRequiredValue(_class)), results.Layout, settings with { Decisions = Decisions.Read(results.Folder) });
-        return (import, Request(parsed, suite, course, import));
+        return (import, Request(parsed, suite, scenarios, course, import));
     }
 
-    private BatchRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice course, ClassImport import)
+    private BatchRequest Request(
+        ParseResult parsed, BuiltSuite suite, IReadOnlyList<Scenario> scenarios, SubmissionChoice course, ClassImport import)
     {
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), parsed.GetValue(_seed), suite.Suite.Lab.Name, Context.Error);
         // An earlier release may have read the same file as another secret.
         if (PathOf(parsed, _out) is { } folder && new ResultsFolder(folder).Batches is [var first, ..])
             secret = secret?.For(first.BaseSeed) ?? secret;
-        var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
         return new BatchRequest
         {
             Suite = suite,
             Course = course,
+            CourseSources = new CourseSources(course, suite.Suite.Lab),
             Scenarios = scenarios,
             Submissions = import.Submissions,
             Only = Only(parsed, import),

@@ -51,7 +51,7 @@ internal static class CommandLine
         }
         catch (Exception error)
         {
-            return Fail($"the grader failed: {error}", ExitStatus.GraderFailed);
+            return Fail(FullDisk.Explain(error) ?? $"the grader failed: {error}", ExitStatus.GraderFailed);
         }
 
         int Fail(string message, int status)

@@ -50,7 +50,7 @@ internal sealed class CourseCommand(CommandContext context)
         // The total must not overwrite the scores of a lab, unless it is the total of only that lab.
         string[] others = [.. names.Where(name => labs is not [var only] || name != only.Name)];
         var gradeFile = GradeFile.Read(export, new LabNames("labs", others), parsed.GetValue(_gradeColumn));
-        var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(lab => lab.WithExcused(export, names))], lateDays);
+        var gradebook = new CourseGradebook(export is null ? labs : [.. labs.Select(new Excuses(export, names).ApplyTo)], lateDays);
         var filled = gradeFile?.Fill(gradebook.Totals);
         OutputFile.CreateFolder(folder);
         var totals = folder.Combine(TotalsName);

@@ -11,6 +11,9 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <summary>The lower labs that the user wants the suite's models to replace; null for the course's default.</summary>
     public IReadOnlyList<string>? WithModel { get; init; }
 
+    /// <summary>The sources as they were read earlier, which are compiled in place of the folder's; null to read the folder.</summary>
+    public ReadSubmission? Recorded { get; init; }
+
     /// <summary>The submission's folder or archive.</summary>
     public string Folder => Given?.Full ?? Catalog.DefaultSubmission;
 

@@ -53,11 +53,9 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
             using var files = HandedInFiles.Open(full, catalog.Cancel);
             var found = Find(files);
             if (found.Count == 0) return Beside(full) is { } beside ? Read(beside) : throw new InputException(NotFound(full));
-            if (found.Count == 1) return found[0];
-            string places = $"sources of {lab.Name} in {found.Count} places: {Shown(found.Select(sources => sources.Place))}";
-            return found.DistinctBy(sources => SourceHash.Of(sources.Files)).Count() == 1
-                ? found[0] with { Note = $"The submission has the same {places}." }
-                : throw new InputException($"{full} has different {places}; keep only the one that counts");
+            return Distinct(found) is [var only]
+                ? only
+                : throw new InputException($"{full} has different {Places(found)}; keep only the one that counts");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -69,6 +67,14 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     /// <exception cref="InputException">The sources are too large.</exception>
     public IReadOnlyList<SubmissionSources> Find(HandedInFiles files) => Find(files, within: "", ArchiveLimits.NestingMax);
 
+    /// <summary>Leaves out exact copies among the sources that were found. If one set is left, it has a note about its copies.</summary>
+    public IReadOnlyList<SubmissionSources> Distinct(IReadOnlyList<SubmissionSources> found)
+    {
+        if (found.Count < 2) return found;
+        SubmissionSources[] distinct = [.. found.DistinctBy(sources => SourceHash.Of(sources.Files))];
+        return distinct is [var only] ? [only with { Note = $"The submission has the same {Places(found)}." }] : distinct;
+    }
+
     /// <summary>Says why <see cref="Find(HandedInFiles)"/> has found no sources in a submission.</summary>
     public string NotFound(string path)
     {
@@ -79,6 +85,9 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
             ? $"{text}; {string.Join("; ", _unread.Distinct().Take(ShownMax))}"
             : $"{text}; submit the repository, the folder {lab.Name}/src or a zip archive of it (grader/SUBMISSIONS.md lists all forms)";
     }
+
+    private string Places(IReadOnlyList<SubmissionSources> found) =>
+        $"sources of {lab.Name} in {found.Count} places: {Shown(found.Select(sources => sources.Place))}";
 
     // For 'labs/kv-raft', the lower lab is in 'labs/raft'.
     private string? Beside(string folder)

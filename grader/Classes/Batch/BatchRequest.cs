@@ -12,6 +12,9 @@ internal sealed record BatchRequest : GradeSettings
     /// <summary>The course, with the reference solutions and the models that replace lower labs.</summary>
     public required SubmissionChoice Course { get; init; }
 
+    /// <summary>The course's files that the submissions are compiled with.</summary>
+    public required CourseSources CourseSources { get; init; }
+
     /// <summary>All submissions of the class, by name, even if only a share is graded.</summary>
     public required IReadOnlyList<ClassSubmission> Submissions { get; init; }
 

@@ -51,6 +51,18 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <summary>Lists the submissions with their results, including results of earlier runs.</summary>
     public IReadOnlyList<GradedSubmission> Rows() => [.. (request.Only is null ? request.Share : request.Submissions).Select(RowOf)];
 
+    /// <summary>Names the submissions whose folders no longer have the sources that were read; there is no sentence if all do.</summary>
+    public IEnumerable<string> Changes(CancellationToken cancel)
+    {
+        var changed = request.Share.Where(submission =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            return !Failed.ContainsKey(submission.Name) && submission.First.HasChanged();
+        });
+        return NameList.Note("These submissions were changed or removed while the batch ran", changed.Select(submission => submission.Name))
+            .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");
+    }
+
     // An older result doesn't count if the grader failed, or if this run was not asked to grade sources that have changed.
     private GradedSubmission RowOf(ClassSubmission submission)
     {
@@ -77,7 +89,8 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            Failed[submission.Name] = error is GraderException or InputException ? error.Message : error.ToString();
+            Failed[submission.Name] =
+                error is GraderException or InputException ? error.Message : FullDisk.Explain(error) ?? $"{error}";
             return null;
         }
     }

@@ -23,7 +23,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     public IReadOnlyList<string> DroppedOptions { get; set; } = [];
 
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
-    public IEnumerable<string> Warnings => _undue is { IsWarning: true } ? [.. DroppedOptions, _undue.Text] : DroppedOptions;
+    public IEnumerable<string> Warnings =>
+        DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
     /// <summary>Lists what a dry run knows of the scores to check.</summary>
     public Checklist Plan(IReadOnlyList<GradedSubmission> rows) => new(rows, Others(rows)) { Notes = Checks(filled: null) };

@@ -1,4 +1,3 @@
-using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
@@ -53,8 +52,7 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
 
     /// <summary>Whether a result is for the sources of a version. Older releases had other hashes for the same sources.</summary>
     public bool HasSources(LabResult result, Candidate candidate) => result.SubmissionHash == candidate.Hash || HasUnknownSources(result)
-        || (candidate.Refusal is null && !IsCurrent(result) && SubmissionCheck
-            .HashesOf(request.Course with { Given = candidate.Path }, request.Suite.Suite.Lab).Contains(result.SubmissionHash));
+        || (candidate.Refusal is null && !IsCurrent(result) && SourceHash.Former(candidate.Files).Contains(result.SubmissionHash));
 
     /// <summary>Whether a result was graded by this release, with this suite.</summary>
     public bool IsCurrent(LabResult result) => results.Batches.Append(_now).Any(batch => IsOf(result, batch) && batch.HasSameGrader(_now));
@@ -76,7 +74,9 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     {
         GradedSubmission[] graded = [.. rows.Where(row => row.Result is not null)];
         if (graded.All(row => IsCurrent(row.Result!))) return [];
-        var graders = graded.GroupBy(row => GraderOf(row.Result!)).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
+        var graders = graded.GroupBy(row => GraderOf(row.Result!))
+            .OrderBy(same => same.First().Result!.Framework, ReleaseOrder.OldestFirst).ThenBy(same => same.Key, StringComparer.Ordinal)
+            .ToList();
         string mixture = graders is [var only]
             ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
             : "These results are mixed, so the students were not all graded in the same way: "

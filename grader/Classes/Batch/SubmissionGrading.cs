@@ -1,3 +1,4 @@
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
@@ -18,9 +19,11 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         string journal = folder.Journal();
         var known = folder.Find();
         var graded = new Dictionary<string, Graded>();
+        bool hasSeveral = request.Rules.VersionsOf(submission).Count > 1;
         var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
+        if (counted.EarlierCommit is not null) WriteCopy(counted);
         if (!existed) Write(own);
         File.Delete(journal);
         return own.Result;
@@ -29,10 +32,11 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         {
             string key = candidate.Hash.Length > 0 ? candidate.Hash : candidate.Label;
             if (graded.TryGetValue(key, out var done)) return done;
-            var other = submission.Candidates.Count > 1 ? folder.Find(candidate) : null;
+            var other = hasSeveral ? folder.Find(candidate) : null;
             var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, candidate));
-            done = kept is not null ? new Graded(kept) : Grade(submission, candidate, previewTrials: null, cancel);
-            if (submission.Candidates.Count > 1 && candidate.Hash.Length > 0 && !IsKept(other, candidate))
+            done = KeepOrGrade(submission, candidate, kept, cancel);
+            bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, candidate);
+            if (hasSeveral && candidate.Hash.Length > 0 && !isStored)
                 folder.Write(candidate, done.Result);
             return graded[key] = done;
         }
@@ -76,11 +80,27 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
+    // The commands that replay a failure need the sources in a folder.
+    private static void WriteCopy(Candidate candidate) =>
+        OutputFile.WriteAll(candidate.Path, candidate.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
+
+    // A stored refusal may have been the machine's fault, and compiling again costs little.
+    private Graded KeepOrGrade(ClassSubmission submission, Candidate candidate, LabResult? kept, CancellationToken cancel)
+    {
+        if (kept is not null && (kept.Refusal is null || !request.Regrade)) return new Graded(kept);
+        var graded = Grade(submission, candidate, previewTrials: null, cancel);
+        return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;
+    }
+
     private bool IsKept(LabResult? result, Candidate candidate) =>
         request.Only is null && result is not null && _kept.Keeps(result, candidate);
 
     private Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
     {
+        if (candidate.Git?.Value == CloneState.Changed)
+            throw new GraderException("the clone changed while it was read, so it has no score yet; continue with --resume");
+
+        // No source is read here, so a refusal is about the bytes that were hashed, or about why there are none.
         try
         {
             if (candidate.Refusal is { } refusal) throw new InputException(refusal);
@@ -105,7 +125,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
     private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel)
     {
-        var loaded = LoadedSubmission.Load(compiler, request.Suite, request.Course with { Given = candidate.Path }, cancel);
+        var choice = request.Course with { Given = candidate.Path, Recorded = request.CourseSources.With(candidate) };
+        var loaded = LoadedSubmission.Load(compiler, request.Suite, choice, cancel);
         return new GradeRequest(request, loaded with { Name = submission.Name });
     }
 
@@ -130,7 +151,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         {
             return resume
                 ? Open(path, identity, resume: false)
-                : throw new GraderException($"{error.Message}; does another batch write to the same folder?");
+                : throw new GraderException($"{error.Message}; is the disk full, or does another batch write to the same folder?");
         }
     }
 

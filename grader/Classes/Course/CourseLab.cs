@@ -21,6 +21,9 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// <summary>The parts for which its results give points; null if no result can be read.</summary>
     public IReadOnlyList<string>? Parts { get; init; }
 
+    /// <summary>Whether its results are for the whole lab.</summary>
+    public bool IsWhole { get; init; } = true;
+
     /// <summary>Whether the course file confirms that it counts parts of an earlier line again.</summary>
     public bool IsRepeatMeant { get; init; }
 
@@ -29,15 +32,6 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
 
     /// <summary>What the instructor should know about its gradebook, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
-
-    /// <summary>Excuses the students whom a platform's grade file excuses from this lab.</summary>
-    public CourseLab WithExcused(UserPath gradeFile, IReadOnlyList<string> labs)
-    {
-        var roster = RosterFile.Read(gradeFile, new RosterOptions { Labs = new(Name, labs) });
-        return this with { Scores = [.. Scores.Select(one => IsExcused(one) ? new(one.Member, [], 0, GradeState.Excused) : one)] };
-
-        bool IsExcused(LabScore score) => roster.Index.Find(score.Member.Person) is { IsCertain: true, Rows: [{ IsExcused: true }] };
-    }
 
     /// <summary>Reads a course file: a table with the column <c>results</c>, and some optional ones.</summary>
     /// <exception cref="InputException">The file or one of the gradebooks is wrong.</exception>
@@ -83,7 +77,8 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             throw new InputException($"{path} is out of date: {change}; run its 'labs batch' again with --resume, which keeps all results");
         var rows = columns.Rows.ToLookup(row => LabScore.HasStudent(columns, row));
         LabScore[] scores = [.. rows[true].Select(row => ScoreIn(results, path, columns, row))];
-        string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""]).Order()];
+        string[] releases = [.. columns.Rows.Select(row => PlainText.Line(columns.Cell(row, "framework"))).Except([""])
+            .Order(ReleaseOrder.OldestFirst)];
         List<string> notes = [];
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
             notes.Add($"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}");
@@ -102,6 +97,7 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
             Unresolved = [.. rows[false].Select(row => PlainText.Line(columns.Cell(row, "student")))],
             Notes = notes,
             Parts = sample?.Tests.Where(test => test.Points > 0).Select(test => test.Part).Distinct().ToList(),
+            IsWhole = sample?.Coverage is null,
             Results = results,
         };
     }

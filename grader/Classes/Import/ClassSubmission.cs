@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
@@ -42,7 +43,7 @@ internal sealed record Candidate : Inspection
     /// <summary>The name for messages and decisions: the entry of the download, and the folder in it if it has several.</summary>
     public string Label { get; }
 
-    /// <summary>The folder or archive to grade. It may be a copy, which exists only once the batch has begun.</summary>
+    /// <summary>The folder or archive with the sources. It may be a copy, which exists only once the batch has begun.</summary>
     public UserPath Path { get; }
 
     /// <summary>The number of later attempts.</summary>
@@ -65,6 +66,15 @@ internal sealed record Candidate : Inspection
 
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
+
+    /// <summary>Returns the same folder in an earlier commit of the clone; null if that has no work on the lab.</summary>
+    public Func<GitCommit, Candidate?> InCommit { get; init; } = _ => null;
+
+    /// <summary>The commit that the sources were read from; null unless they are older than the checked-out ones.</summary>
+    public GitCommit? EarlierCommit { get; init; }
+
+    /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
+    public Func<bool> HasChanged { get; init; } = () => false;
 }
 
 /// <summary>The facts about a version of a submission that are known without compiling it.</summary>
@@ -75,6 +85,12 @@ internal record Inspection
 
     /// <summary>The hash of the sources, as in a result; empty if they were not read.</summary>
     public string Hash { get; init; } = "";
+
+    /// <summary>The sources that were hashed, by lab. A batch grades these, whatever happens to their folder.</summary>
+    public IReadOnlyDictionary<string, SubmissionSources> Sources { get; init; } = FrozenDictionary<string, SubmissionSources>.Empty;
+
+    /// <summary>The files of the graded lab, and of the labs that it builds on.</summary>
+    public IReadOnlyList<SourceFile> Files => [.. Sources.Values.SelectMany(sources => sources.Files)];
 
     /// <summary>The names of the lab's files, without their folders.</summary>
     public IReadOnlySet<string> FileNames { get; init; } = FrozenSet<string>.Empty;

@@ -7,26 +7,48 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds the current commit of a student's clone, and the time at which its sources first existed.</summary>
 internal static class Clone
 {
+    // More than Git's index of a large repository.
+    private const int ScratchBytes = 4 * 1024 * 1024;
+
     /// <summary>Finds the current commit.</summary>
     /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
     /// <param name="paths">The paths in it whose C# files are graded.</param>
     /// <param name="files">The files that are graded, which have a time only if they are committed.</param>
     public static CloneState HeadOf(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
+        var unread = new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
+        return Read(folder, unread, git => StateOf(git, paths.Pathspecs(), files));
+    }
+
+    /// <summary>Reads something from a clone.</summary>
+    /// <param name="folder">The clone.</param>
+    /// <param name="unread">The answer if Git can't read it.</param>
+    /// <param name="read">The work.</param>
+    /// <exception cref="GraderException">The folder for temporary files is full.</exception>
+    public static T Read<T>(string folder, T unread, Func<CloneGit, T> read)
+    {
         var scratch = Folders.CreateTemporary("labs-");
         try
         {
-            return StateOf(new CloneGit(folder, scratch.FullName), paths.Pathspecs(), files);
+            return read(new CloneGit(folder, scratch.FullName));
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
+            CheckSpace(scratch);
+            return unread;
         }
         finally
         {
             scratch.Delete(recursive: true);
         }
     }
+
+    // Git's exit status doesn't say whether the disk is full.
+    private static void CheckSpace(DirectoryInfo scratch) => Folders.InTemporary(() =>
+    {
+        File.WriteAllBytes(Path.Combine(scratch.FullName, "space"), new byte[ScratchBytes]);
+        return true;
+    });
 
     private static CloneState StateOf(CloneGit git, string[] paths, IReadOnlyList<SourceFile> files)
     {
@@ -39,12 +61,7 @@ internal static class Clone
 
         var branches = references.Where(line => line.Length == 2).Select(line => new Branch(Tip: line[0], Reference: line[1]));
         var history = new CloneHistory(git, head, branches, paths);
-        var state = new CloneState(head, history.First.At)
-        {
-            FirstCommit = history.First.ShortId,
-            Doubt = history.Doubt(),
-            Earlier = history.Earlier,
-        };
+        var state = CloneState.Of(head, history);
         if (history.LaterWork() is not { } later)
             return state;
 
@@ -88,6 +105,9 @@ internal static class Clone
 /// <param name="At">The date of the first commit that has the graded sources; null if it is unknown.</param>
 internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 {
+    /// <summary>The state of a clone that changed after its sources were read, so that its commit may not be theirs.</summary>
+    public static readonly CloneState Changed = new(null, null) { Note = "The clone changed while it was read, so its time is unknown." };
+
     /// <summary>The start of that commit's id.</summary>
     public string FirstCommit { get; init; } = "";
 
@@ -102,4 +122,8 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 
     /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
     public string? Note { get; init; }
+
+    /// <summary>Makes the state of a commit from its history.</summary>
+    public static CloneState Of(string commit, CloneHistory history) =>
+        new(commit, history.First.At) { FirstCommit = history.First.ShortId, Doubt = history.Doubt(), Earlier = history.Earlier };
 }

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
+using Labs.Grader.Submissions;
 using Labs.Simulation;
 
 namespace Labs.Grader.Classes;
@@ -10,6 +12,7 @@ internal sealed class CloneGit
 {
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
+    private const string LinkMode = "120000";
 
     private readonly string _folder;
     private readonly string _scratch;
@@ -33,27 +36,26 @@ internal sealed class CloneGit
     /// <exception cref="IOException">The command took too long, or failed although it must not.</exception>
     public string[][] Run(string[] arguments, string input = "", bool mayFail = false)
     {
-        var start = new ProcessStartInfo("git", ["-C", _folder, "--work-tree=.", .. arguments])
+        string[] lines = Encoding.UTF8.GetString(OutputOf(arguments, input, mayFail))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return [.. lines.Select(line => line.Split(' ', '\t'))];
+    }
+
+    /// <summary>Lists the C# files of a commit. Each is read when it is first opened.</summary>
+    /// <inheritdoc cref="Run"/>
+    public IReadOnlyList<SourceEntry> SourcesIn(GitCommit commit)
+    {
+        List<SourceEntry> files = [];
+        foreach (string line in Encoding.UTF8.GetString(OutputOf(["ls-tree", "-r", "-l", "-z", commit.Id])).Split('\0'))
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        start.Environment["GIT_DIR"] = _scratch;
-        start.Environment["GIT_OBJECT_DIRECTORY"] = _objects;
-        start.Environment["GIT_NO_LAZY_FETCH"] = "1";
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        using (process.StandardInput) process.StandardInput.Write(input);
-        bool hasEnded = process.WaitForExit(TimeLimits.Git);
-        if (!hasEnded) process.Kill();
-        Task.WaitAll(output, error);
-        // A comparison that failed would seem to have found no difference.
-        if (!hasEnded || (!mayFail && process.ExitCode != 0)) throw new IOException();
-        return [.. output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Select(line => line.Split(' ', '\t'))];
+            if (line.Split('\t', 2) is not [var facts, var path] || !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) continue;
+            if (facts.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var mode, "blob", var id, var size]) continue;
+            if (!long.TryParse(size, CultureInfo.InvariantCulture, out long length)) throw new IOException($"the clone lacks {path}");
+            var content = new Lazy<byte[]>(() => OutputOf(["cat-file", "blob", id]));
+            files.Add(new SourceEntry(path, length, IsLink: mode == LinkMode, () => new MemoryStream(content.Value)));
+        }
+
+        return files;
     }
 
     /// <summary>Lists commits, the latest first. The list ends at the first one without a readable date.</summary>
@@ -69,6 +71,31 @@ internal sealed class CloneGit
         }
 
         return commits;
+    }
+
+    private byte[] OutputOf(string[] arguments, string input = "", bool mayFail = false)
+    {
+        var start = new ProcessStartInfo("git", ["-C", _folder, "--work-tree=.", .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+        };
+        start.Environment["GIT_DIR"] = _scratch;
+        start.Environment["GIT_OBJECT_DIRECTORY"] = _objects;
+        start.Environment["GIT_NO_LAZY_FETCH"] = "1";
+        using var process = Process.Start(start)!;
+        using var printed = new MemoryStream();
+        var output = process.StandardOutput.BaseStream.CopyToAsync(printed);
+        var error = process.StandardError.ReadToEndAsync();
+        using (process.StandardInput) process.StandardInput.Write(input);
+        bool hasEnded = process.WaitForExit(TimeLimits.Git);
+        if (!hasEnded) process.Kill();
+        Task.WaitAll(output, error);
+        // A comparison that failed would seem to have found no difference.
+        if (!hasEnded || (!mayFail && process.ExitCode != 0)) throw new IOException($"git {arguments[0]} failed");
+        return printed.ToArray();
     }
 
     private static DateTimeOffset? TimeOf(string text) =>

@@ -43,6 +43,11 @@ internal sealed class CourseRules
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
 
+    /// <summary>Lists the versions of a submission that may count: those of the download, and then earlier commits.</summary>
+    public IReadOnlyList<Candidate> VersionsOf(ClassSubmission submission) => Attempts == AttemptPolicy.Best
+        ? [.. submission.Candidates, .. submission.Candidates.SelectMany(version => CommitsBefore(submission, version).Rivals)]
+        : submission.Candidates;
+
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="submission">The submission.</param>
     /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change the choice.</param>
@@ -51,7 +56,8 @@ internal sealed class CourseRules
             Attempts,
             MaxScore,
             candidate => LatenessOf(submission, candidate),
-            candidate => resultOf(candidate) is { } stored ? Rubric.Apply(stored) : null).Of(submission);
+            candidate => resultOf(candidate) is { } stored ? Rubric.Apply(stored) : null)
+        .Of(submission with { Candidates = VersionsOf(submission) });
 
     /// <summary>Applies the rules to a submission.</summary>
     /// <param name="submission">The submission.</param>
@@ -70,7 +76,9 @@ internal sealed class CourseRules
         // Until there is a result, the questions are asked as if the work got all points.
         int expected = counted.IsUnchanged ? 0 : MaxScore;
         int score = result?.Score ?? expected;
-        var question = versionQuestion ?? QuestionAbout(submission, counted, lateness, score);
+        var latest = counted.EarlierCommit is null ? null : LatestWork(submission, StoredFor(submission.First));
+        var question = versionQuestion ?? QuestionAbout(submission, counted, lateness, score)
+            ?? latest?.Question(lateness.ScoreOf(score), MaxScore);
         var authorQuestion = Authorship.CaseOf(submission.Name);
         var recipients = _recipients[submission.Name].ToList();
         bool areAllScoresSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
@@ -88,7 +96,8 @@ internal sealed class CourseRules
         string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
         int? points = question is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        return row with { Grades = [.. recipients.Select(one => Grade.Of(one, points, maxScore, lateness, FactsOf(row, one), state))] };
+        var grades = recipients.Select(one => Grade.Of(one, points, maxScore, lateness, FactsOf(row, one), state, latest));
+        return row with { Grades = [.. grades] };
 
         LabResult? StoredFor(Candidate version)
         {
@@ -129,19 +138,35 @@ internal sealed class CourseRules
         if (counted.Refusal is { } refusal)
             return new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Replace, []);
 
+        var commits = CommitsBefore(submission, counted);
+        if (commits.Unread(submission.Name) is { } unread)
+            return unread;
+
         // The time of work without points doesn't matter.
         if (score == 0 || counted.IsUnchanged)
             return WorkElsewhere(submission, counted);
 
-        return lateness.Question(score, _haveTimes) ?? EarlierCommit(submission, counted, lateness, score);
+        return lateness.Question(score, _haveTimes) ?? commits.TooLate(submission.Name, score);
     }
+
+    // A clone's commits are its attempts. A team's clones share them, because the team has one score.
+    private EarlierCommits CommitsBefore(ClassSubmission submission, Candidate version)
+    {
+        var latest = version.EarlierCommit is null ? version : submission.First;
+        var clones = Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)
+            .Select(copy => copy.Name == submission.Name ? latest : copy.First);
+        return new EarlierCommits(latest, clones, LatenessOf(submission, latest), Attempts, MaxScore);
+    }
+
+    private BeatenWork LatestWork(ClassSubmission submission, LabResult? stored) =>
+        new(stored is null ? null : Rubric.Apply(stored).Score, LatenessOf(submission, submission.First));
 
     // A team has one score. If several members hand in its sources, they count from the earliest time, and with all extensions.
     private Lateness LatenessOf(ClassSubmission submission, Candidate candidate, DateTimeOffset? gradedAt = null)
     {
         ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
-        if (copies.Length == 1)
+        if (copies.Length == 1 || candidate.EarlierCommit is not null)
             return new Lateness(submission.Name, candidate, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
 
         var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
@@ -158,9 +183,10 @@ internal sealed class CourseRules
         static DateTimeOffset AssumedTime(Candidate version) => version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
     }
 
-    private static IEnumerable<Fact> FactsOf(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
+    private IEnumerable<Fact> FactsOf(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
     {
         if (score > 0 && lateness.Describe(score) is { } time) yield return time;
+        if (CommitsBefore(submission, counted).Describe(counted) is { } earlier) yield return earlier;
         if (submission.Labels.Count > 1)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
         if (counted.Ignored.Count > 0) yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
@@ -211,22 +237,5 @@ internal sealed class CourseRules
         return Authorship.CaseOf(other.Name) is { } open
             ? new(QuestionKind.Author, problem, open.Fix, [])
             : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);
-    }
-
-    // A clone's commits are its attempts.
-    private OpenQuestion? EarlierCommit(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
-    {
-        bool isSettled = Attempts == AttemptPolicy.Latest || counted.DecidedAt is not null;
-        bool keepsPoints = lateness.ScoreOf(score) != 0;
-        if (isSettled || keepsPoints)
-            return null;
-
-        var early = counted.Git?.Value.Earlier.FirstOrDefault(commit => lateness.ScoreAt(score, commit.At) > 0);
-        if (early is null)
-            return null;
-
-        string problem =
-            $"{submission.Name} is too late for any points, but its commit {early.ShortId} of {Moment.Write(early.At)} is early enough";
-        return new OpenQuestion(QuestionKind.Score, problem, "check out the commit that counts; or add --attempts latest", []);
     }
 }

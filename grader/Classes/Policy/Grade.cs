@@ -34,7 +34,10 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <param name="lateness">The time of the work; null if there is no work.</param>
     /// <param name="facts">What else is known about the work.</param>
     /// <param name="state">The state if there is no score.</param>
-    public static Grade Of(Recipient recipient, int? points, int maxScore, Lateness? lateness, IEnumerable<Fact> facts, string state)
+    /// <param name="latest">The later work that an earlier commit has beaten; null for most.</param>
+    public static Grade Of(
+        Recipient recipient, int? points, int maxScore, Lateness? lateness, IEnumerable<Fact> facts, string state,
+        BeatenWork? latest = null)
     {
         if (recipient.Excuse is { } excuse)
             return new Grade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
@@ -49,7 +52,7 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
 
         var sum = new ScoreSum(earned, AfterPenalty: lateness?.ScoreOf(earned) ?? earned, added);
         var grade = Graded(recipient, sum, maxScore, facts);
-        return lateness is null ? grade : grade with { WithLateDays = ScoresWithLateDays(sum, earned, lateness) };
+        return lateness is null ? grade : grade with { WithLateDays = ScoresWithLateDays(sum, earned, lateness, latest) };
     }
 
     private static Grade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
@@ -62,11 +65,12 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
         return [.. facts.Concat(adjustments).OrderBy(fact => fact.Reason is null)];
     }
 
-    private static List<decimal> ScoresWithLateDays(ScoreSum sum, int earned, Lateness lateness)
+    private static List<decimal> ScoresWithLateDays(ScoreSum sum, int earned, Lateness lateness, BeatenWork? latest)
     {
-        decimal TotalWith(int freeDays) => (sum with { AfterPenalty = lateness.ScoreOf(earned, freeDays) }).Total;
+        decimal TotalWith(int freeDays) =>
+            (sum with { AfterPenalty = Math.Max(lateness.ScoreOf(earned, freeDays), latest?.ScoreWith(freeDays) ?? 0) }).Total;
 
-        decimal best = TotalWith(Math.Min(lateness.Days, LateDaysMax));
+        decimal best = TotalWith(Math.Min((latest?.Lateness ?? lateness).Days, LateDaysMax));
         List<decimal> scores = [];
         for (int days = 0; TotalWith(days) != best; days++)
             scores.Add(TotalWith(days + 1));

@@ -27,10 +27,13 @@ internal sealed class Lateness(
     public DateTimeOffset? At => Time?.In(Zone);
 
     /// <summary>The number of late days, after any extension.</summary>
-    public int Days => At is { } at && _deadline is not null ? _deadline.DaysLate(at) : 0;
+    public int Days => At is { } at ? DaysAt(at) : 0;
 
     /// <inheritdoc cref="SubmissionTimes.Written"/>
     public IEnumerable<WrittenTime> Written => Times.Written;
+
+    /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
+    public bool IsOfCommit => Times.Commit() is not null && !Written.Any();
 
     private SubmissionTimes Times => field ??= new SubmissionTimes(name, candidate, authors, Zone, known) { GradedAt = GradedAt };
 
@@ -50,6 +53,12 @@ internal sealed class Lateness(
 
     /// <summary>Returns what work of another time would keep of a score.</summary>
     public decimal ScoreAt(int score, DateTimeOffset at) => _deadline?.ScoreOf(score, at) ?? score;
+
+    /// <summary>Counts the late days of work of another time, after any extension.</summary>
+    public int DaysAt(DateTimeOffset at) => _deadline?.DaysLate(at) ?? 0;
+
+    /// <summary>Says how late work of another time is, as in "24 Oct 20:00, on time".</summary>
+    public string Describe(DateTimeOffset at) => ofClass is null ? Moment.Write(at) : $"{Write(at, ofClass)}, {Verdict(DaysAt(at))}";
 
     /// <summary>Returns the question if some evidence leads to another score; null if none does.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
@@ -96,9 +105,11 @@ internal sealed class Lateness(
         return candidate.DecidedAt is null ? null : Reasons.DecidedTime;
     }
 
+    private static string Verdict(int days) => days == 0 ? "on time" : $"{Count(days, "day")} late";
+
     private string TimeText(DateTimeOffset at, Deadline common)
     {
-        string verdict = Days == 0 ? "on time" : $"{Count(Days, "day")} late";
+        string verdict = Verdict(Days);
         string grace = common.GraceMinutes > 0 ? $", with {Count(common.GraceMinutes, "minute")} of grace" : "";
         string free = common.FreeDays > 0 ? $", with {Count(common.FreeDays, "free day")}" : "";
         return $"{verdict}: submitted {Write(at, common)} ({Times.All[0].Source}); due {Write(common.End, common)}{grace}{free}";

@@ -37,6 +37,14 @@ internal static class BatchInputs
                 select $"{PlainText.Line(name)} has changed since ({path}, line {row.Line})").FirstOrDefault();
     }
 
+    /// <summary>Returns the heading of the grade file's column that a folder's last batch has filled; null if it filled none.</summary>
+    public static string? ColumnIn(UserPath folder)
+    {
+        var path = folder.Combine(ResultsLayout.Inputs);
+        var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) : null;
+        return columns?.Rows.Select(row => columns.Text(row, "column")).FirstOrDefault(heading => heading.Length > 0);
+    }
+
     // Of the two tables, only what the instructor has filled in counts. A file that is gone can't be compared.
     private static string? HashOf(UserPath folder, string name, string gradeColumn)
     {

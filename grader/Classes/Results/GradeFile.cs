@@ -42,6 +42,9 @@ internal sealed partial class GradeFile
     /// <summary>The heading of the column that gets the scores.</summary>
     public string Heading => PlainText.Line(_column.Heading);
 
+    /// <summary>The warning if the column was chosen for some parts of a lab, but doesn't name them; otherwise there is none.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
 
     /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
@@ -58,7 +61,10 @@ internal sealed partial class GradeFile
             + "export it again, and keep the headings of its columns");
         var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, labs, column);
         sheet.Check(path.Shown, chosen);
-        return new GradeFile(path.Shown, sheet, chosen);
+        bool isGuess = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet && !labs.Parts.AreNamedBy(chosen.Name, labs.Own);
+        string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
+            + "other work. Confirm it or choose another with --grade-column.";
+        return new GradeFile(path.Shown, sheet, chosen) { Warnings = isGuess ? [warning] : [] };
     }
 
     /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>

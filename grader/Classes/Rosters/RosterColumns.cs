@@ -37,7 +37,8 @@ internal sealed partial class RosterColumns
         // A platform's file has its columns in the same places in all languages.
         foreach (var (field, column) in sheet?.Fields ?? [])
         {
-            if (column is { } index && !named.ContainsKey(field) && !UsedNow().Contains(index) && (field == RosterField.Id || !Has(field)))
+            if (column is not { } index || others.Contains(index)) continue;
+            if (!named.ContainsKey(field) && !UsedNow().Contains(index) && (field == RosterField.Id || !Has(field)))
                 _columns[field] = [index, .. this[field]];
         }
 

@@ -21,7 +21,9 @@ internal static class RosterFile
         if (options.Sheet is null && table.OtherSheets.Count is > 0 and <= SheetsMax && !HasIds(table))
             table = table.OtherSheets.Select(sheet => Table.Read(file, sheet: sheet)).Where(HasIds).ToArray() is [var only] ? only : table;
         TableRow[] filled = [.. table.Rows.Where(row => !row.IsBlank)];
-        var columns = RosterColumns.Find(path, filled, options, GradeSheet.Of(table) is { IsCertain: true } known ? known : null);
+        var platform = GradeSheet.Of(table);
+        bool isOfPlatform = platform is not null && (platform.IsCertain || (options.TakesScores && platform.Assignments.Count > 0));
+        var columns = RosterColumns.Find(path, filled, options, isOfPlatform ? platform : null);
         RosterRow[] all = [.. filled.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
         CheckIds(path, all.Where(row => row.Line > columns.Header.Line));
         var reasons = all.Select(row => row.WhyNot()).ToList();

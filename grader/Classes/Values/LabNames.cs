@@ -1,3 +1,5 @@
+using Labs.Reporting;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>Tells which lab a heading is about, because one roster or grade file may serve the whole course.</summary>
@@ -5,6 +7,12 @@ namespace Labs.Grader.Classes;
 /// <param name="All">The labs of the course.</param>
 internal sealed record LabNames(string Own, IReadOnlyList<string> All)
 {
+    /// <summary>The parts that are graded.</summary>
+    public GradedParts Parts { get; init; } = GradedParts.Unknown;
+
+    /// <summary>What is graded, for messages: the lab, or some of its parts.</summary>
+    public string Title => Parts.IsWhole ? Own : $"{Coverage.NameOf(Parts.Graded)} of {Own}";
+
     /// <summary>Whether a heading names the lab that is graded.</summary>
     public bool NamesOwn(string heading) => In(heading).Contains(Own);
 

@@ -15,7 +15,7 @@ internal sealed record CompileOrder(SubmissionChoice Choice, string Lab, IReadOn
     public (CompileJob Job, string? Root) Prepare()
     {
         byte[][] contracts = [.. Contracts.Select(File.ReadAllBytes)];
-        var submission = ReadSubmission.Of(Choice, Lab);
+        var submission = Choice.Recorded ?? ReadSubmission.Of(Choice, Lab);
         return (new CompileJob(IsSimulated ? CompileKind.Simulated : CompileKind.Real, submission.Labs, contracts), submission.Root);
     }
 }

@@ -13,24 +13,27 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
     {
         var lab = choice.Catalog.LabOf(name);
         var sources = choice.Read(lab);
-        List<LabSources> labs = [Submitted(choice.Catalog, lab, sources)];
+        List<LabSources> labs = [Submitted(lab, sources, SkeletonOf(choice.Catalog, lab))];
         foreach (var below in choice.LabsBelow(lab))
         {
             var (other, isSubmitted) = choice.ReadBelow(below, lab);
-            labs.Add(isSubmitted
-                ? Submitted(choice.Catalog, below, other)
-                : new(below.Name, below.Assembly, other.Files) { IsReference = true });
+            labs.Add(isSubmitted ? Submitted(below, other, SkeletonOf(choice.Catalog, below)) : Reference(below, other));
         }
 
         return new ReadSubmission(labs, sources.Root);
     }
 
-    private static LabSources Submitted(LabCatalog catalog, Lab lab, SubmissionSources sources)
+    /// <summary>Prepares a lab's reference solution for the compiler.</summary>
+    public static LabSources Reference(Lab lab, SubmissionSources sources) =>
+        new(lab.Name, lab.Assembly, sources.Files) { IsReference = true };
+
+    /// <summary>Prepares a student's files of one lab for the compiler.</summary>
+    public static LabSources Submitted(Lab lab, SubmissionSources sources, IReadOnlyList<SourceFile> skeleton)
     {
         var present = sources.Files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return new LabSources(lab.Name, lab.Assembly, sources.Files)
         {
-            Spares = [.. SkeletonOf(catalog, lab).Where(file => !present.Contains(file.Path))],
+            Spares = [.. skeleton.Where(file => !present.Contains(file.Path))],
             Note = sources.Note,
             Links = sources.Links,
             LinkedFile = sources.Root is null ? null : LinkedFiles.FirstIn(sources.Root, $"{lab.Name}/src/{lab.Assembly}.csproj"),

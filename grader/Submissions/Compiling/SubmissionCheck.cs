@@ -20,19 +20,15 @@ internal static class SubmissionCheck
     };
 
     /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
-    public static string HashOf(SubmissionChoice choice, Lab lab) => HashesOf(choice, lab)[0];
-
-    /// <summary>Returns the same hash as <see cref="HashOf"/>, and then those that earlier releases may have stored.</summary>
-    public static IReadOnlyList<string> HashesOf(SubmissionChoice choice, Lab lab)
+    public static string HashOf(SubmissionChoice choice, Lab lab)
     {
         try
         {
-            var files = SubmittedFiles(ReadSubmission.Of(choice, lab.Name).Labs);
-            return [SourceHash.Of(files), .. SourceHash.Former(files)];
+            return SourceHash.Of(SubmittedFiles(ReadSubmission.Of(choice, lab.Name).Labs));
         }
         catch (InputException)
         {
-            return [""];
+            return "";
         }
     }
 

@@ -46,7 +46,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     private List<SourceVersion> Inspect(string name, HandedInFiles files)
     {
         var locator = new SubmissionLocator(catalog, lab, _labs);
-        var found = locator.Find(files);
+        var found = locator.Distinct(locator.Find(files));
         List<SourceVersion> usual = [.. found.Select(sources => VersionOf(sources, name, files)).DistinctBy(version => version.Hash)];
         List<SourceEntry> all = [];
         List<SourceVersion> unread = [];
@@ -133,19 +133,19 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
             FileNames = sources.Files.Select(file => Path.GetFileName(file.Path)).ToHashSet(),
             IsUnchanged = sources.Files.All(file => _skeleton.Contains(KeyOf(file))),
         };
-        List<SubmissionSources> labs = [sources];
+        var labs = new Dictionary<string, SubmissionSources> { [lab.Name] = sources };
         foreach (var below in _below)
         {
             var locator = new SubmissionLocator(catalog, below, _labs) { NeedsLabFolder = true };
-            var found = locator.Find(files).DistinctBy(one => SourceHash.Of(one.Files)).ToList();
-            if (found.Count == 1) labs.Add(found[0]);
+            var found = locator.Distinct(locator.Find(files));
+            if (found.Count == 1) labs[below.Name] = found[0];
             else return version with { Refusal = $"{lab.Name} builds on {below.Name}: {(found.Count == 0 ? locator.NotFound(name) : Several(found))}" };
         }
 
-        SourceFile[] all = [.. labs.SelectMany(one => one.Files)];
-        return version with { Files = all, Hash = SourceHash.Of(all), Origins = [.. labs.SelectMany(one => one.Origins)] };
+        string hash = SourceHash.Of(labs.Values.SelectMany(one => one.Files));
+        return version with { Sources = labs, Hash = hash, Origins = [.. labs.Values.SelectMany(one => one.Origins)] };
 
-        string Several(List<SubmissionSources> found) =>
+        string Several(IReadOnlyList<SubmissionSources> found) =>
             $"{name} has different versions of the lab in {NameList.Of(found.Select(one => one.Place), ", ")}; keep only the one that counts";
     }
 }
@@ -157,10 +157,7 @@ internal sealed record SourceVersion(string Place) : Inspection
     /// <summary>The files of the graded lab.</summary>
     public IReadOnlyList<SourceFile> Own { get; init; } = [];
 
-    /// <summary>The same files, and those of the labs that it builds on.</summary>
-    public IReadOnlyList<SourceFile> Files { get; init; } = [];
-
-    /// <summary>The places of these files in the submission.</summary>
+    /// <summary>The places of all graded files in the submission.</summary>
     public IReadOnlyList<SourceOrigin> Origins { get; init; } = [];
 
     /// <summary>The paths whose history gives this version its time.</summary>

@@ -90,11 +90,11 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
     private Candidate CandidateOf(Found found, string copy, string? submission)
     {
         var (label, uploads, age, version, number) = found;
-        var path = version is { IsUsual: false, Refusal: null } ? unpacker.Plan($"{copy}~folder-{number + 1}", version.Files)
+        string ofFolder = $"{copy}~folder-{number + 1}";
+        var path = version is { IsUsual: false, Refusal: null } ? unpacker.Plan(ofFolder, version.Files)
             : IsOnDisk(uploads) ? uploads[0].Entry.Path
             : unpacker.Plan(copy, uploads);
-        var folder = uploads[0].Entry;
-        return new Candidate(label, path, version)
+        var candidate = new Candidate(label, path, version)
         {
             Age = age,
             Uploads = uploads,
@@ -102,9 +102,14 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             At = uploads[0] is { At: { } at, ReceiptAt: { } receipt } && receipt.Clock == at.Clock ? receipt : uploads[0].At,
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
-            Git = IsOnDisk(uploads) && folder is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(folder.Path, ".git"))
-                ? new(() => Clone.HeadOf(folder.Path, version.Paths, version.Files))
-                : null,
+        };
+        if (!IsOnDisk(uploads)) return candidate;
+        var onDisk = new VersionOnDisk(uploads[0].Entry, version, settings.Inspector, unpacker.PathOf(version.IsUsual ? copy : ofFolder));
+        return candidate with
+        {
+            Git = onDisk.IsClone ? new(onDisk.ReadClone) : null,
+            InCommit = onDisk.InCommit,
+            HasChanged = onDisk.HasChanged,
         };
     }
 

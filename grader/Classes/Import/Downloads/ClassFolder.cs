@@ -41,7 +41,7 @@ internal static class ClassFolder
         ClassSubmission Open(string name, IReadOnlyList<Upload[]> own)
         {
             settings.Cancel.ThrowIfCancellationRequested();
-            var submission = attempts.Open(name, own);
+            var submission = InputException.OnFileError($"{name} in {path} can't be read", () => attempts.Open(name, own));
             return submission is { First.HasSeveralFolders: true } or { First.Refusal: not null } && download.HasClassIn(own[0][0].Entry)
                 ? submission with { Doubt = "contains the submissions of several students; unpack them into the folder of the class" }
                 : submission;

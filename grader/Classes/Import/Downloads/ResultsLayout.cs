@@ -65,7 +65,8 @@ internal sealed partial class ResultsLayout(UserPath path)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new GraderException($"{problem}: {error.Message}; solve this, then continue with --resume");
+            string cause = FullDisk.Explain(error) ?? $"{error.Message}; solve this, then continue";
+            throw new GraderException($"{problem}: {cause} with --resume");
         }
     }
 

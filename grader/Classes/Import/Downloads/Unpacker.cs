@@ -88,7 +88,12 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>Makes the planned copies, and deletes those of the same students' earlier submissions.</summary>
     /// <exception cref="InputException">The download is damaged.</exception>
     /// <exception cref="GraderException">A copy can't be written.</exception>
-    public void Write()
+    public void Write() => ResultsLayout.Change($"the submissions can't be copied to {folder}", Copy);
+
+    /// <summary>Returns the path of a copy.</summary>
+    public UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
+
+    private void Copy()
     {
         var targets = new Dictionary<string, string>();
         foreach (var (name, uploads) in _attempts)
@@ -109,8 +114,6 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         foreach (var (target, content) in _contents)
             Write(new SourceEntry(target, content.Length, IsLink: false, () => new MemoryStream(content)), target);
     }
-
-    private UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
 
     // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
     private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];

@@ -33,6 +33,8 @@ function filter(name, value) {
 
 const valueOf = (row, column) => {
   const text = row.cells[column].textContent;
+  // Release 1.9.0 comes before 1.10.0.
+  if (/^\d+\.\d+\.\d+$/.test(text)) return text.replace(/\d+/g, number => number.padStart(6, '0'));
   return text !== '' && !isNaN(text) ? Number(text) : text.toLowerCase();
 };
 

@@ -21,7 +21,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
         : base(columns)
     {
         int? login = columns.IndexOf("Username", "Benutzername", "Nombre de usuario", "Nom d'utilisateur", "用户名");
-        bool isInOrder = login is null or 2 && !columns.Head.Cells.Take(4).Any(Assignment().IsMatch);
+        bool isInOrder = login is null or 2 && !HasUniversityIds(0) && !columns.Head.Cells.Take(4).Any(Assignment().IsMatch);
         _login = login ?? (isInOrder ? 2 : -1);
         _lastName = columns.IndexOf("Last Name") ?? (isInOrder && columns.IndexOf("First Name") is null ? 0 : null);
         _firstName = columns.IndexOf("First Name") ?? (_lastName == 0 && isInOrder ? 1 : null);

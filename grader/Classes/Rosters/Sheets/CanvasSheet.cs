@@ -44,6 +44,11 @@ internal sealed partial class CanvasSheet : GradeSheet
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, possible),
     ];
 
+    // An instructor's own roster may have 'Student', 'ID' and 'Extension (2)', too.
+    public override bool IsCertain => _possible is not null || Columns.IndexOf("SIS User ID", "SIS Login ID") is not null
+        ? Assignments.Count > 0
+        : Columns.IndexOf("login") is null && Assignments.Any(one => !RosterWords.SuggestsExtension(one.Name, cell: ""));
+
     public override char Separator => Columns.Table.Separator == ';' ? ';' : ',';
 
     // After a byte order mark, Canvas recognizes its first column only if it is 'Student'.

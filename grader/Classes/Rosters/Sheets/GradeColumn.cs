@@ -11,7 +11,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Possible">The assignment's maximum points, as the file has them; empty if it has none.</param>
 internal sealed record GradeColumn(int Index, string Heading, string Name, string Id, string Possible)
 {
-    /// <summary>Lists the columns that may be the lab's. The only column may have any name but that of another lab.</summary>
+    /// <summary>Lists the columns that may be the lab's. The only column may have any name but that of another lab or part.</summary>
     /// <param name="columns">All columns that can take points.</param>
     /// <param name="labs">The labs.</param>
     /// <param name="chosen">The name or number that the instructor gave; null to look for the lab's.</param>
@@ -20,10 +20,22 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
         if (chosen?.Trim() is { } name)
             return [.. columns.Where(one => IsSame(one.Heading, name) || IsSame(one.Name, name) || one.Id == name)];
         GradeColumn[] own = [.. columns.Where(column => !labs.NamesOther(column.Name))];
-        return Array.FindAll(own, column => IsSame(column.Name, labs.Own)) is [_, ..] exact ? exact
-            : columns is [var only] && !only.Name.Contains(labs.Own, StringComparison.OrdinalIgnoreCase) ? own
-            : Array.FindAll(own, column => Mentions(column.Name, labs.Own));
+        var ofParts = Array.FindAll(own, column => column.IsForParts(labs));
+        if (ofParts.Length > 0 && !labs.Parts.IsWhole) return ofParts;
+        if (Array.FindAll(own, column => IsSame(column.Name, labs.Own)) is [_, ..] exact) return exact;
+        bool hasAnyName = columns is [var only] && !only.Name.Contains(labs.Own, StringComparison.OrdinalIgnoreCase);
+        var found = hasAnyName ? own : Array.FindAll(own, column => Mentions(column.Name, labs.Own));
+        // What is left beside another part's column may be a quiz, so that column still makes the choice ambiguous.
+        return found.All(column => labs.Parts.AreNotMeantBy(column.Name, labs.Own)) ? [] : found;
     }
+
+    /// <summary>Finds the column that had a heading in an earlier export, even if its name or points have changed.</summary>
+    public static GradeColumn? Formerly(IReadOnlyList<GradeColumn> columns, string heading) =>
+        columns.FirstOrDefault(column => PlainText.Line(column.Heading) == heading)
+        ?? columns.FirstOrDefault(column => column.HasIdentityOf(heading));
+
+    /// <summary>Whether the name has the lab, and exactly the parts that are graded.</summary>
+    public bool IsForParts(LabNames labs) => labs.NamesOwn(Name) && labs.Parts.AreNamedBy(Name, labs.Own);
 
     /// <summary>Chooses the column to fill, among those that <see cref="Fitting"/> lists.</summary>
     /// <exception cref="InputException">It is not clear which column to fill.</exception>
@@ -35,9 +47,14 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
         if (found is [var only]) return only;
         string problem = $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment";
         throw new InputException(chosen is null
-            ? $"{problem} for {labs.Own}; choose one with --grade-column: {listed}"
+            ? $"{problem} for {labs.Title}; choose one with --grade-column: {listed}"
             : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
+
+    // Canvas and Blackboard end a heading with the assignment's number. Brightspace has none, and puts the points after the name.
+    private bool HasIdentityOf(string heading) => Id.Length > 0
+        ? heading.EndsWith($"({Id})", StringComparison.Ordinal) || heading.EndsWith($"|{Id}", StringComparison.Ordinal)
+        : IsSame(Heading.Split('<')[0], heading.Split('<')[0].Trim());
 
     // Compares whole words, because one lab's name may be the end of another's.
     private static bool Mentions(string name, string lab)

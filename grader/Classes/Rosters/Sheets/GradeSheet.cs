@@ -66,4 +66,8 @@ internal abstract class GradeSheet(NamedColumns columns)
     public virtual void Check(string path, GradeColumn assignment)
     {
     }
+
+    /// <summary>Whether a column's heading says that it has logins, e-mail addresses or student numbers.</summary>
+    protected bool HasUniversityIds(int column) => RosterColumns.Ids.Except([RosterField.Id])
+        .Any(field => RosterWords.Headings[field].Contains(Names.Letters(Columns.Head[column])));
 }

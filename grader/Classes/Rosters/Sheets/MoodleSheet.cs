@@ -7,6 +7,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>Its headings are in the instructor's language, so columns with unknown names are found by their content.</remarks>
 internal sealed partial class MoodleSheet : GradeSheet
 {
+    private const int TimeDigitsMin = 6;
+
     private static readonly string[] Identifiers = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
     private static readonly string[] Grades = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
     private static readonly string[] Maximums = ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
@@ -54,8 +56,8 @@ internal sealed partial class MoodleSheet : GradeSheet
     public int? DueColumn => (StatusColumns is [var status] ? status : _email + 1) + 2 is { } due
         && Assignments is [var grade] && due + 1 < grade.Index ? due : null;
 
-    public override bool IsCertain => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null
-        || Columns.IndexOf(Maximums) is not null || (Times.Length > 1 && _maximum is not null);
+    public override bool IsCertain =>
+        HasParticipants() && (HasKnownWord() || Columns.IndexOf(Maximums) is not null || HasLayoutOfWorksheet());
 
     public override IReadOnlyList<string> ExactNames => ["Identifier", "Grade", "Last modified (grade)"];
 
@@ -67,14 +69,20 @@ internal sealed partial class MoodleSheet : GradeSheet
     // The time of the last grade, which Moodle requires, has the last heading with parentheses in all languages.
     private int? LastModified => Times is [.., var last] ? last : null;
 
-    private int[] Times =>
-        [.. Columns.Head.Cells.Index().Where(column => column.Item.Trim() is [.., ')' or '）']).Select(column => column.Index)];
+    // The instructor may have added columns such as 'Extension (LAB)'.
+    private int[] Times => field ??=
+    [
+        .. from column in Columns.Head.Cells.Index()
+           where column.Item.Trim() is [.., ')' or '）'] && !RosterWords.SuggestsExtension(column.Item, cell: "")
+           where !RosterWords.Headings[RosterField.Group].Contains(Names.Letters(column.Item.Split('(', '（')[0]))
+           select column.Index,
+    ];
 
     /// <summary>Recognizes the file; null if it is not from Moodle.</summary>
     public static GradeSheet? Find(Table table)
     {
         var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= 4);
-        if (columns is null || new MoodleSheet(columns) is not { _students.Length: > 0 } sheet) return null;
+        if (columns is null || new MoodleSheet(columns) is not { _students.Length: > 0, IsCertain: true } sheet) return null;
         return sheet.LastModified is not null || columns.IndexOf(Maximums) is not null ? sheet : null;
     }
 
@@ -97,6 +105,19 @@ internal sealed partial class MoodleSheet : GradeSheet
         if (Maximum.Length == 0)
             throw new InputException($"{path} has no maximum grade; set the assignment's grade type to Point, then download it again");
     }
+
+    private bool HasKnownWord() => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null;
+
+    // Logins may end in digits, too, but they seldom begin with the same word.
+    private bool HasParticipants()
+    {
+        int alike = _students.CountBy(row => string.Concat(Names.Letters(row[_id]).Where(char.IsLetter))).Max(word => word.Value);
+        return !HasUniversityIds(_id) && (HasKnownWord() || alike * 3 >= Columns.Rows.Count() * 2);
+    }
+
+    // In any language, the status, the grade, its maximum and its lock come before two times. A time that is missing is a dash.
+    private bool HasLayoutOfWorksheet() => Times is [.., var submitted, var graded] && _maximum > _id + 2 && _maximum + 1 < submitted
+        && _students.All(row => row[graded].Trim() == "-" || row[graded].Count(char.IsDigit) >= TimeDigitsMin);
 
     [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Participant();

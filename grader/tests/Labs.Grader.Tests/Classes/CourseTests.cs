@@ -94,6 +94,26 @@ public sealed class CourseTests
         Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith("\nANA,1,ana,8\nCY,3,cy,10\n"));
     }
 
+    [TestCase("Homework (8)", "Homework (8)", true)]
+    [TestCase("Homework (8)", "Renamed (8)", true)]
+    [TestCase("Homework (8)", "Exam (9)", false)]
+    [TestCase("", "KV Server (8)", true)]
+    [TestCase("", "KV Server part B (8)", true)]
+    [TestCase("", "kv-server part A (8)", false)]
+    public void An_excuse_is_read_from_the_column_of_the_batch_or_the_line_is_named(string filled, string heading, bool isFound)
+    {
+        AddLab("kv-server", new([Member("ana")], Submissions("ana")));
+        AddResult("kv-server/ana/result.json", "B");
+        _folder.Write("kv-server/inputs.csv", $"file,hash,column\n../earlier.csv,,{filled}\n");
+        _folder.Write("course.csv", "results\nkv-server\n");
+        _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,Labs (7),{heading}\nANA,1,ana,,EX\n");
+
+        var outcome = Run("--grade-file", "canvas.csv");
+
+        Assert.That(Totals("note").Single(), Is.EqualTo(isFound ? "kv-server: excused" : ""));
+        Assert.That(outcome.Output.Contains("column of kv-server (line 2) was not found", StringComparison.Ordinal), Is.EqualTo(!isFound));
+    }
+
     [Test]
     public void A_total_is_never_older_than_its_inputs_and_counts_no_ungraded_lab()
     {

@@ -39,6 +39,9 @@ internal sealed partial class EchoClass : IDisposable
     /// <summary>Returns the text of a file beside the class.</summary>
     public string Read(string path) => File.ReadAllText(PathOf(path));
 
+    /// <summary>Returns a column of the gradebook in the folder <c>out</c>.</summary>
+    public string[] Column(string name) => SampleGradebook.Column(Read("out/gradebook.csv"), name);
+
     /// <summary>Grades the class.</summary>
     /// <param name="results">The folder of the results.</param>
     /// <param name="options">More options.</param>
@@ -52,10 +55,14 @@ internal sealed partial class EchoClass : IDisposable
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var suite = catalog.Open("echo");
+        var course = new SubmissionChoice(catalog, Given: null, WithReference: []);
+        var folder = new ResultsFolder(PathOf(results));
+        var listing = ClassFolder.List(PathOf("class"), folder.Layout, new ImportSettings().For(catalog, suite.Suite.Lab, []));
         var request = new BatchRequest
         {
             Suite = suite,
-            Course = new(catalog, Given: null, WithReference: []),
+            Course = course,
+            CourseSources = new CourseSources(course, suite.Suite.Lab),
             Scenarios = suite.Suite.Scenarios,
             Submissions = [],
             BaseSeed = 1,
@@ -64,8 +71,8 @@ internal sealed partial class EchoClass : IDisposable
             Jobs = 1,
             Limits = WorkerLimits.Default,
         };
-        var grading = new SubmissionGrading(request, new ResultsFolder(PathOf(results)), compiler);
-        return grading.Run(SampleGradebook.Work(name, PathOf($"class/{name}")), out _, CancellationToken.None);
+        var grading = new SubmissionGrading(request, folder, compiler);
+        return grading.Run(listing.Submissions.Single(one => one.Name == name), out _, CancellationToken.None);
     }
 
     /// <summary>Returns the text of all result files, without the times that they contain.</summary>

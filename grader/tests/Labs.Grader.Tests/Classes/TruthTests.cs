@@ -151,7 +151,7 @@ public sealed class TruthTests
         string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
         if (own is not null) Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain($"'{own} ("), $"{truth}");
         else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");
-        if (truth.Assignments.Length > 0) lab = lab.WithExcused(canvas, CourseLabs.All);
+        if (truth.Assignments.Length > 0) lab = new Excuses(canvas, CourseLabs.All).ApplyTo(lab);
         var second = new CourseLab("second", 70, [.. lab.Scores.Select(score => new LabScore(score.Member, [70], 70))]);
 
         var totals = new CourseGradebook([lab, second], lateDays: 0).Totals.ToDictionary(total => total.Person.IdOf(IdKind.Email)!);

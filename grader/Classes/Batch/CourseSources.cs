@@ -1,0 +1,32 @@
+using Labs.Grader.Submissions;
+using Labs.Testing;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>The skeletons and reference solutions that the submissions of a class are compiled with.</summary>
+/// <remarks>They are read once, before the first student, so that a file of the course that goes missing costs nobody points.</remarks>
+internal sealed class CourseSources
+{
+    private readonly Lab[] _labs;
+    private readonly Dictionary<string, SubmissionSources> _references = [];
+    private readonly Dictionary<string, IReadOnlyList<SourceFile>> _skeletons = [];
+
+    /// <summary>Reads the files for a lab, and for the labs that it builds on.</summary>
+    /// <exception cref="InputException">A file can't be read.</exception>
+    public CourseSources(SubmissionChoice course, Lab lab)
+    {
+        _labs = [lab, .. course.LabsBelow(lab)];
+        foreach (var one in _labs)
+        {
+            if (course.WithReference.Contains(one.Name)) _references[one.Name] = SubmissionLocator.ReadSolution(course.Catalog, one);
+            else _skeletons[one.Name] = SubmissionLocator.ReadSkeleton(course.Catalog, one);
+        }
+    }
+
+    /// <summary>Returns all sources that the compiler needs for a version of a submission.</summary>
+    public ReadSubmission With(Candidate candidate) => new([.. _labs.Select(lab => SourcesOf(lab, candidate))], Root: null);
+
+    private LabSources SourcesOf(Lab lab, Candidate candidate) => _references.TryGetValue(lab.Name, out var reference)
+        ? ReadSubmission.Reference(lab, reference)
+        : ReadSubmission.Submitted(lab, candidate.Sources[lab.Name], _skeletons[lab.Name]);
+}

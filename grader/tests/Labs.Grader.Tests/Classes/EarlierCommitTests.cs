@@ -1,0 +1,63 @@
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests clones whose students kept working after the deadline.</summary>
+[Platform(Exclude = "Win")]
+[Category("Thorough")]
+public sealed class EarlierCommitTests
+{
+    private const string Due = "2026-10-15 23:59 UTC, 1 point a day, 4 days";
+
+    [TestCase("right 14; right 15; right 18", "latest", "2", @"earlier work in commit \w{7} \(15 Oct 08:00, on time\), .*--attempts best")]
+    [TestCase("right 15; broken 18", "latest", "0", "earlier work in commit")]
+    [TestCase("skeleton 01; right 18", "latest", "2", @"no extension\)$")]
+    [TestCase("right 15; broken 18", "best", "5", @"commit \w{7} counts")]
+    [TestCase("right 15; right 25", "best", "5", @"commit \w{7} counts")]
+    [TestCase("broken 15; right 16; right 18", "best", "4", "1 day late")]
+    [TestCase("broken 15; right 18", "best", "2", "counts only if it gets more points")]
+    [TestCase("right 17; right 15; right 18", "best", "", "unresolved")]
+    [TestCase("right 15; lose; right 18", "best", "", "unresolved")]
+    public void An_earlier_commit_with_work_is_named_and_can_be_the_best(string commits, string policy, string score, string line)
+    {
+        using var echo = ClassOf(commits);
+
+        var outcome = echo.Grade("out", "--deadline", Due, "--attempts", policy);
+
+        Assert.That(echo.Column("final_score"), Is.EqualTo(new[] { score }), outcome.Output + outcome.Error);
+        Assert.That(echo.Column("arithmetic")[0], Does.Match(line));
+        Assert.That(outcome.Output, Does.Contain($"ana: {echo.Column("arithmetic")[0]}"));
+    }
+
+    [Test]
+    public void The_result_of_an_earlier_commit_is_kept_and_verified_and_late_days_can_still_beat_it()
+    {
+        using var echo = ClassOf("half 15; right 18");
+        echo.Grade("out", "--deadline", Due, "--attempts", "best");
+        var files = echo.Files("out");
+        string copy = $"out/submissions/ana~{echo.Column("commit")[0][..7]}";
+
+        echo.Grade("out", "--resume");
+        var verified = LabsProcess.RunIn(echo.Folder, "grade", "echo", "--submission", copy, "--verify", "out/ana/result.json");
+
+        Assert.That(echo.Files("out"), Is.EqualTo(files));
+        Assert.That(verified.Output, Does.Contain("Verified"), verified.Error);
+        Assert.That((echo.Column("final_score")[0], echo.Column("with_late_days")[0]), Is.EqualTo(("3", "3 | 4 | 5")));
+    }
+
+    private static EchoClass ClassOf(string commits)
+    {
+        var echo = new EchoClass();
+        echo.Add("ana", "BODY");
+        CloneTests.Run(echo.PathOf("class/ana/labs/echo/src"), $$"""
+            git init -q ../../.. && code=$(cat Theirs.cs)
+            save() { export GIT_{COMMITTER,AUTHOR}_DATE=2026-10-$1T08:00Z; git add . && git -c user.name=a -c user.email=a commit -qm a; }
+            work() { rm ./*.cs && echo "${code/BODY/$2} // $1" > Theirs.cs && save $1; }
+            right() { work $1 'return text;'; }
+            half() { work $1 'return $"{node.Id}".EndsWith("0", StringComparison.Ordinal) ? text : "no";'; }
+            broken() { work $1 'return'; }
+            skeleton() { rm ./*.cs && cp '{{LabsProcess.Root}}'/labs/echo/src/*.cs . && save $1; }
+            lose() { id=$(git hash-object Theirs.cs) && rm -f "../../../.git/objects/${id:0:2}/${id:2}"; }
+            {{commits}}
+            """);
+        return echo;
+    }
+}
