@@ -49,7 +49,7 @@ public enum EventVariant
     /// <summary>A call is a request, an upcall or a change of a view in a declared protocol. Its text begins with a verb.</summary>
     Declared,
 
-    /// <summary>The method that returns is the suite's, and a node's code has called it.</summary>
+    /// <summary>The method that returns, or that sends a request, is the suite's, and a node's code has called it.</summary>
     FromSuite,
 
     /// <summary>The caller of a method is not the suite, but the solution of another lab on the same node.</summary>

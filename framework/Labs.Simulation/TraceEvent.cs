@@ -89,6 +89,10 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// waited since.</summary>
     public SourceLine? Caller { get; init; }
 
+    /// <summary>For a request that one class of the submission sends for another, the line of the outermost class, such as a lock that
+    /// calls its clerk; otherwise <see langword="null"/>.</summary>
+    public SourceLine? Outer { get; init; }
+
     /// <summary>Creates an event.</summary>
     public static TraceEvent Of(TimeSpan at, string node, EventKind kind, string text) => new(at, node, Words[(int)kind], text);
 
@@ -98,7 +102,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
         && (Id, Iteration, Cause, Call, Activity, Wait) == (other.Id, other.Iteration, other.Cause, other.Call, other.Activity, other.Wait)
         && (Peer, Type, Size, Content, WrittenIn) == (other.Peer, other.Type, other.Size, other.Content, other.WrittenIn)
         && (Source, Caller, Variant, Value, Operation) == (other.Source, other.Caller, other.Variant, other.Value, other.Operation)
-        && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])
+        && Outer == other.Outer && (CutOff ?? []).SequenceEqual(other.CutOff ?? [])
         && (State ?? []).SequenceEqual(other.State ?? []);
 
     /// <inheritdoc/>

@@ -154,13 +154,15 @@ internal sealed class CodeWaits(Kernel kernel)
         if (waits.Count == 0)
             _open.Remove((node, Trace.Activity, line));
         if (wait.For.Variant == EventVariant.ForDelay)
-            kernel.Waits!.Ends.EndDelay(line);
+            kernel.Waits!.Ends.EndDelay(line, wait.Begin.At);
         End(wait);
     }
 
     private void End(Wait wait)
     {
         wait.Lasted = Now - wait.Begin.At;
+        if (wait.For.Variant == EventVariant.ForDelay)
+            wait.ClockRemark = kernel.Current?.Node.Clock.RemarkOnDelay(wait.Begin.At);
         var place = (wait.Begin.Node, wait.Begin.Source!);
         var longer = _ended[place] = _ended.GetValueOrDefault(place) ?? [];
         while (longer.TryPeek(out var earlier) && earlier.Lasted <= wait.Lasted)
@@ -201,7 +203,7 @@ internal sealed class CodeWaits(Kernel kernel)
             Variant = wait.For.Variant,
             Wait = new WaitDetail
             {
-                What = wait.For.What,
+                What = wait.For.What + wait.ClockRemark,
                 Lasted = wait.Lasted,
                 Timeout = hasAlarmAhead ? wait.Alarm!.Due - wait.Begin.At : null,
                 Event = holder?.Id ?? wait.For.Sent,
@@ -237,6 +239,8 @@ internal sealed class CodeWaits(Kernel kernel)
         public Alarm? Alarm { get; init; }
 
         public TimeSpan? Lasted { get; set; }
+
+        public string? ClockRemark { get; set; }
     }
 
     private sealed record Alarm(CancelableEvent Event, TimeSpan Due);

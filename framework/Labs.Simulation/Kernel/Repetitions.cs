@@ -4,6 +4,19 @@ namespace Labs.Simulation;
 /// <remarks>Such a run is stuck, and the reason is before the repetitions.</remarks>
 internal static class Repetitions
 {
+    private const int EventsOfSample = 2000;
+    private const int RequestsOfFloodMin = 20;
+    private const int RequestsPerSecondMax = 200;
+
+    /// <summary>Whether the last events show a node that repeats one request far more often than any heartbeat.</summary>
+    public static bool EndInFlood(List<TraceEvent> events)
+    {
+        var sample = events.TakeLast(EventsOfSample).ToList();
+        long allowed = (sample[^1].At - sample[0].At).Ticks * RequestsPerSecondMax / TimeSpan.TicksPerSecond;
+        var counts = sample.Where(sent => sent.Event == EventKind.Send).CountBy(sent => (sent.Node, sent.Peer, sent.Content));
+        return counts.Any(count => count.Value > Math.Max(allowed, RequestsOfFloodMin));
+    }
+
     /// <summary>Removes the repetitions at the end of a list of events, except their first and last rounds.</summary>
     /// <param name="events">The events.</param>
     /// <returns>The place of the gap, and the number of removed events; 0 if there are too few repetitions to make room.</returns>
@@ -11,6 +24,9 @@ internal static class Repetitions
     {
         int margin = events.Count / 20;
         var (first, end) = (StartOfRepetitions(events) + margin, events.Count - margin);
+        // An earlier gap has a later number than its neighbours.
+        while (first < end && events[first].Variant == EventVariant.Gap)
+            first++;
         if (first >= end)
             return (0, 0);
         var (firstId, endId) = (events[first].Id, events[end].Id);

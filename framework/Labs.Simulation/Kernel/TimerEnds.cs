@@ -21,18 +21,20 @@ internal sealed class TimerEnds(Kernel kernel)
         Add(created, line, EventVariant.StoppedTimer, "stops a timer, and never sets it again");
 
     /// <summary>Records that such a timer has fired, and the line that had set it.</summary>
-    public void Fire(SourceLine created, SourceLine? line) =>
-        Add(created, line, EventVariant.LastTimer, "a timer fires, and is never set again");
+    public void Fire(SourceLine created, SourceLine? line, TimeSpan begin) =>
+        Add(created, line, EventVariant.LastTimer, "a timer fires, and is never set again" + ClockRemark(begin));
 
     /// <summary>Records that the running node continues after a delay.</summary>
-    public void EndDelay(SourceLine line) =>
-        Add(line, line, EventVariant.LastTimer, "continues after a delay, and never waits at that line again");
+    public void EndDelay(SourceLine line, TimeSpan begin) =>
+        Add(line, line, EventVariant.LastTimer, "continues after a delay, and never waits at that line again" + ClockRemark(begin));
 
     /// <summary>Returns the last ends on the nodes that have no timer or delay running.</summary>
     public IEnumerable<TraceEvent> Events() => _ends.GroupBy(end => end.Key.Node, end => end.Value)
         .Where(ends => IsIdle(ends.Key))
         .SelectMany(ends => ends.OrderBy(end => end.Variant == EventVariant.StoppedTimer).ThenBy(end => end.Id).TakeLast(EndsOfNodeMax))
         .OrderBy(end => end.Id);
+
+    private string? ClockRemark(TimeSpan begin) => kernel.Current?.Node.Clock.RemarkOnDelay(begin);
 
     // Only the queue knows all timers, such as those of a cancellation or of a call. A pause and a stopped clock keep them elsewhere.
     private bool IsIdle(Incarnation node) =>

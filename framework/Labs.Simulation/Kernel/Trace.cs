@@ -7,6 +7,7 @@ internal sealed class Trace(bool isKept, int limit)
 {
     private const int TextLimit = 2000;
     private const int EventsOfLoopMax = 50;
+    private const int EventsOfFloodMax = 40_000;
 
     // The base library carries it across each await, and the kernel clears it before each event.
     private static readonly AsyncLocal<int> Running = new();
@@ -107,18 +108,22 @@ internal sealed class Trace(bool isKept, int limit)
     {
         if (!isKept)
             return 0;
+        // A gap takes a number, too, but a request has been promised the next one.
+        int number = ++_noted;
         if (_events.Count >= limit)
             MakeRoom();
+        else if ((_events.Count + 1) % EventsOfFloodMax == 0 && Repetitions.EndInFlood(_events))
+            DropRepetitions();
         string text = happened.Text;
         _events.Add(happened with
         {
-            Id = ++_noted,
+            Id = number,
             Iteration = _iteration,
             Activity = happened.Event == EventKind.Exit ? happened.Activity : Activity,
             Cause = happened.Cause > 0 ? happened.Cause : Cause,
             Text = text.Length <= TextLimit ? text : text[..TextLimit] + "...",
         });
-        return _noted;
+        return number;
     }
 
     /// <summary>Adds facts to a recent event, unless it was dropped.</summary>
@@ -240,17 +245,22 @@ internal sealed class Trace(bool isKept, int limit)
     private static TraceEvent Gap(TimeSpan at, int id, string text) =>
         TraceEvent.Of(at, "world", EventKind.Note, text) with { Id = id, Variant = EventVariant.Gap };
 
-    private void MakeRoom()
+    private void DropRepetitions()
     {
         var (gap, removed) = Repetitions.RemoveFrom(_events);
-        if (removed > 0)
-        {
-            string text = $"{removed:N0} events were dropped here, because nearly all of them repeat earlier ones";
-            _events.Insert(gap, Gap(_events[gap - 1].At, ++_noted, text));
-            _turnStart = Math.Max(0, _turnStart - removed + 1);
+        if (removed == 0)
             return;
-        }
+        string text = $"{removed:N0} events were dropped here, because nearly all of them repeat earlier ones";
+        _events.Insert(gap, Gap(_events[gap - 1].At, ++_noted, text));
+        _turnStart = Math.Max(0, _turnStart - removed + 1);
+    }
 
+    private void MakeRoom()
+    {
+        int count = _events.Count;
+        DropRepetitions();
+        if (_events.Count < count)
+            return;
         // The end of a failing run is the most useful part.
         foreach (var dropped in _events.Take(limit / 2))
             RememberState(dropped);
@@ -283,6 +293,12 @@ internal sealed record Origin(SourceLine Line, SourceLine? Caller)
 {
     /// <summary>The time at which the line has made a reply, in ticks; null for other lines.</summary>
     public long? MadeAt { get; init; }
+
+    /// <inheritdoc cref="TraceEvent.Outer"/>
+    public SourceLine? Outer { get; init; }
+
+    /// <summary>The call for which the suite sends a request of its own; null if the submission sends it.</summary>
+    public CallText? SuiteCall { get; init; }
 }
 
 /// <summary>The kinds of events in the trace hash.</summary>

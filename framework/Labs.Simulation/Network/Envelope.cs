@@ -27,6 +27,13 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
     /// <summary>A description of the request, if events are kept.</summary>
     public string Text { get; init; } = "";
 
+    /// <summary>The suite's method that has sent it for the submission, if events are kept; otherwise null.</summary>
+    /// <remarks>A student knows only that method, so events name it in place of the suite's private messages.</remarks>
+    public string? SuiteMethod { get; init; }
+
+    /// <summary>The name of the request in events.</summary>
+    public string Name => SuiteMethod ?? type.Name;
+
     /// <summary>The event that sent it, if events are kept.</summary>
     public int Sent { get; set; }
 
@@ -34,7 +41,9 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
     public TimeSpan SentAt { get; } = TimeSpan.FromTicks(source.Kernel.Now);
 
     /// <summary>A message about a call without a reply.</summary>
-    public string Unanswered => $"no reply to {type.Name} from {target.Address}, sent at {SentAt.TotalSeconds:0.000} s";
+    public string Unanswered => $"no reply to {Name} from {target.Address}, sent at {SentAt.TotalSeconds:0.000} s";
+
+    public string DescribeReply(object reply) => SuiteMethod is null ? type.DescribeReply(reply) : $"the reply to {SuiteMethod}";
 
     /// <summary>Adds an event about this call to the trace, if events are kept.</summary>
     /// <param name="at">The node at which it happened.</param>
@@ -67,6 +76,8 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
         }
 
         var variant = origin?.MadeAt < kernel.Now ? EventVariant.MadeEarlier : EventVariant.None;
+        if (origin?.SuiteCall is not null)
+            variant = EventVariant.FromSuite;
         if (isDelayed)
             text += $" (the request was sent at {SentAt.TotalSeconds:0.000} s)";
         return kernel.Trace.Note(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), at.Address, kind, text) with
@@ -77,12 +88,13 @@ internal sealed class Envelope(SimulatedNode source, SimulatedNode target, Messa
             Call = Sent,
             Incarnation = kind is EventKind.Lost or EventKind.Late ? 0 : at.Incarnation,
             Peer = peer,
-            Type = type.Name,
+            Type = Name,
             Wait = kind == EventKind.Send ? new WaitDetail { Timeout = call.Timeout } : null,
             Size = size,
             Content = content,
             Source = origin?.Line,
             Caller = origin?.Caller,
+            Outer = origin?.Outer,
         });
     }
 }

@@ -12,7 +12,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     private List<Measurement> _overspent = [];
 
     public void Add(Envelope call, bool isReply, long size, Origin? origin) =>
-        _messages.Add(new Message(isReply ? call.Target : call.Source, call.Type.Name, isReply, origin?.Line, origin?.Caller, size));
+        _messages.Add(new Message(isReply ? call.Target : call.Source, call.Name, isReply, origin?.Line, origin?.Caller, size));
 
     /// <summary>Records that a counter of a node is read, or one of the whole network if the node is null.</summary>
     /// <returns>The counter's value.</returns>

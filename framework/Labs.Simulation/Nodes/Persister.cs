@@ -32,6 +32,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         where T : class
     {
         var encoded = SavedState.Of(state);
+        byte[] earlier = _disk.Snapshot;
         var saved = new Disk(encoded, snapshot ?? _disk.Snapshot);
         bool happens = owner.BeginEffect(EffectKind.Save);
         // If the incarnation has just crashed, this changes only the ghost's copy of the disk.
@@ -43,11 +44,11 @@ internal sealed class Persister(Incarnation owner) : IPersister
         var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
         owner.Kernel.Trace.Add(TraceKind.Save, owner.Node.Index, content);
         if (owner.Kernel.Trace.IsKept)
-            Note(state, snapshot);
+            Note(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(earlier));
         owner.EndEffect(EffectKind.Save);
     }
 
-    private void Note<T>(T state, byte[]? snapshot)
+    private void Note<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
         where T : class
     {
         var text = new StringBuilder();
@@ -61,7 +62,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
             Variant = snapshot is null ? EventVariant.None : EventVariant.WithSnapshot,
         });
         var node = owner.Node;
-        node.SaveSizes.Add(new SaveSize(number, node.World.Now, node.PersistedSize, node.SnapshotSize, HasSnapshot: snapshot is not null));
+        node.SaveSizes.Add(new SaveSize(number, node.World.Now, node.PersistedSize, node.SnapshotSize, hasNewSnapshot));
     }
 }
 
@@ -70,8 +71,8 @@ internal sealed class Persister(Incarnation owner) : IPersister
 /// <param name="At">The virtual time.</param>
 /// <param name="State">The size of the saved state.</param>
 /// <param name="Snapshot">The size of the snapshot on the disk.</param>
-/// <param name="HasSnapshot">Whether this save has included a snapshot.</param>
-internal sealed record SaveSize(int Event, TimeSpan At, long State, long Snapshot, bool HasSnapshot);
+/// <param name="HasNewSnapshot">Whether this save has changed the snapshot.</param>
+internal sealed record SaveSize(int Event, TimeSpan At, long State, long Snapshot, bool HasNewSnapshot);
 
 /// <summary>The saved data of a node, which survives crashes.</summary>
 /// <param name="State">The saved state; null if nothing was saved.</param>

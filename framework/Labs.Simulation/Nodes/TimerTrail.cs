@@ -7,6 +7,7 @@ internal sealed class TimerTrail(Kernel kernel)
     private readonly int _activity = Trace.Activity > 0 ? Trace.Activity : kernel.Trace.AddActivity();
     private SourceLine? _created;
     private SourceLine? _line;
+    private TimeSpan _setAt;
     private bool _isRunning;
 
     /// <summary>Returns a timer's trail; null if no events are kept, or if the base library has made the timer for an await.</summary>
@@ -23,6 +24,7 @@ internal sealed class TimerTrail(Kernel kernel)
     public void Set(TimeSpan time)
     {
         _isRunning = true;
+        _setAt = TimeSpan.FromTicks(kernel.Now);
         if (_created is not null)
             kernel.Waits!.Ends.Set(_created);
         if (_line is not null)
@@ -46,7 +48,7 @@ internal sealed class TimerTrail(Kernel kernel)
         kernel.Trace.BeginActivity(_activity);
         kernel.Waits!.Code.FireTimer(this);
         if (_created is not null)
-            kernel.Waits.Ends.Fire(_created, _line);
+            kernel.Waits.Ends.Fire(_created, _line, _setAt);
         if (_line is not null)
             kernel.Fields?.Resume(_line.File, _line.Line);
     }

@@ -18,6 +18,20 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to call a method which acts or makes a reply.</summary>
     public static void Calls(string file, int line, string method) => Kernel?.Trail!.Calls(new SourceLine(file, line), method);
 
+    /// <summary>Marks a line that is about to call a method of another class, or of a contract, which returns a task.</summary>
+    public static void BeginsCall(object?[]? arguments, string file, int line, string method)
+    {
+        if (Kernel is not null)
+            ClassCall.Begin(new SourceLine(file, line), arguments is null ? null : new CallText(method, arguments));
+    }
+
+    /// <summary>Marks that this method has returned its task.</summary>
+    public static void EndsCall()
+    {
+        if (Kernel is not null)
+            ClassCall.End();
+    }
+
     /// <summary>Marks a line of a method that has made a reply, or an object that may be serialized.</summary>
     public static void Makes(object? reply, string file, int line, string method) =>
         Kernel?.Trail!.Makes(reply, new SourceLine(file, line), method, Kernel.Now);

@@ -7,14 +7,14 @@ namespace Labs.Testing;
 /// <param name="trialLimit">The wall-clock limit of a trial, of which a replay gets a quarter.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
 {
-    /// <summary>Repeats a trial with the student's fields, or without them if reading them may have spoiled the run.</summary>
+    /// <summary>Repeats a trial with the student's fields, or without them and with fewer events if that has spoiled the run.</summary>
     public TrialResult Run(Scenario scenario, TrialResult failed)
     {
         // A trial that was near a limit would exceed it with its events.
         if (TrialBatch.HasMetHostLimit(failed))
             return failed;
         var withFields = Try(scenario, failed, keepsFields: true);
-        bool mayBeSpoiled = withFields.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Nondeterministic;
+        bool mayBeSpoiled = withFields.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang or FailureKind.Nondeterministic;
         return mayBeSpoiled ? Try(scenario, failed, keepsFields: false) : withFields;
     }
 

@@ -14,6 +14,12 @@ public sealed record AmountRule : Rule
     /// <summary>The number.</summary>
     public long Limit { get; internal init; }
 
+    /// <summary>The number in the rule's sentence.</summary>
+    internal long Stated { get; init; }
+
+    private protected override string LimitRemark =>
+        Limit == Stated ? "" : $" Here the limit is {Write(Limit)}, because it is scaled to the length and size of this test.";
+
     /// <summary>Returns the same rule for several units, if the handout states its limit for each operation, server or second.</summary>
     public AmountRule Times(long units) => this with { Limit = Limit * units };
 
@@ -79,7 +85,7 @@ public sealed record AmountRule : Rule
     private void RemarkOnSaves(SimulatedNode node, Func<long, long, long> count)
     {
         var saves = node.SaveSizes;
-        var snapshot = saves.FindLast(save => save.HasSnapshot);
+        var snapshot = saves.FindLast(save => save.HasNewSnapshot);
         var over = saves.ElementAtOrDefault(saves.FindLastIndex(save => count(save.State, save.Snapshot) <= Limit) + 1);
         if (snapshot is null)
             node.Remark(node.World.Now, "has never saved a snapshot");

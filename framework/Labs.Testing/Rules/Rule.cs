@@ -55,6 +55,9 @@ public record Rule
     /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
     public string See => $"labs/{_lab}/{HintsFile}#{Hints}";
 
+    /// <summary>A sentence that says why a check's limit is not the stated one; empty if it is.</summary>
+    private protected virtual string LimitRemark => "";
+
     /// <summary>Creates a rule about something that must never happen.</summary>
     /// <param name="id">The name in reports: lower-case words with hyphens.</param>
     /// <param name="table">The handout's table that states the rule.</param>
@@ -72,17 +75,25 @@ public record Rule
     /// <summary>Creates a rule about something that must happen within a virtual time. <c>{}</c> in the sentence stands for it.</summary>
     public static TimeRule Within(
         string id, string table, string sentence, TimeSpan limit, string? hints = null, [CallerFilePath] string path = "") =>
-        new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit };
+        new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit, Stated = limit };
 
     /// <summary>Creates a budget, such as a number of requests or bytes. <c>{}</c> in the sentence stands for it.</summary>
     public static AmountRule AtMost(
         string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
-        new(FailureKind.Budget, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path) { Limit = limit };
+        new(FailureKind.Budget, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
+        {
+            Limit = limit,
+            Stated = limit,
+        };
 
     /// <summary>Creates a rule about the least work that must be done. <c>{}</c> in the sentence stands for it.</summary>
     public static AmountRule AtLeast(
         string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
-        new(FailureKind.Liveness, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path) { Limit = limit };
+        new(FailureKind.Liveness, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
+        {
+            Limit = limit,
+            Stated = limit,
+        };
 
     /// <summary>Returns the same rule with another section of hints, for a check that knows more about the cause.</summary>
     public virtual Rule WithHints(string anchor) => this with { Hints = anchor };
@@ -123,7 +134,7 @@ public record Rule
     }
 
     /// <summary>Returns what was seen, together with the rule and its hints.</summary>
-    public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence };
+    public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence + LimitRemark };
 
     /// <summary>Returns the name of the lab to which a source file belongs.</summary>
     internal static string LabOf(string path)

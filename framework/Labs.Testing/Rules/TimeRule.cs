@@ -13,6 +13,16 @@ public sealed record TimeRule : Rule
     /// <summary>The time.</summary>
     public TimeSpan Limit { get; internal init; }
 
+    /// <summary>The time in the rule's sentence.</summary>
+    internal TimeSpan Stated { get; init; }
+
+    private protected override string LimitRemark => Limit.CompareTo(Stated) switch
+    {
+        > 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this test adds time for its other steps or faults.",
+        < 0 => $" Here the limit is {TraceText.Seconds(Limit)}, because this wait covers only a part of that.",
+        _ => "",
+    };
+
     /// <summary>Returns the same rule with more time, for a wait that also includes something else.</summary>
     public TimeRule Plus(TimeSpan time) => this with { Limit = Limit + time };
 

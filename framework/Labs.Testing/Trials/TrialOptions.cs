@@ -12,6 +12,9 @@ public sealed record TrialOptions
     /// <summary>Whether a trial that keeps its events also records the student's fields. A hidden scenario never does.</summary>
     public bool KeepFields { get; init; }
 
+    /// <summary>Whether to keep only a tenth as many events as usual, because the whole trace has cost too much.</summary>
+    internal bool HasShortTrace { get; init; }
+
     /// <summary>The times at which the suite reads the submission's probe. If events are kept, it always does.</summary>
     public Probing Probing { get; init; }
 

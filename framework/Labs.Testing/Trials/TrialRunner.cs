@@ -137,6 +137,8 @@ public static class TrialRunner
             LoopLimitDivisor = options.LoopLimitDivisor,
             Cancel = options.Cancel,
         };
+        if (options.HasShortTrace)
+            settings = settings with { TraceLimit = settings.TraceLimit / 10 };
         var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
         return new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed));
     }
@@ -190,7 +192,7 @@ public static class TrialRunner
     {
         ArgumentNullException.ThrowIfNull(untraced);
         var options = new TrialOptions { KeepTrace = true, KeepFields = keepsFields, Schedule = Schedule.Everything, Cancel = cancel };
-        var traced = Run(scenario, subject, untraced.Seed, WithSizeOf(untraced, options));
+        var traced = Run(scenario, subject, untraced.Seed, WithSizeOf(untraced, options with { HasShortTrace = !keepsFields }));
         if (cancel.IsCancellationRequested)
             return untraced;
         if (traced.Run.TraceHash == untraced.Run.TraceHash)

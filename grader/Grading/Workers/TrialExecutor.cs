@@ -45,6 +45,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
             {
                 KeepTrace = order.KeepTrace,
                 KeepFields = order.KeepFields,
+                HasShortTrace = order.HasShortTrace,
                 Probing = order.Probing,
                 Schedule = order.Schedule,
                 MayCutPlanShort = order.MayCutPlanShort,

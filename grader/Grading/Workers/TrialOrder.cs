@@ -28,6 +28,9 @@ internal sealed record TrialOrder(
     /// <summary>Whether to record the student's fields with the events, for a run that is shown.</summary>
     public bool KeepFields { get; init; }
 
+    /// <inheritdoc cref="TrialOptions.HasShortTrace"/>
+    public bool HasShortTrace { get; init; }
+
     /// <summary>The times at which the suite reads the submission's probe.</summary>
     public Probing Probing { get; init; } = Probing.AfterFailure;
 

@@ -35,6 +35,7 @@ internal static class Worker
 }
 
 /// <summary>JSON types of the messages between the grader and a worker.</summary>
+[JsonSourceGenerationOptions(Converters = [typeof(TraceEventJson)])]
 [JsonSerializable(typeof(WorkerJob))]
 [JsonSerializable(typeof(TrialOrder))]
 [JsonSerializable(typeof(TrialReport))]

@@ -98,11 +98,11 @@ internal sealed class WorkerPool(int size, WorkerLimits limits, bool isLong = fa
     public TrialResult RunToShow(int place, WorkerJob job, TrialOrder order, CancellationToken cancel) =>
         RetryWithoutFields(Run(place, job, order, cancel), job, order, cancel);
 
-    /// <summary>Returns the final result of a run that is shown. If it lacked memory, it runs again without the student's fields.</summary>
+    /// <summary>Returns the final result of a run that is shown. After a limit, it runs again with fewer events and no fields.</summary>
     public TrialResult RetryWithoutFields(TrialResult first, WorkerJob job, TrialOrder order, CancellationToken cancel)
     {
-        bool mayFit = order.KeepFields && first.Run.Failure?.Kind == FailureKind.Memory;
-        return mayFit ? RunAlone(job, order with { KeepFields = false }, limits, cancel) : first;
+        bool mayFit = order.KeepFields && first.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang;
+        return mayFit ? RunAlone(job, order with { KeepFields = false, HasShortTrace = true }, limits, cancel) : first;
     }
 
     /// <summary>Gives the next trials the whole time limit for all trials again.</summary>

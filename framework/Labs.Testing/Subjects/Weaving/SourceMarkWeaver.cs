@@ -45,7 +45,8 @@ internal sealed class SourceMarkWeaver
         // A mark changes its instruction, so all waits are found first.
         var waits = sites.Select((site, i) => (site, Marks: weaver.WaitMarks(site, i > 0 ? sites[i - 1] : null)))
             .Where(wait => wait.Marks is not ([], [])).ToDictionary();
-        var candidates = sites.Where(site => marked.Contains(site.Owner) || marked.Contains(CalleeOf(site)) || waits.ContainsKey(site));
+        var candidates = sites.Where(site =>
+            marked.Contains(site.Owner) || marked.Contains(CalleeOf(site)) || waits.ContainsKey(site) || weaver.CallsOtherClass(site));
         foreach (var ofMethod in candidates.GroupBy(site => site.Body))
         {
             ofMethod.Key.SimplifyMacros();
@@ -64,16 +65,37 @@ internal sealed class SourceMarkWeaver
     private void Mark(Site site, HashSet<string> marked)
     {
         string callee = CalleeOf(site);
+        var (before, after) = CallsOtherClass(site) ? ClassCallMarks(site) : ([], []);
         if (MakesReply(site))
             site.Body.InsertAfter(site.Instruction, [Dup(), .. Line(nameof(SourceMarks.Makes), site, site.Owner)]);
         else if (Acts(site))
             site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Acts), site, site.Owner));
         else if (AsksContract(site))
-            Surround(site, Line(nameof(SourceMarks.Acts), site, site.Owner), Asked(site));
+            Surround(site, [.. Line(nameof(SourceMarks.Acts), site, site.Owner), .. before], [.. after, .. Asked(site)]);
         else if (Completes(site))
             Surround(site, Line(nameof(SourceMarks.Completes), site, site.Owner), [Call(nameof(SourceMarks.Completed))]);
         else if (marked.Contains(callee))
-            site.Body.InsertBefore(site.Instruction, Line(nameof(SourceMarks.Calls), site, callee));
+            Surround(site, [.. Line(nameof(SourceMarks.Calls), site, callee), .. before], after);
+        else
+            Surround(site, before, after);
+    }
+
+    private bool CallsOtherClass(Site site)
+    {
+        if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
+            return false;
+        bool isOwn = method.DeclaringType.Scope == _module;
+        return isOwn ? ClassOf(method.DeclaringType) != ClassOf(site.Body.Method.DeclaringType) : AsksContract(site);
+    }
+
+    // The compiler puts async methods and lambdas into nested types.
+    private static string ClassOf(TypeReference type) => type.GetElementType().FullName.Split('/')[0];
+
+    private (Instruction[] Before, Instruction[] After) ClassCallMarks(Site site)
+    {
+        var method = (MethodReference)site.Instruction.Operand;
+        var arguments = AsksContract(site) ? PlainArguments.Load(site.Body, method) : [Instruction.Create(OpCodes.Ldnull)];
+        return ([.. arguments, .. Line(nameof(SourceMarks.BeginsCall), site, method.Name)], [Call(nameof(SourceMarks.EndsCall))]);
     }
 
     private static void Surround(Site site, Instruction[] before, Instruction[] after)

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Labs.Simulation;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Sends an event from a worker as an array. With the names of their members, the events of a long run fill its memory.</summary>
+internal sealed class TraceEventJson : JsonConverter<TraceEvent>
+{
+    public override void Write(Utf8JsonWriter writer, TraceEvent value, JsonSerializerOptions options)
+    {
+        writer.WriteStartArray();
+        writer.WriteNumberValue(value.At.Ticks);
+        writer.WriteStringValue(value.Node);
+        writer.WriteStringValue(value.Kind);
+        writer.WriteStringValue(value.Text);
+        writer.WriteStringValue(value.Value);
+        writer.WriteStringValue(value.Peer);
+        writer.WriteStringValue(value.Type);
+        writer.WriteNumberValue((int)value.Variant);
+        writer.WriteNumberValue(value.Id);
+        writer.WriteNumberValue(value.Iteration);
+        writer.WriteNumberValue(value.Cause);
+        writer.WriteNumberValue(value.Activity);
+        writer.WriteNumberValue(value.Incarnation);
+        writer.WriteNumberValue(value.Call);
+        writer.WriteNumberValue(value.WrittenIn);
+        writer.WriteNumberValue(value.Size);
+        writer.WriteNumberValue((long)value.Content);
+        WriteLine(writer, value.Source);
+        WriteLine(writer, value.Caller);
+        WriteLine(writer, value.Outer);
+        WritePart(writer, value.Operation, options);
+        WritePart(writer, value.Wait, options);
+        WritePart(writer, value.CutOff, options);
+        WritePart(writer, value.State, options);
+        writer.WriteEndArray();
+    }
+
+    public override TraceEvent Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var at = TimeSpan.FromTicks(ReadNumber(ref reader));
+        var happened = new TraceEvent(at, ReadText(ref reader) ?? "", ReadText(ref reader) ?? "", ReadText(ref reader) ?? "")
+        {
+            Value = ReadText(ref reader),
+            Peer = ReadText(ref reader),
+            Type = ReadText(ref reader),
+            Variant = (EventVariant)ReadNumber(ref reader),
+            Id = (int)ReadNumber(ref reader),
+            Iteration = ReadNumber(ref reader),
+            Cause = (int)ReadNumber(ref reader),
+            Activity = (int)ReadNumber(ref reader),
+            Incarnation = (int)ReadNumber(ref reader),
+            Call = (int)ReadNumber(ref reader),
+            WrittenIn = (int)ReadNumber(ref reader),
+            Size = ReadNumber(ref reader),
+            Content = (ulong)ReadNumber(ref reader),
+            Source = ReadLine(ref reader),
+            Caller = ReadLine(ref reader),
+            Outer = ReadLine(ref reader),
+            Operation = ReadPart<OperationDetail>(ref reader, options),
+            Wait = ReadPart<WaitDetail>(ref reader, options),
+            CutOff = ReadPart<IReadOnlyList<string>>(ref reader, options),
+            State = ReadPart<IReadOnlyList<StateValue>>(ref reader, options),
+        };
+        reader.Read();
+        return happened;
+    }
+
+    private static void WriteLine(Utf8JsonWriter writer, SourceLine? line)
+    {
+        writer.WriteStringValue(line?.File);
+        if (line is not null) writer.WriteNumberValue(line.Line);
+    }
+
+    private static void WritePart<T>(Utf8JsonWriter writer, T? part, JsonSerializerOptions options)
+    {
+        if (part is null) writer.WriteNullValue();
+        else JsonSerializer.Serialize(writer, part, options);
+    }
+
+    private static long ReadNumber(ref Utf8JsonReader reader)
+    {
+        reader.Read();
+        return reader.GetInt64();
+    }
+
+    private static string? ReadText(ref Utf8JsonReader reader)
+    {
+        reader.Read();
+        return reader.GetString();
+    }
+
+    private static SourceLine? ReadLine(ref Utf8JsonReader reader)
+    {
+        string? file = ReadText(ref reader);
+        return file is null ? null : new SourceLine(file, (int)ReadNumber(ref reader));
+    }
+
+    private static T? ReadPart<T>(ref Utf8JsonReader reader, JsonSerializerOptions options)
+    {
+        reader.Read();
+        return reader.TokenType == JsonTokenType.Null ? default : JsonSerializer.Deserialize<T>(ref reader, options);
+    }
+}
