@@ -13,7 +13,6 @@ namespace Labs.Benchmarks;
 internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
 {
     private const int TrialsMax = 6;
-    private const int ScreenRows = 24;
 
     // A mutant that loops or floods needs a worker process, which can be ended.
     private static readonly string[] Kinds = ["safety", "liveness", "budget", "exception"];
@@ -36,7 +35,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
 
         var marked = findings.FindAll(finding => finding.Trust >= Trust.Turn);
         var annotated = findings.FindAll(finding => finding is { Trust: Trust.Line, IsLineRight: not null });
-        Console.WriteLine($"\n{findings.Count} reports, of which {findings.Count(one => one.Rows <= ScreenRows)} fit {ScreenRows} rows.");
+        int fitting = findings.Count(one => one.Rows <= RowLimit.Rows);
+        Console.WriteLine($"\n{findings.Count} reports, of which {fitting} fit {RowLimit.Rows} rows.");
         Console.WriteLine($"{marked.Count} have the mark, and its turn is right in {marked.Count(one => one.IsTurnRight)}.");
         int inMember = annotated.Count(one => one.IsLineRight == true);
         Console.WriteLine($"{annotated.Count} have an annotation at a line, and that is right in {inMember}.");

@@ -9,7 +9,8 @@ public static partial class Annotations
     /// <summary>The number of annotations that GitHub shows.</summary>
     public const int AnnotationsMax = 10;
 
-    private const int LinesMax = 40;
+    // GitHub's runner cuts a message at 4,096 characters, and the command must stay.
+    private const int CharactersMax = 3500;
 
     /// <summary>Writes an annotation for the first bug, and for each of the next that has a timeline or a line of code.</summary>
     /// <param name="output">The job's log.</param>
@@ -27,7 +28,8 @@ public static partial class Annotations
         foreach (var bug in bugs)
         {
             var text = new FailureText(report, bug);
-            string[] lines = [report.Outcome(bug.Test), .. text.Whole().Take(LinesMax), .. text.CommandLine()];
+            string whole = PlainText.Lines(string.Join('\n', text.Whole()), CharactersMax);
+            string[] lines = [report.Outcome(bug.Test), whole, .. text.CommandLine()];
             Write(output, PlaceOf(bug.Failure), folder, TitleOf(bug.Test), string.Join('\n', lines));
         }
 

@@ -50,7 +50,7 @@ public abstract class VersionedClient<TReply, TResult>(
         if (answers.OfGet(reply) == (true, value, version))
             return;
         string refusal = history.WrongRefusal(key, answers.OfGet(reply).Version);
-        throw history.Wrong($"{this} gets \"{key}\" and is told {reply} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
+        throw history.Wrong($"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
     }
 
     /// <summary>Gets a key, and fails the run if it exists.</summary>
@@ -58,7 +58,7 @@ public abstract class VersionedClient<TReply, TResult>(
     {
         var reply = await GetAsync(key);
         if (answers.OfGet(reply).IsFound)
-            throw history.Wrong($"{this} gets \"{key}\", which no client has put, but is told {reply}", "wrong-answer");
+            throw history.Wrong($"{this} gets \"{key}\", which no client has put, but is told {ValueText.Of(reply)}", "wrong-answer");
     }
 
     /// <summary>Gets a key with the student's clerk.</summary>
@@ -73,7 +73,8 @@ public abstract class VersionedClient<TReply, TResult>(
         await EndAsync(operation, pending);
         var reply = await pending;
         var (isFound, value, version) = answers.OfGet(reply);
-        history.EndGet(operation, isFound, value, version, $"{reply}");
+        string status = isFound ? "" : "NoKey, ";
+        history.EndGet(operation, isFound, value, version, reply is null ? "" : $"{status}\"{value}\", version {version}");
         history.Clerks?.Check(Node, calls, operation, OperationResult.Ok);
         return reply;
     }

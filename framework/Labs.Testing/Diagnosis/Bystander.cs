@@ -27,20 +27,15 @@ internal static class Bystander
         return index.Operations.Any(other => other.Activity == send.Activity);
     }
 
+    // A client has a result of its own only if it has got no answer, or if it has had to judge the answer to a resend.
     private static bool PassesAnswerOn(RunIndex index, TracedOperation operation, Evidence fact)
     {
-        if (fact.Node != operation.Begin.Node || fact.Kind is not (FactKind.Result or FactKind.FailingTurn))
+        if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
-        var steps = index.ActivityOf(operation.Activity, fact.Node).ToList();
-        var result = steps.FindLast(step => step is { Event: EventKind.Exit, Variant: EventVariant.None });
-        var calls = steps.Where(step => step.Event == EventKind.Send).Select(index.CallOf);
-        var answer = calls.LastOrDefault(call => call is { IsWithinGroup: false } && call.Answer?.Id < result?.Id)?.Answer;
-        if (result?.Value is null || answer?.Value is null)
+        var steps = new OperationSteps(index).Of(operation).FindAll(step => step.Call is { IsWithinGroup: false });
+        if (steps.FindLast(step => step.Fate == CallFate.Answered) is not { } last)
             return false;
-
-        string returned = RecordText.Compact(result.Value);
-        string told = RecordText.Compact(answer.Value);
-        var values = RecordText.Fields(returned).Select(field => field.Value).DefaultIfEmpty(returned);
-        return values.All(value => told.Contains(value, StringComparison.Ordinal));
+        bool isResend = steps.Exists(step => step.Event.Type == last.Event.Type && step.Fate != CallFate.Answered);
+        return !isResend || last.Event.Outer is not null || fact.Event.Value is null;
     }
 }

@@ -25,7 +25,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>More about the same moment. Each text begins a new line.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
-    /// <summary>The values that the turn has read; null if they are not told. A short report has them only if there is room.</summary>
+    /// <summary>The values that the turn has read; null if they are not told.</summary>
     public string? Reads { get; init; }
 
     /// <summary>The changes of fields that are listed after the details.</summary>
@@ -43,6 +43,12 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     public SourceLine? Caller { get; init; } = Event.Caller;
+
+    /// <inheritdoc cref="TraceEvent.Outer"/>
+    public SourceLine? Outer { get; init; } = Event.Outer;
+
+    /// <summary>The row that counts it together with its neighbours, if it is in the middle of a list of calls; otherwise null.</summary>
+    public Evidence? CountedIn { get; init; }
 
     /// <summary>The number of handlers between it and the failure's operation. Its text is indented as far.</summary>
     public int Depth { get; init; }
@@ -66,17 +72,14 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether the failure's sentence speaks of it, so that the other rows make no sense without it.</summary>
     public bool IsCited { get; init; }
 
-    /// <summary>Whether every report has it, however few rows there are.</summary>
-    public bool IsEssential { get; init; }
-
     /// <summary>Whether it only tells what a handler has answered, without a wait.</summary>
     public bool IsPlainAnswer { get; init; }
 
-    /// <summary>Whether it only tells what a single request says, so that a row about its arrival makes it needless.</summary>
-    public bool IsPlainRequest { get; init; }
-
     /// <summary>Whether it is known to be among the failure's causes. Only <see cref="Ranking"/> decides that.</summary>
     public bool IsCause { get; init; }
+
+    /// <summary>Returns the same fact with one more detail.</summary>
+    public Evidence And(string detail) => this with { Details = [.. Details, detail] };
 }
 
 /// <summary>The code that the text of some evidence can reveal. Details that name fields are always about the student's code.</summary>
@@ -92,13 +95,13 @@ internal enum EvidenceOrigin
     Suite,
 }
 
-/// <summary>The order in which evidence gets room in a short report, after the kinds that <see cref="Ranking"/> puts first.</summary>
+/// <summary>How much a report needs some evidence.</summary>
 internal enum Relevance
 {
     /// <summary>The evidence is connected with the failure.</summary>
     Supporting,
 
-    /// <summary>The evidence helps sometimes.</summary>
+    /// <summary>The evidence helps sometimes. A long report leaves it out.</summary>
     Background,
 
     /// <summary>The evidence is usually harmless, and could mislead. Only a verbose report has it.</summary>

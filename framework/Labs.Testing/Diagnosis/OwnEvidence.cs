@@ -10,7 +10,9 @@ internal sealed class OwnEvidence(RunIndex index, Func<SourceLine, bool> isOwn)
     /// <summary>Returns what the student may see of a fact; null if nothing.</summary>
     public Evidence? Of(Evidence fact)
     {
-        var own = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller) };
+        var own = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), Outer = IfOwn(fact.Outer) };
+        if (fact.CountedIn is { } count)
+            own = own with { CountedIn = Of(count) };
         if (fact.Origin != EvidenceOrigin.AnyLab || !QuotesOtherCode(fact))
             return own;
         bool showsOwnFields = fact.IsOfTurn && fact.Paths.Count > 0;

@@ -10,8 +10,8 @@ internal static class Ranking
     // In each list, an earlier kind is nearer to the bug.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Election, Divergence, Loss, Delivery, LostRequest];
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
-    private static readonly FactKind[] OfBudget = [Undoing, Traffic, FailingTurn];
-    private static readonly FactKind[] OfWrongResult = [Divergence, Loss, LostRequest, LastWrite, Undoing, LastSetter, Result, FailingTurn];
+    private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
+    private static readonly FactKind[] OfWrongResult = [Divergence, Loss, LostRequest, LastWrite, Undoing, LastSetter, Result];
     private static readonly FactKind[] OfWrongState =
         [Divergence, Loss, Revival, Delivery, Reset, Consent, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
@@ -21,6 +21,9 @@ internal static class Ranking
     {
         var kinds = KindsFor(scene);
         var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
+        // A peer that has forgotten its first consent explains the whole failure. The other nodes have only counted its replies.
+        if (telling.Exists(fact => fact.Kind == Reset))
+            telling = telling.ConvertAll(fact => fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact);
         // The run doesn't show whether the answer is wrong, or the request, or the state from which the handler answers.
         bool isChainOpen = MostTelling(Wait, telling).Any(end => end.IsPlainAnswer);
         var causes = isChainOpen ? kinds.Except([Wait]).ToArray() : kinds;
@@ -35,6 +38,8 @@ internal static class Ranking
     /// <summary>Returns how far a cause points at the bug. The benchmark <c>marks</c> measures that on mutants.</summary>
     public static Trust TrustIn(Evidence cause) => cause.Kind switch
     {
+        // The run doesn't show whether the class that sends is wrong, or the one that calls it.
+        _ when cause.Outer is not null => Trust.None,
         Loss or LastTimer => Trust.Line,
         // Correct code usually makes this change, with data that is already wrong.
         LastWrite => Trust.None,
@@ -50,7 +55,7 @@ internal static class Ranking
         if (scene.IsStall)
             return scene.Demand is null ? OfStall : OfDemand;
         if (scene.Run.Failure?.Kind == FailureKind.Budget)
-            return OfBudget;
+            return scene.Run.Traffic is null ? OfBudget : [Undoing, Traffic];
         if (!scene.IsJudged)
             return OfFailedCode;
         return scene.Operation is null ? OfWrongState : OfWrongResult;

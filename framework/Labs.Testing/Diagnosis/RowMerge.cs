@@ -4,15 +4,7 @@ namespace Labs.Testing;
 internal static class RowMerge
 {
     /// <summary>Merges facts that are in the order of their relevance. A row has the place and the kind of its first fact.</summary>
-    public static List<Evidence> Of(IEnumerable<Evidence> facts)
-    {
-        List<Evidence> rows = [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
-        var turns = rows.Where(row => row is { IsOfTurn: true, Relevance: not Relevance.Aside });
-        var arrived = turns.Select(row => row.Input?.Call).ToHashSet();
-        return rows.ConvertAll(row => IsNeedless(row) ? row with { Relevance = Relevance.Aside } : row);
-
-        bool IsNeedless(Evidence row) => row.IsPlainRequest && arrived.Contains(row.Event.Id);
-    }
+    public static List<Evidence> Of(IEnumerable<Evidence> facts) => [.. facts.GroupBy(SubjectOf, (_, alike) => Merge([.. alike]))];
 
     private static object SubjectOf(Evidence fact)
     {
@@ -41,7 +33,6 @@ internal static class RowMerge
             Kind = first.Kind,
             Relevance = first.Relevance,
             IsCause = parts.Exists(fact => fact.IsCause),
-            IsEssential = parts.Exists(fact => fact.IsEssential),
             IsCited = parts.Exists(fact => fact.IsCited),
             Sequel = parts.Find(fact => fact.Sequel.Length > 0)?.Sequel ?? "",
             Details = [.. details.Distinct()],

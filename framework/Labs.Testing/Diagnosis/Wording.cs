@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Labs.Checking;
 using Labs.Simulation;
 
@@ -7,8 +6,6 @@ namespace Labs.Testing;
 /// <summary>Writes the nodes, times, counts and messages in evidence.</summary>
 internal sealed class Wording(RunIndex index)
 {
-    private const int ResultMax = 60;
-
     private readonly string? _onlyGroup = NodeNames.OnlyGroup(index);
 
     /// <summary>Whether the trace has dropped some events.</summary>
@@ -16,6 +13,9 @@ internal sealed class Wording(RunIndex index)
 
     /// <summary>The words that limit a claim that something never happens; empty if the trace is whole.</summary>
     public string AsFarAsKept => HasGaps ? " in the events that were kept" : "";
+
+    /// <summary>The words after a count that is a total; empty if the trace is not whole.</summary>
+    public string InAll => HasGaps ? "" : " in all";
 
     /// <summary>Orders the addresses of a group by their numbers.</summary>
     public static IComparer<string> ByNumber { get; } = Comparer<string>.Create((one, other) =>
@@ -40,17 +40,11 @@ internal sealed class Wording(RunIndex index)
     public static string Returns(TraceEvent exit)
     {
         string value = exit.Value is null ? "" : $" {Message(exit)}";
-        if (value.Length > ResultMax)
-            value = $"{value[..ResultMax]}...";
         var time = exit.Wait?.Lasted ?? TimeSpan.Zero;
         if (time == TimeSpan.Zero)
             return $"returns{value} at once";
         return time < TimeSpan.FromMilliseconds(1) ? $"returns{value}" : $"returns{value} after {Span(time)}";
     }
-
-    /// <summary>Whether a method has only passed on the result of another one. The event then has the line of that other method.</summary>
-    public static bool IsPassedOn([NotNullWhen(true)] TraceEvent? exit) =>
-        exit is { Event: EventKind.Exit, Source: not null, Wait.What: [_, ..] };
 
     /// <summary>Describes a wait of a node's code.</summary>
     public string Waits(TraceEvent wait) => wait.Wait?.Lasted is { } time

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <param name="textOf">Returns the text of a line; null if it is unknown.</param>
 internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, string?> textOf)
 {
-    private const int LengthMax = 105;
+    private const int LengthMax = 160;
 
     private static readonly string[] Conditions = ["if (", "if(", "else if", "} else if", "case ", "catch"];
 

@@ -144,6 +144,8 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         return this with
         {
             Details = traced.Run.Failure is { Place: not null } exact && Word(exact.Kind) == Kind ? exact.Details : Details,
+            // A result stores only the rule's name, so it lacks the limit of this check.
+            Violation = Violation with { Demand = traced.Run.Failure?.Violation.Demand ?? Violation.Demand },
             Thrown = thrown,
             Why = why,
             Diagnosis = diagnosis,

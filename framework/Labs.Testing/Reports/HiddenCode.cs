@@ -24,6 +24,7 @@ public static partial class HiddenCode
     {
         Source = null,
         Caller = null,
+        Outer = null,
         Text = happened.Event == EventKind.Throw ? happened.Type ?? "" : happened.Text,
     };
 

@@ -3,11 +3,9 @@ using static Labs.Testing.ReportLine;
 
 namespace Labs.Testing;
 
-/// <summary>Lays out a failure's report so that it fits a small terminal. All commands and <c>dotnet test</c> print these lines.</summary>
+/// <summary>Lays out a failure's report. All commands and <c>dotnet test</c> print these lines.</summary>
 internal sealed class ReportLayout(FailureReport report)
 {
-    private const int ScreenRows = 24;
-    private const int TimelineRowsMin = 10;
     private const int DetailsMax = 8;
     private const string NotWritten = "not written yet";
 
@@ -21,45 +19,22 @@ internal sealed class ReportLayout(FailureReport report)
     public List<ReportLine> Lines()
     {
         List<ReportLine> head = [new("", $"{Prefix}{report.Title} (part {report.Part})", LineStyle.Title), .. Reason(), .. Count()];
-        return [.. head, .. Body(ScreenRows - RowsOf(head))];
+        return [.. head, .. Body(RowLimit.Rows - RowsOf(head))];
     }
 
     /// <summary>Returns what follows the reason, for a command that has just printed the reason itself.</summary>
-    public List<ReportLine> Body(int rows = ScreenRows)
+    public List<ReportLine> Body(int rows = RowLimit.Rows)
     {
-        List<ReportLine> fixedLines = [.. Frames(), .. Notes(), .. Rule()];
-        List<ReportLine> links = [.. Links()];
         // A timeline explains a contradiction better than the list of operations in its details does.
         bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Shown.Any() == true;
         var details = isReplaced ? [] : FirstDetails();
-        int room = rows - RowsOf([.. details, .. fixedLines, .. links]);
-        var timeline = Timeline(Math.Max(TimelineRowsMin - RowsOf(details), room));
-        room -= RowsOf(timeline);
-
-        var shrink = IfItFits("shorter", report.ShrinkCommand ?? "", LineStyle.Command);
-        bool hasOutput = report is { HasPrinted: true, Picture: not null };
-        var console = IfItFits("console", hasOutput ? "what your code printed is in the picture" : "");
-        var probe = IfItFits("probe", MissingProbe() is { } name ? $"with the optional {name}, reports name the first wrong state" : "");
-        return [.. IsVerbose ? Details() : details, .. timeline, .. fixedLines, .. links, .. shrink, .. console, .. probe];
-
-        ReportLine[] IfItFits(string label, string text, LineStyle style = LineStyle.Plain)
-        {
-            ReportLine[] lines = text.Length == 0 ? [] : [Labelled(label, text, style)];
-            if (RowsOf(lines) > room && !IsVerbose)
-                return [];
-            room -= RowsOf(lines);
-            return lines;
-        }
+        List<ReportLine> middle = [.. Frames(), .. Notes(), .. Rule()];
+        var (timeline, isWhole) = TimelineWithin(rows - RowsOf([.. details, .. middle, .. Links(isWhole: true)]));
+        return [.. IsVerbose ? Details() : details, .. timeline, .. middle, .. Links(isWhole), .. Tips()];
     }
 
     /// <summary>Returns the evidence.</summary>
-    public List<ReportLine> Timeline(int rows = ScreenRows)
-    {
-        if (report.Diagnosis is not { } diagnosis)
-            return [.. GivenClues()];
-        var timeline = new Timeline(diagnosis, new CodeQuote(report.PathFor, report.TextOf));
-        return IsVerbose ? timeline.All() : timeline.Within(rows);
-    }
+    public List<ReportLine> Timeline(int rows = RowLimit.Rows) => TimelineWithin(rows).Lines;
 
     /// <summary>Returns the line that threw or looped, its text, and the lines that have led there.</summary>
     public IEnumerable<ReportLine> Frames()
@@ -90,10 +65,27 @@ internal sealed class ReportLayout(FailureReport report)
             yield return Labelled("note", note);
         if (report.Diagnosis?.Scene.Fields.Log.FullAt is { } time)
             yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long");
+        if (report.Diagnosis?.Scene.Run is { Search.IsLarge: true, Failure.Kind: FailureKind.Liveness })
+            yield return Labelled("note", "this trial is large, so its waits may get more time than the rule states");
     }
 
     /// <summary>Returns the broken rule; nothing if the check names none.</summary>
     public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];
+
+    private (List<ReportLine> Lines, bool IsWhole) TimelineWithin(int rows)
+    {
+        if (report.Diagnosis is not { } diagnosis)
+            return ([.. GivenClues()], true);
+        var timeline = new Timeline(diagnosis, new CodeQuote(report.PathFor, report.TextOf)) { IsVerbose = IsVerbose };
+        if (IsVerbose)
+            return (timeline.Lines([.. diagnosis.InFull]), true);
+        var chosen = RowLimit.Choose([.. diagnosis.Shown], facts => facts.Count <= rows && RowsOf(timeline.Lines(facts)) <= rows);
+        var lines = timeline.Lines(chosen);
+        int left = diagnosis.Shown.Except(chosen).Count();
+        if (left > 0)
+            lines.Add(Labelled("note", $"{left} {(left == 1 ? "fact is" : "facts are")} left out; replay --verbose shows all"));
+        return (lines, left == 0);
+    }
 
     // A program may set these two itself, without a run.
     private IEnumerable<ReportLine> GivenClues()
@@ -106,7 +98,7 @@ internal sealed class ReportLayout(FailureReport report)
 
     private ReportLine[] Reason()
     {
-        string reason = report.ReasonText;
+        string reason = ShortText.WithShortNumbers(report.ReasonText);
         if (!report.IsUnwritten)
             return [new("  ", $"{report.Kind}: {report.Diagnosis?.Scene.Words.In(reason) ?? reason}", LineStyle.Reason)];
 
@@ -126,16 +118,26 @@ internal sealed class ReportLayout(FailureReport report)
         return report.IsUnwritten || text.Length == 0 ? [] : [new("  ", text)];
     }
 
-    private IEnumerable<ReportLine> Links()
+    private IEnumerable<ReportLine> Links(bool isWhole)
     {
         if (Section() is [_, ..] section)
             yield return Labelled("read", report.PagePathFor(section), LineStyle.Command);
         if (report.Picture is { } picture)
             yield return Labelled("picture", picture, LineStyle.Command);
         foreach (string command in report.Commands)
-            yield return Labelled("run", command, LineStyle.Command);
+            yield return Labelled("run", isWhole ? command : $"{command} --verbose", LineStyle.Command);
         if (report.ModelAdvice?.For(report) is [_, ..] advice)
             yield return Labelled("model", advice, LineStyle.Command);
+    }
+
+    private IEnumerable<ReportLine> Tips()
+    {
+        if (report.ShrinkCommand is { } shrink)
+            yield return Labelled("shorter", shrink, LineStyle.Command);
+        if (report is { HasPrinted: true, Picture: not null })
+            yield return Labelled("console", "what your code printed is in the picture");
+        if (MissingProbe() is { } name)
+            yield return Labelled("probe", $"with the optional {name}, reports name the first wrong state");
     }
 
     private string Section()

@@ -42,7 +42,9 @@ public static class Story
 
     /// <summary>Returns all sentences, without numbers.</summary>
     /// <param name="run">A run with a schedule and events.</param>
-    public static IReadOnlyList<StorySentence> Sentences(RunResult run)
+    public static IReadOnlyList<StorySentence> Sentences(RunResult run) => Sentences(run, _ => true);
+
+    internal static IReadOnlyList<StorySentence> Sentences(RunResult run, Func<StorySentence, bool> isWanted)
     {
         ArgumentNullException.ThrowIfNull(run);
         string end = run.Failure?.Reason ?? run.Inconclusive ?? "nothing failed";
@@ -50,7 +52,7 @@ public static class Story
         string? group = NodeNames.OnlyGroup(RunIndex.Of(run));
         return
         [
-            .. SentencesBeforeEnd(run).Append(new StorySentence(run.Failure?.At ?? run.VirtualTime, end, last))
+            .. SentencesBeforeEnd(run).Where(isWanted).Append(new StorySentence(run.Failure?.At ?? run.VirtualTime, end, last))
                 .Select(sentence => sentence with { Text = NodeNames.In(sentence.Text, group) }),
         ];
     }

@@ -5,7 +5,10 @@ namespace Labs.Testing;
 /// <summary>The fields of one node just after a moment.</summary>
 internal sealed record NodeState(FieldHistory History, string Node, int Moment)
 {
+    private const int UsualLength = 64;
+    private const int NumbersLength = 90;
     private const int LengthMin = 24;
+    private const int SavingMin = 16;
 
     public bool Has(int path) => TextOf(path) is not null;
 
@@ -33,7 +36,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
     }
 
     /// <summary>Writes a value on one line, with as many of its parts as fit into about this many characters.</summary>
-    public string Describe(int path, int length)
+    public string Describe(int path, int length = UsualLength)
     {
         if (TextOf(path) is not { } text)
             return "absent";
@@ -43,6 +46,9 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
 
         if (History.IsItem(parts[^1]))
         {
+            // A number for each server is usually what the code has decided by.
+            if (parts.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']))
+                length = Math.Max(length, NumbersLength);
             var items = parts.Take(length).Select(item => DescribeItem(item, length));
             string whole = $"{{{string.Join(", ", items)}}}";
             return whole.Length <= length && !parts.Exists(part => History.Paths[part].IsCut) ? whole : text;
@@ -50,12 +56,12 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
 
         if (length < LengthMin)
             return $"{text}(...)";
-        int share = parts.Count == 1 ? length : length / 2;
+        int share = parts.Count == 1 ? length : length / 3 * 2;
         return $"({string.Join(", ", parts.Select(part => $"{History.Paths[part].Name}={Describe(part, share)}"))})";
     }
 
     /// <summary>Writes an item of a collection with its key or index.</summary>
-    public string DescribeItem(int item, int length)
+    public string DescribeItem(int item, int length = UsualLength)
     {
         string name = History.Paths[item].Name;
         return TextOf(item) == FieldText.Member ? name.Trim('[', ']') : $"{name}={Describe(item, length)}";
@@ -63,5 +69,5 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
 
     // The end of a text stays, because that is where appends go.
     private static string Shorten(string text, int length) =>
-        text.Length <= length + 3 ? text : $"{text[..(length / 3)]}...{text[^(length / 2)..]}";
+        text.Length <= length + SavingMin ? text : $"{text[..(length / 3)]}...{text[^(length / 2)..]}";
 }

@@ -6,29 +6,26 @@ namespace Labs.Testing;
 /// <summary>Shortens a student's messages and commands for a report. What says least is left out first.</summary>
 internal static partial class ShortText
 {
-    private const int LengthOfRow = 60;
-    private const int LengthMax = 115;
+    private const int LengthMax = 160;
     private const int ItemMin = 28;
-    private const int ValueMin = 12;
+    private const int ValueMin = 20;
+    private const int SavingMin = 10;
     private const int TailLength = 35;
 
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
     public static string Of(string record)
     {
-        string text = Whole(record);
-        if (text.Length <= LengthOfRow)
+        string text = WithoutCutList(LaterBytes().Replace(Whole(record), ""));
+        if (text.Length <= LengthMax + SavingMin)
             return text;
 
-        text = EmptyMember().Replace(WithoutCutList(text), KeepQuoted);
+        text = EmptyMember().Replace(text, KeepQuoted);
         if (text.Length > LengthMax)
             text = MemberType().Replace(text, KeepQuoted);
         var fields = RecordText.Fields(text);
         string name = text.Split('(')[0];
         for (int length = LengthMax; text.Length > LengthMax && fields.Count > 0 && length >= ValueMin; length--)
-        {
-            var cut = fields.Select(field => $"{field.Name}={Cut(field.Value, length)}");
-            text = $"{name}({string.Join(", ", cut)})";
-        }
+            text = $"{name}({CutAll(fields, length)})";
 
         // A record keeps the names of all its fields, unless there are very many.
         int limit = fields.Count > 0 ? 2 * LengthMax : LengthMax;
@@ -43,19 +40,9 @@ internal static partial class ShortText
         return JsonName().Replace(text, WithoutQuotes);
     }
 
-    /// <summary>Leaves out the last fields of a short record, as far as they don't fit into a row.</summary>
-    public static string FirstFields(string record)
-    {
-        var fields = RecordText.Fields(record).Select(field => $"{field.Name}={field.Value}").ToList();
-        string text = record;
-        for (int count = fields.Count - 1; count > 0 && text.Length > LengthOfRow; count--)
-            text = $"{record.Split('(')[0]}({string.Join(", ", fields.Take(count))}, ...)";
-        return text;
-    }
-
-    /// <summary>Leaves out the middle of numbers that can only be ids.</summary>
+    /// <summary>Keeps only the last digits of numbers that can only be ids.</summary>
     public static string WithShortNumbers(string text) =>
-        LongNumber().Replace(text, match => match.Groups["quoted"].Success ? match.Value : $"{match.Value[..3]}..{match.Value[^3..]}");
+        LongNumber().Replace(text, match => match.Groups["quoted"].Success ? match.Value : $"...{match.Value[^4..]}");
 
     // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters.
     private static string WithoutCutList(string text)
@@ -76,14 +63,22 @@ internal static partial class ShortText
         return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
     }
 
+    private static string CutAll(IEnumerable<(string Name, string Value)> fields, int length) =>
+        string.Join(", ", fields.Select(field => $"{field.Name}={Cut(field.Value, length)}"));
+
     private static string Cut(string value, int length)
     {
-        if (value.Length <= length)
+        if (value.Length <= length + SavingMin)
             return value;
         if (value.StartsWith('[') && value.EndsWith(']'))
             return CutList(RecordText.Items(value), length);
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));
+        if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
+            return value[..Math.Min(quote, length / 2)].TrimEnd('\\') + value[quote..];
+        // An inner record keeps the names of its fields, too.
+        if (value is ['(' or '{', .. var inner, ')' or '}'] && RecordText.Fields($"({inner})") is [_, ..] fields)
+            return $"{value[0]}{CutAll(fields, length)}{value[^1]}";
         int tail = length / 3;
         return $"{value[..(length - tail - 3)]}...{value[^tail..]}";
     }
@@ -103,8 +98,12 @@ internal static partial class ShortText
         return gap.Success ? int.Parse(gap.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
     }
 
-    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<![\w.])[0-9]{14,}\b""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<![\w.])-?[0-9]{14,}\b""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongNumber();
+
+    // Matches all but the first of some bytes that the trace has cut already.
+    [GeneratedRegex(@"(?<=\b0x[0-9A-F]{12})[0-9A-F]+(?=\.\.\. )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex LaterBytes();
 
     // JSON gets the notation of records, which has spaces to wrap at.
     [GeneratedRegex("""[{,]"(?<name>[$\w]+)":|(?<quoted>"(?:[^"\\]|\\.)*")""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

@@ -13,6 +13,11 @@ internal sealed class RunData(RunPage page)
     private const int SilentMax = 6;
 
     private readonly Dictionary<string, int> _texts = new(StringComparer.Ordinal) { [""] = 0 };
+
+    // A long run repeats a few names and messages many thousand times.
+    private readonly Dictionary<string, int> _names = new(StringComparer.Ordinal);
+    private readonly Dictionary<(EventKind Kind, string Text), int> _rows = [];
+    private readonly OrderedDictionary<string, long[]> _columns = new(StringComparer.Ordinal);
     private readonly SourceExcerpts _code = new(page);
     private readonly Wording _words = new(RunIndex.Of(page.Result.Run));
 
@@ -23,7 +28,7 @@ internal sealed class RunData(RunPage page)
     /// <summary>Returns the sentences of a run's story. Single messages and operations are included only if the run was shrunk.</summary>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
     {
-        var all = Story.Sentences(run);
+        var all = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
         if (all.Count > StoryMax / 4)
             all = [.. all.Where(sentence => !sentence.IsNoise)];
         return [.. all.Skip(all.Count - StoryMax)];
@@ -49,13 +54,27 @@ internal sealed class RunData(RunPage page)
         // The other parts have filled these two lists.
         data["code"] = _code.All();
         data["texts"] = List(_texts.Keys, text => _code.WithPaths(text));
-        data.WriteTo(json);
+        json.WriteStartObject();
+        foreach (var (name, value) in data)
+        {
+            json.WritePropertyName(name);
+            value!.WriteTo(json);
+        }
+
+        foreach (var (name, column) in _columns)
+        {
+            json.WriteStartArray(name);
+            Array.ForEach(column, json.WriteNumberValue);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndObject();
     }
 
     private JsonObject Head()
     {
         var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? ""))
-            .WithTexts(text => _words.In(_code.WithPaths(text)));
+            .WithTexts(text => ShortText.WithShortNumbers(_words.In(_code.WithPaths(text))));
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject
         {
@@ -85,7 +104,7 @@ internal sealed class RunData(RunPage page)
         Column("at", happened => -before + (before = happened.At.Ticks));
         Column("node", happened => NameOf(happened.Node));
         Column("kind", happened => TextOf(happened.Kind));
-        Column("text", happened => TextOf(RowText(happened)));
+        Column("text", happened => RowOf(happened));
         Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id);
         Column("call", happened => happened.Call == 0 ? -1 : happened.Id - happened.Call);
         Column("peer", happened => NameOf(happened.Peer));
@@ -97,7 +116,7 @@ internal sealed class RunData(RunPage page)
         Column("delayed", happened => happened.Variant == EventVariant.Delayed ? 1 : 0);
         Column("fate", happened => TextOf(losses[happened.Id].LastOrDefault()));
         Column("source", happened => _code.NumberOf(happened.Source));
-        Column("caller", happened => _code.NumberOf(happened.Caller));
+        Column("caller", happened => _code.NumberOf(happened.Caller ?? happened.Outer));
         // For each event with a change of state: its place, the count of values, and the name, text and role of each value.
         data["state"] = List(
             index.Events.Where(happened => happened.State is not null).SelectMany(happened => happened.State!
@@ -106,7 +125,7 @@ internal sealed class RunData(RunPage page)
             number => number);
         data["looks"] = List(index.Events.DistinctBy(happened => happened.Kind), happened => Look(happened, EventLook.Of(happened.Event)));
 
-        void Column(string name, Func<TraceEvent, long> value) => data[name] = List(index.Events, happened => value(happened));
+        void Column(string name, Func<TraceEvent, long> value) => _columns[name] = [.. index.Events.Select(value)];
 
         JsonObject Look(TraceEvent happened, EventLook look) => new()
         {
@@ -162,15 +181,16 @@ internal sealed class RunData(RunPage page)
     {
         var scene = diagnosis.Scene;
         var steps = new StepEvents(scene.Index);
-        var rows = Diagnosis.InOrderOfTime(diagnosis.Shown);
+        var rows = Diagnosis.InOrderOfTime(RowLimit.ForList(diagnosis.Shown));
         data["evidence"] = List(rows, evidence => new JsonObject
         {
             ["at"] = Wording.When(evidence.At),
             ["node"] = NameOf(evidence.Node),
-            ["text"] = evidence.Text + evidence.Sequel,
-            ["details"] = List(evidence.Lines, text => text),
+            ["text"] = ShortText.WithShortNumbers(evidence.Text + evidence.Sequel),
+            ["details"] = List(evidence.Lines, text => ShortText.WithShortNumbers(text)),
             ["event"] = Place(EventOf(evidence)),
             ["source"] = _code.NumberOf(evidence.Source),
+            ["outer"] = _code.NumberOf(evidence.Source is null ? null : evidence.Outer),
             ["paths"] = List(evidence.Paths, path => path),
             ["depth"] = evidence.Depth,
             ["isLead"] = evidence == diagnosis.Lead,
@@ -197,7 +217,21 @@ internal sealed class RunData(RunPage page)
 
     private string StateText(StateValue value) => value.Role == StateRole.Cut ? _words.In(value.Text) : value.Text;
 
-    private int NameOf(string? node) => TextOf(_words.In(node ?? ""));
+    private int NameOf(string? node)
+    {
+        node ??= "";
+        if (!_names.ContainsKey(node))
+            _names[node] = TextOf(_words.In(node));
+        return _names[node];
+    }
+
+    private int RowOf(TraceEvent happened)
+    {
+        var key = (happened.Event, happened.Text);
+        if (happened.Peer is null || !_rows.ContainsKey(key))
+            _rows[key] = TextOf(RowText(happened));
+        return _rows[key];
+    }
 
     // A turning point is a restart, a crash, or a change of any state except the progress of the log and the links.
     private static bool IsTurningPoint(TraceEvent happened) =>

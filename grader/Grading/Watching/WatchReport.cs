@@ -16,6 +16,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 {
     private const int ErrorLinesMax = 18;
     private const int WarningsMax = 3;
+
+    // The title and the reason.
+    private const int LinesOfReminder = 2;
+
+    // The last line, a line that is added later, and the cursor.
+    private const int RowsBelow = 4;
     private const string NextStep = "Save a file to run it again. Press Ctrl-C to stop.";
 
     private readonly bool _isTerminal = console.Profile.Capabilities.Interactive;
@@ -96,7 +102,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         var shown = ShownFailure.Of(scenario, graded, replay, place);
         shown.StartHere();
         string whose = IsMineExample ? $"The example in {MyTests.Folder}: " : "Your own test: ";
-        ShowRows(console.Rows(shown.Lines(scenario.IsMine ? whose : "")), NextStep);
+        var lines = shown.Lines(scenario.IsMine ? whose : "");
+        ShowRows(console.Rows(lines), NextStep, reminder: [.. console.Rows(lines.Take(LinesOfReminder))]);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
@@ -119,16 +126,22 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         console.Print($"{lab}: {line}");
     }
 
-    private void Show(IEnumerable<string> lines, string end) => ShowRows(lines.Select(console.Fit), end);
+    private void Show(IEnumerable<string> lines, string end) => ShowRows(lines.Select(console.Fit), end, reminder: []);
+
+    // A command is not wrapped, so it may take several rows. An empty row follows each block.
+    private int HeightOf(string[] block) => block.Length == 0 ? 0 : block.Sum(row => (row.Length / console.Profile.Width) + 1) + 1;
 
     // Writes the whole screen at once, because writing it line by line would flicker.
-    private void ShowRows(IEnumerable<string> rows, string end)
+    private void ShowRows(IEnumerable<string> rows, string end, string[] reminder)
     {
         if (_isTerminal) console.Clear();
         console.Print($"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s");
         console.Print("");
         string[] standing = [.. Passed.Concat(_mine).Select(console.Fit)];
-        foreach (string[] block in (string[][])[[.. rows], [.. _warnings.Select(console.Fit)], standing])
+        List<string[]> blocks = [[.. rows], [.. _warnings.Select(console.Fit)], standing];
+        // The top of a long report scrolls out of a small terminal.
+        if (_isTerminal && blocks.Sum(HeightOf) + RowsBelow > console.Profile.Height) blocks.Add(reminder);
+        foreach (string[] block in blocks)
         {
             if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
         }

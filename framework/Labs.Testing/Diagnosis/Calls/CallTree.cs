@@ -4,9 +4,9 @@ namespace Labs.Testing;
 internal sealed class CallTree(RunIndex index, Wording words)
 {
     private const int DepthMax = 2;
-    private const int RowsOfHandler = 4;
-    private const int CharactersOfRow = 56;
-    private const int FoldsTriedMax = 12;
+    private const int FoldsByFateMax = 6;
+    private const int LastFolds = 3;
+    private const int MiddleMin = 4;
     private const int FullFoldsMax = 1000;
 
     private readonly OperationSteps _steps = new(index);
@@ -15,83 +15,55 @@ internal sealed class CallTree(RunIndex index, Wording words)
     /// <summary>The calls whose handlers other rows follow.</summary>
     public Predicate<TracedCall> IsFollowed { get; init; } = _ => false;
 
-    /// <summary>Returns the rows of some steps. Those of the steps themselves take about this many rows of a small terminal.</summary>
-    public List<Evidence> Rows(List<OperationStep> steps, int rowsMax) => Rows(steps, rowsMax, depth: 0);
-
-    /// <summary>Returns one brief row for calls of one type.</summary>
-    public Evidence Row(List<OperationStep> steps) => new StepText(words, _folding) { IsBrief = true }.Of(new Fold([steps]));
-
-    private static Evidence AsBackground(Evidence row) => row with { Relevance = Relevance.Background };
-
-    private static int CountIn(List<Fold> folds) => folds.Sum(fold => fold.Steps.Count);
-
-    private static int RowsOf(Evidence row) => row.Lines.Prepend(row.Text).Sum(line => (line.Length / CharactersOfRow) + 1);
-
-    // The rows are in the order in which they get room.
-    private List<Evidence> Rows(List<OperationStep> steps, int rowsMax, int depth)
+    /// <summary>Returns the rows of some steps.</summary>
+    public List<Evidence> Rows(List<OperationStep> steps, int depth = 0)
     {
-        var folds = Shown(steps, rowsMax);
-        var text = new StepText(words, _folding) { IsBrief = depth > 0 || folds.Exists(fold => fold.Lines.Count > 1) };
+        var folds = _folding.ByFate(steps);
+        // Random losses break a loop into many short series.
+        if (folds.Count > FoldsByFateMax && _folding.ByType(steps) is var byType && byType.Count < folds.Count)
+            folds = byType;
+        var text = new StepText(words, _folding);
         List<Evidence> own = [];
-        List<Evidence> summaries = [];
         List<Evidence> others = [];
-        foreach (var (part, fold) in WithGaps(steps, folds))
+        foreach (var part in Parts(folds))
         {
-            bool isLast = part[^1] == steps[^1];
-            if (fold is null)
-            {
-                summaries.Add(Summary(part, depth));
+            var count = part.Length == 1 ? null : Summary([.. part.SelectMany(fold => fold.Steps)], depth);
+            own.AddRange(part.Select(fold => AtDepth(text.Of(fold), depth) with { InFull = InFull(fold.Steps, depth), CountedIn = count }));
+            if (part is [var only])
+                others.AddRange([.. HandlerRows(only.Steps, depth + 1, only == folds[^1]), .. WriterRows(only.Steps, only == folds[^1])]);
+            else
+                text = new StepText(words, _folding); // The next row must not refer to a request that may be left out.
+        }
+
+        own.Reverse();
+        return [.. own, .. others.DistinctBy(row => row.Event.Id)];
+    }
+
+    /// <summary>Returns one row for a node's calls of one type, with their fates.</summary>
+    public Evidence Row(IEnumerable<TracedCall> calls) => new StepText(words, _folding).Of(new Fold([[.. calls.Select(_steps.Of)]]));
+
+    /// <summary>Returns a value that is equal for calls that end alike.</summary>
+    public object FateOf(TracedCall call) => _folding.FateOf(_steps.Of(call));
+
+    private static Evidence AsBackground(Evidence row) =>
+        row with { Relevance = Relevance.Background, CountedIn = row.CountedIn is { } count ? AsBackground(count) : null };
+
+    // Each fold is a part, except in a long stretch between the first one, the first doubtful one, the longest one and the last ones.
+    private static IEnumerable<Fold[]> Parts(List<Fold> folds)
+    {
+        var doubtful = folds.Find(fold => fold.Steps.Exists(step => step.IsDoubtful));
+        var longest = folds.MaxBy(fold => fold.Steps.Count);
+        int begin = 0;
+        for (int end = 1; end <= folds.Count; end++)
+        {
+            if (!StandsAlone(end - 1) && !StandsAlone(end))
                 continue;
-            }
-
-            own.Insert(0, AtDepth(text.Of(fold), depth) with { InFull = InFull(part, depth) });
-            others.AddRange(HandlerRows(part, depth + 1, isLast));
-            others.AddRange(WriterRows(part, isLast));
+            foreach (var part in folds[begin..end].Chunk(end - begin < MiddleMin ? 1 : end - begin))
+                yield return part;
+            begin = end;
         }
 
-        return [.. own, .. summaries, .. others.DistinctBy(row => row.Event.Id)];
-    }
-
-    // Fates say more than types, unless they leave too little room for the steps.
-    private List<Fold> Shown(List<OperationStep> steps, int rowsMax)
-    {
-        var byFate = Fitting(_folding.ByFate(steps), rowsMax);
-        if (4 * CountIn(byFate) >= 3 * steps.Count)
-            return byFate;
-        var byType = Fitting(_folding.ByType(steps), rowsMax);
-        return CountIn(byType) > CountIn(byFate) ? byType : byFate;
-    }
-
-    // The last steps are nearest to the failure, and the first doubtful one may have changed what the later ones find.
-    private List<Fold> Fitting(List<Fold> folds, int room)
-    {
-        var doubtful = folds.Where(fold => fold.Steps.Exists(step => step.IsDoubtful)).Take(1);
-        var text = new StepText(words, _folding) { IsBrief = true };
-        HashSet<Fold> kept = [];
-        foreach (var fold in folds.TakeLast(1).Union(doubtful).Union(folds.TakeLast(FoldsTriedMax).Reverse()))
-        {
-            int rows = RowsOf(text.Of(fold));
-            if (kept.Count > 0 && rows > room)
-                break;
-            kept.Add(fold);
-            room -= rows;
-        }
-
-        return folds.FindAll(kept.Contains);
-    }
-
-    // Lists all steps in parts. The steps between two folds are a part without a fold.
-    private static IEnumerable<(List<OperationStep> Steps, Fold? Fold)> WithGaps(List<OperationStep> steps, List<Fold> folds)
-    {
-        int next = 0;
-        foreach (var fold in folds)
-        {
-            int first = steps.IndexOf(fold.Steps[0], next);
-            if (first > next)
-                yield return (steps[next..first], null);
-            yield return (fold.Steps, fold);
-            next = first + fold.Steps.Count;
-        }
+        bool StandsAlone(int i) => i == 0 || i >= folds.Count - LastFolds || folds[i] == doubtful || folds[i] == longest;
     }
 
     private IEnumerable<Evidence> InFull(List<OperationStep> steps, int depth)
@@ -124,7 +96,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     {
         bool hasRounds = steps.DistinctBy(step => (step.Event.At, step.Event.Type)).Count() < steps.Count;
         if (!hasRounds || _folding.ByFate(steps).Count <= 2)
-            return Rows(steps, RowsOfHandler, depth);
+            return Rows(steps, depth);
         return [AsBackground(Summary(steps, depth))];
     }
 

@@ -7,6 +7,9 @@ internal sealed class Folding
 {
     private const int RoundLengthMax = 4;
 
+    // Random losses often look like two rounds.
+    private const int RoundsMin = 3;
+
     private readonly Dictionary<string, string> _forms = new(StringComparer.Ordinal);
 
     /// <summary>Joins the steps with the same request, target and reply. Only their times are left out.</summary>
@@ -21,7 +24,7 @@ internal sealed class Folding
 
     /// <summary>Returns a value that is equal for steps that end alike. Their replies have one line and one form.</summary>
     public object FateOf(OperationStep step) =>
-        (TypeOf(step), step.Fate, step.Result?.Type, step.Reply?.Source, step.Reply?.Caller, FormOf(step.Reply));
+        (TypeOf(step), step.Fate, step.Result?.Text, step.Reply?.Source, step.Reply?.Caller, FormOf(step.Reply?.Value));
 
     private static List<Fold> Of(IEnumerable<OperationStep> steps, Func<OperationStep, object> shapeOf)
     {
@@ -39,10 +42,10 @@ internal sealed class Folding
             series[^1].Add(step);
         }
 
-        return [.. Rounds(shapes, series)];
+        return [.. Rounds([.. shapes.Zip(series, (shape, alike) => (shape, alike.Count))], series)];
     }
 
-    private static IEnumerable<Fold> Rounds(List<object> shapes, List<List<OperationStep>> series)
+    private static IEnumerable<Fold> Rounds(List<(object Shape, int Count)> shapes, List<List<OperationStep>> series)
     {
         int first = 0;
         while (first < series.Count)
@@ -55,25 +58,28 @@ internal sealed class Folding
         }
     }
 
-    // Counts the series from the first one on that repeat a round of this length. The last round may be incomplete, but not the second.
-    private static int Repeating(List<object> shapes, int first, int length)
+    // Counts the series from the first one on that repeat a round of this length. The last round may be incomplete.
+    private static int Repeating(List<(object Shape, int Count)> shapes, int first, int length)
     {
         int end = first + length;
         while (end < shapes.Count && shapes[end].Equals(shapes[end - length]))
             end++;
-        return end - first >= 2 * length ? end - first : 1;
+        return end - first >= RoundsMin * length ? end - first : 1;
     }
 
     private object TypeOf(OperationStep step) =>
-        (step.Event.Event, step.Event.Type, FormOf(step.Event), step.Event.Variant, step.IsOfPart, step.Fate == CallFate.None);
+        (step.Event.Event, step.Event.Type, RequestOf(step.Event), step.Event.Variant, step.IsOfPart, step.Fate == CallFate.None);
 
-    private string FormOf(TraceEvent? message)
+    // The arguments of a call of the suite have no names, by which a row could mark those that vary.
+    private string? RequestOf(TraceEvent send) => send.Variant == EventVariant.FromSuite ? send.Value : FormOf(send.Value);
+
+    private string FormOf(string? message)
     {
-        if (message?.Value is null)
+        if (message is null)
             return "";
-        if (!_forms.ContainsKey(message.Value))
-            _forms[message.Value] = MessageSeries.FormOf(message.Value);
-        return _forms[message.Value];
+        if (!_forms.ContainsKey(message))
+            _forms[message] = MessageSeries.FormOf(message);
+        return _forms[message];
     }
 }
 

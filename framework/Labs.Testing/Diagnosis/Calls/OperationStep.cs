@@ -23,6 +23,9 @@ internal sealed record OperationStep(TraceEvent Event)
     /// <summary>The events that have made what it reads, latest first: any renames, and then a write or a request.</summary>
     public IReadOnlyList<TraceEvent> Writes { get; init; } = [];
 
+    /// <summary>Whether a method of the suite has sent its request.</summary>
+    public bool IsOfSuite => Event.Variant == EventVariant.FromSuite;
+
     /// <summary>Whether it uses a file that has only a part of its text.</summary>
     /// <remarks>A read that has found no file has no text at all.</remarks>
     public bool IsOfPart => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];

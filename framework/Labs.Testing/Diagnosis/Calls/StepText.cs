@@ -6,18 +6,13 @@ namespace Labs.Testing;
 /// <summary>Writes the rows of folded steps. It writes each request only once, so it is used for one operation, in order.</summary>
 internal sealed class StepText(Wording words, Folding folding)
 {
-    private const int FatesMax = 4;
+    private const int FatesMax = 6;
     private const int FilesMax = 3;
-    private const int ResultMax = 64;
-    private const int ResultTail = 14;
     private static readonly TimeSpan Noticeable = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(100);
 
     // The request that the last row has written in full.
     private TraceEvent? _written;
-
-    /// <summary>Whether each message keeps only the first fields that fit into a row.</summary>
-    public bool IsBrief { get; init; }
 
     /// <summary>Returns the row of a fold. It has the time of the first step, and the line of the last.</summary>
     public Evidence Of(Fold fold)
@@ -31,22 +26,21 @@ internal sealed class StepText(Wording words, Folding folding)
             Details = texts[1..],
             Source = last.Source,
             Caller = last.Event.Caller,
-            IsPlainRequest = fold.Steps is [{ Fate: CallFate.None, Call: not null }] && Arrivals(fold.Steps).Length == 0,
+            Outer = last.Event.Outer,
         };
     }
 
     /// <summary>Returns a row that only counts some steps.</summary>
     public Evidence Summary(List<OperationStep> steps)
     {
-        var kinds = steps.GroupBy(step => step.Event.Kind, (verb, alike) => $"{verb}s {Counted([.. alike])}");
-        int unanswered = steps.Count(step => step is { Call.Receive: not null, Call.Answer: null });
-        string verbs = unanswered == 1 ? "arrives, but gets" : "arrive, but get";
-        string remark = unanswered == 0 ? "" : $"; {unanswered} {verbs} no reply";
-        return new Evidence($"{TraceText.List([.. kinds])}{Until(steps)}{remark}", steps[0].Event) { Source = steps[^1].Source };
+        var kinds = steps.GroupBy(step => step.IsOfSuite ? "call" : step.Event.Kind, (verb, alike) => $"{verb}s {Counted([.. alike])}");
+        int unanswered = steps.Count(step => step is { Call.Answer: null });
+        string remark = unanswered == 0 ? "" : $"; no reply to {unanswered} of them";
+        return new Evidence($"{TraceText.List([.. kinds])}{words.InAll}{Until(steps)}{remark}", steps[0].Event);
     }
 
     private static string Until(List<OperationStep> steps) =>
-        When(steps[^1].Event) == When(steps[0].Event) ? "" : $" until {When(steps[^1].Event)}";
+        When(steps[^1].Event) == When(steps[0].Event) ? "" : $", until {When(steps[^1].Event)}";
 
     private static string PluralOf(OperationStep step) => (step.Event.Event, step.Event.Variant) switch
     {
@@ -60,7 +54,7 @@ internal sealed class StepText(Wording words, Folding folding)
     {
         List<string> names = [.. steps.Select(step => step.Event.Text).Distinct()];
         string files = names.Count > FilesMax ? $"{names.Count} {PluralOf(steps[0])}: {names[0]}, ..., {names[^1]}" : TraceText.List(names);
-        string times = names.Count == steps.Count ? "" : $", {words.Times(steps.Count)} in all";
+        string times = names.Count == steps.Count ? "" : $", {words.Times(steps.Count)}{words.InAll}";
         return $"{steps[0].Event.Kind}s {files}{times}{(steps[0].IsOfPart ? ", with only a part of the text" : "")}";
     }
 
@@ -93,13 +87,6 @@ internal sealed class StepText(Wording words, Folding folding)
 
     private static bool IsLate(TraceEvent arrival, TracedCall call) => arrival.Variant == EventVariant.Delayed && arrival.Id > call.End?.Id;
 
-    // The end of a store's result has the version.
-    private static string Results(List<OperationStep> steps)
-    {
-        string text = MessageSeries.Text(steps.Select(step => step.Result!));
-        return text.Length <= ResultMax ? text : $"{text[..(ResultMax - ResultTail)]}...{text[^ResultTail..]}";
-    }
-
     private static string Patience(List<OperationStep> steps)
     {
         List<TimeSpan> times = [.. steps.Where(step => step.Call!.End is not null).Select(step => step.Call!.Duration)];
@@ -113,16 +100,18 @@ internal sealed class StepText(Wording words, Folding folding)
         if (steps[0].Call is null)
             return [Files(steps)];
         bool isBroadcast = steps.Count == steps.DistinctBy(step => step.Event.Peer).Count();
-        string times = isBroadcast ? "" : $", {words.Times(steps.Count)}{until}";
-        string sent = $"sends {Request(steps)} to {Targets(steps)}{times}";
+        string times = isBroadcast ? "" : $", {words.Times(steps.Count)}{words.InAll}{until}";
+        string sent = steps[0].IsOfSuite
+            ? $"calls {Request(steps)} on {Targets(steps)}{times}"
+            : $"sends {Request(steps)} to {Targets(steps)}{times}";
         var fates = steps.GroupBy(folding.FateOf, (_, alike) => alike.ToList()).ToList();
         if (fates.Count == 1)
             return [$"{sent}{(steps[0].Fate == CallFate.None ? "" : $"; {Fate(steps)}")}{Arrivals(steps)}{Pauses(steps)}"];
 
         var latest = fates.OrderBy(alike => alike[^1].Event.Id).TakeLast(FatesMax).ToList();
         int others = steps.Count - latest.Sum(alike => alike.Count);
-        var lines = latest.Select(alike => $"- {alike.Count} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
-        return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {others} with other results")];
+        var lines = latest.Select(alike => $"- {words.Times(alike.Count)} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
+        return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {words.Times(others)} with other results")];
     }
 
     private string Counted(List<OperationStep> steps)
@@ -133,10 +122,7 @@ internal sealed class StepText(Wording words, Folding folding)
         return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
     }
 
-    private string Messages(IEnumerable<TraceEvent> messages) =>
-        IsBrief ? ShortText.FirstFields(MessageSeries.Text(messages)) : MessageSeries.Text(messages);
-
-    private string Replies(List<OperationStep> steps) => Messages(steps.Select(step => step.Reply!));
+    private static string Replies(List<OperationStep> steps) => MessageSeries.Text(steps.Select(step => step.Reply!));
 
     private string Request(List<OperationStep> steps)
     {
@@ -145,15 +131,15 @@ internal sealed class StepText(Wording words, Folding folding)
         if (isConstant && _written is not null && _written.Type == first.Type && _written.Content == first.Content)
             return $"the same {first.Type}";
         _written = isConstant ? first : null;
-        return Messages(steps.Select(step => step.Event));
+        return MessageSeries.Text(steps.Select(step => step.Event));
     }
 
     private string Targets(List<OperationStep> steps) => words.NamesInOrder(steps.Select(step => step.Event.Peer!));
 
-    private string Fate(List<OperationStep> steps)
+    private static string Fate(List<OperationStep> steps)
     {
         if (steps[0].Result is { } result)
-            return $"{result.Type} returns {Results(steps)}".TrimEnd();
+            return $"{result.Type} returns {ShortText.Of(result.Value ?? "")}".TrimEnd();
         if (steps[0].Fate == CallFate.NotAwaited)
             return "goes on before a reply comes";
         if (steps[0].Fate != CallFate.Answered)
@@ -162,7 +148,7 @@ internal sealed class StepText(Wording words, Folding folding)
         return $"gets {Replies(steps)}{(isSlow ? Patience(steps) : "")}";
     }
 
-    private string Reason(List<OperationStep> steps) => steps[0].Fate switch
+    private static string Reason(List<OperationStep> steps) => steps[0].Fate switch
     {
         CallFate.Lost => "the request is lost",
         CallFate.Cut => "the link is cut",
@@ -173,6 +159,6 @@ internal sealed class StepText(Wording words, Folding folding)
         CallFate.Late when steps[^1].Call!.Late is { } late => $"{Replies(steps)} arrives after {Span(late.At - steps[^1].Event.At)}",
         CallFate.Late => $"{Replies(steps)} is too late",
         CallFate.Unanswered => "the handler doesn't answer",
-        _ => steps[^1].Reply is null ? "the request has not arrived" : "the reply has not arrived",
+        _ => steps[^1].Reply is null ? "the request has not arrived" : $"{Replies(steps)} is still on its way",
     };
 }

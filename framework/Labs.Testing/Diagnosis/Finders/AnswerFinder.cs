@@ -7,9 +7,6 @@ namespace Labs.Testing;
 /// <summary>Finds where a wrong result came from: the line that returned it, the calls before it, and the server that answered.</summary>
 internal sealed class AnswerFinder(FailureScene scene)
 {
-    private const int RowsOfCalls = 7;
-    private const int RowsOfEarlierCalls = 5;
-
     private readonly RunIndex _index = scene.Index;
     private readonly OperationSteps _steps = new(scene.Index);
     private readonly CallTree _tree = new(scene.Index, scene.Words);
@@ -21,7 +18,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         if (scene.Followed is not { } wrong || wrong == scene.Chain?.Operation)
             return [];
         if (!scene.IsJudged || scene.Operation?.End is null)
-            return [.. Title(wrong), .. _tree.Rows(_steps.Of(wrong), RowsOfCalls)];
+            return [.. Title(wrong), .. _tree.Rows(_steps.Of(wrong))];
         List<Evidence> own = [.. OfResult(wrong)];
         if (wrong.Begin.Event == EventKind.Called)
         {
@@ -72,10 +69,12 @@ internal sealed class AnswerFinder(FailureScene scene)
         if (last is not null)
         {
             var reply = _replies.Of(last, last.Send.Type!);
-            rows.Add(IsRead(operation) ? reply with { Kind = FactKind.Result } : reply with { IsCited = true });
+            // A server that has asked the others only passes on its state.
+            bool isSuspect = IsRead(operation) && !_replies.IsConfirmed(last);
+            rows.Add(isSuspect ? reply with { Kind = FactKind.Result } : reply with { IsCited = true });
         }
 
-        return [.. rows, .. _tree.Rows(WithoutReplyOf(last, steps), RowsOfCalls)];
+        return [.. rows, .. _tree.Rows(WithoutReplyOf(last, steps))];
     }
 
     // A write is of little interest if it was sent once, and its server waited for the others.
@@ -92,7 +91,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(last);
         if (isOrdinary)
             return [reply with { Relevance = Relevance.Background }];
-        return [reply, .. _tree.Rows(WithoutReplyOf(last, steps), RowsOfEarlierCalls)];
+        return [reply, .. _tree.Rows(WithoutReplyOf(last, steps))];
     }
 
     // A call without a result can only have made a change, which the wrong call has then read.
@@ -102,7 +101,7 @@ internal sealed class AnswerFinder(FailureScene scene)
         if (exit is null)
             return [];
         var change = new TracedOperation(_index.ActivityOf(exit.Activity, exit.Node).First()) { End = exit };
-        var rows = _tree.Rows(_steps.Of(change), RowsOfEarlierCalls).Where(row => told.TrueForAll(other => other.Event != row.Event));
+        var rows = _tree.Rows(_steps.Of(change)).Where(row => told.TrueForAll(other => other.Event != row.Event));
         return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
     }
 

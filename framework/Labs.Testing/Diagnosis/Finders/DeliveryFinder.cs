@@ -84,10 +84,8 @@ internal static class DeliveryFinder
         var links = sent.GroupBy(call => call.Target).Where(link => link.All(call => call.Receive is null)).ToList();
         if (links.Count == 0)
             return null;
-        var last = links[0].Last().Send;
-        string targets = scene.Words.Names(links.Select(link => link.Key));
-        string text = $"sends {Wording.Message(last)} to {targets} for the last time; it never arrives";
-        return new Evidence(text, last) { Kind = FactKind.LostRequest };
+        var row = new CallTree(scene.Index, scene.Words).Row([links[0].Last()]) with { Kind = FactKind.LostRequest };
+        return row.And($"none of its requests with that value reaches {scene.Words.Names(links.Select(link => link.Key))}");
     }
 
     private static Evidence? Holder(FailureScene scene, string value, string? field, string node)

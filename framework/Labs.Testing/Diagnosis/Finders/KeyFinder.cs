@@ -10,7 +10,6 @@ internal sealed class KeyFinder
     private const int EntriesMax = 2;
     private const int ChangesMax = 200;
     private const int LaterChangesMax = 3;
-    private const int ValueLength = 48;
 
     private readonly FailureScene _scene;
     private readonly FieldHistory _fields;
@@ -33,7 +32,7 @@ internal sealed class KeyFinder
         if (changes.Count == 0)
             yield break;
 
-        var loss = SecondWrite(changes) ?? LostAppend(changes) ?? LastLoss(changes);
+        var loss = IsAboutValue() ? SecondWrite(changes) ?? LostAppend(changes) ?? LastLoss(changes) : null;
         if (loss is not null)
             yield return Describe(loss, changes) with { Kind = FactKind.Loss };
         bool hasReachedAnswerer = changes.Exists(change => change.Node == _scene.Reply?.Node);
@@ -56,6 +55,16 @@ internal sealed class KeyFinder
             yield return holders with { Relevance = isWrite ? Relevance.Aside : Relevance.Background };
     }
 
+    // An operation can also be wrong because it has returned at all. It then has no result, or the value that was last put.
+    private bool IsAboutValue()
+    {
+        var wrong = _scene.Operation!;
+        if (!AnswerFinder.IsRead(wrong))
+            return new OperationSteps(_scene.Index).EventsOf(wrong).FindLast(step => step.Event == EventKind.Exit) is not { Value: null };
+        return AnswerFinder.EarlierWrite(_scene) is not { IsWrong: false } write
+            || write.Begin.Operation?.Value != wrong.End?.Operation?.Value;
+    }
+
     private EntryChange? LastLoss(List<EntryChange> changes) =>
         FirstInGroup(changes).FindLast(change => change.IsLoss && IsRecent(change, changes) && !IsUndone(change, changes));
 
@@ -67,11 +76,7 @@ internal sealed class KeyFinder
             .Where(call => call.Target == _scene.Reply?.Node && holders.Contains(call.Caller) && call.Send.Id < _scene.Moment.Id)
             .GroupBy(call => (call.Caller, call.Send.Type))
             .LastOrDefault(calls => calls.All(call => call.Receive is null));
-        if (lost?.Last() is not { } last)
-            return null;
-        var words = _scene.Words;
-        string text = $"sends {last.Send.Type} to {words.Name(last.Target)} {words.Times(lost.Count())}, but it never arrives";
-        return new Evidence(text, last.Send) { Kind = FactKind.LostRequest };
+        return lost is null ? null : new CallTree(_scene.Index, _scene.Words).Row(lost) with { Kind = FactKind.LostRequest };
     }
 
     // The text of the append that the check has marked, as it stands in a field; null if there is none, or if others write it, too.
@@ -225,14 +230,14 @@ internal sealed class KeyFinder
     private string Values(string node, List<int> entries)
     {
         var state = _scene.StateOf(node);
-        return entries.Exists(state.Has) ? string.Join(" and ", entries.Select(entry => state.Describe(entry, ValueLength))) : "absent";
+        return entries.Exists(state.Has) ? string.Join(" and ", entries.Select(entry => state.Describe(entry))) : "absent";
     }
 
     private Evidence Describe(EntryChange change, List<EntryChange> changes)
     {
         var together = changes.Where(other => other.Moment == change.Moment).DefaultIfEmpty(change).Take(EntriesMax);
         var details = together.Select(one => new FieldChange(one.Entry, _fields.Before(one.Moment), _fields.After(one.Moment)));
-        var row = new TurnText(_scene).OfStep(change.Moment, details.Select(detail => detail.Describe(ValueLength)), [change.Entry]);
+        var row = new TurnText(_scene).OfStep(change.Moment, details.Select(detail => detail.ToString()), [change.Entry]);
         // An earlier write may have the same value, and would then be taken for the failing one.
         var failing = _scene.Operation!.Begin;
         bool isEarlierWrite = failing.Operation?.Kind is nameof(OperationKind.Put) or nameof(OperationKind.Append) && row.At < failing.At;

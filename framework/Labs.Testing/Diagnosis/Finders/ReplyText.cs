@@ -11,27 +11,27 @@ internal sealed class ReplyText(FailureScene scene)
     /// <summary>Describes the reply of a call that has one.</summary>
     /// <param name="call">The call.</param>
     /// <param name="request">The words for its request.</param>
-    public Evidence Of(TracedCall call, string request)
+    public Evidence Of(TracedCall call, string request) =>
+        Row(_index, call, $"answers {request} with {Message(call.Reply!)}{Handling(call)}") with { Details = [.. Standing(call.Reply!)] };
+
+    /// <summary>Returns a row at a call's reply. If the handler only passes on the result of another method, it has that line.</summary>
+    public static Evidence Row(RunIndex index, TracedCall call, string text)
     {
-        var reply = call.Reply!;
-        // A handler often only passes on the result of another method, whose line says more.
-        var exit = _index.StepsBetween(call.Receive!, reply).FindLast(step => step.Event == EventKind.Exit);
-        var origin = IsPassedOn(exit) ? exit : reply;
-        return new Evidence($"answers {request} with {Message(reply)}{Handling(call)}", reply)
-        {
-            Details = [.. Standing(reply)],
-            Source = origin.Source,
-            Caller = origin.Caller,
-        };
+        var origin = LastExitIn(index, call) is { Source: not null, Wait.What: [_, ..] } passedOn ? passedOn : call.Reply!;
+        return new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
+
+    /// <summary>Returns the last result of a contract's method in a call's handler; null if there is none.</summary>
+    public static TraceEvent? LastExitIn(RunIndex index, TracedCall call) => call is { Receive: { } receive, Reply: { } reply }
+        ? index.StepsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit)
+        : null;
 
     /// <summary>Whether the server has waited for the others before it replied, if there are any.</summary>
     public bool IsConfirmed(TracedCall call)
     {
         if (call.Reply!.At == call.Receive!.At)
             return !HasReplica(call.Reply);
-        var steps = _index.StepsBetween(call.Receive, call.Reply);
-        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
+        if (LastExitIn(_index, call) is { } exit)
             return exit.Value != ValueText.Null;
         return new OperationSteps(_index).OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
@@ -39,8 +39,7 @@ internal sealed class ReplyText(FailureScene scene)
     // The handler's own calls have their rows. If a method of a contract has done the asking, only its null says something.
     private string Handling(TracedCall call)
     {
-        var steps = _index.StepsBetween(call.Receive!, call.Reply!);
-        if (steps.FindLast(step => step.Event == EventKind.Exit) is { } exit)
+        if (LastExitIn(_index, call) is { } exit)
             return exit.Value == ValueText.Null ? $", when its {exit.Type} {Returns(exit)}" : "";
         bool isAlone = !HasAsked(call) && call.Reply!.At == call.Receive!.At && HasReplica(call.Reply);
         return isAlone ? ", without asking another server" : "";

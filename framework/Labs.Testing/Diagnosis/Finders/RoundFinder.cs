@@ -6,8 +6,6 @@ namespace Labs.Testing;
 /// <remarks>That is a peer that held the cited value, or that had given the same reply to the node of another cited event.</remarks>
 internal sealed class RoundFinder(FailureScene scene)
 {
-    private const int ValueLength = 40;
-
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
 
@@ -63,7 +61,7 @@ internal sealed class RoundFinder(FailureScene scene)
         var handling = Handling(call);
         if (trail.PlacesIn(state) is [int place, ..])
         {
-            string held = $"still holds {_fields.NameOf(place)} = {state.Describe(place, ValueLength)}";
+            string held = $"still holds {_fields.NameOf(place)} = {state.Describe(place)}";
             yield return handling with { Details = [.. handling.Details, held], Kind = FactKind.Consent };
             yield break;
         }

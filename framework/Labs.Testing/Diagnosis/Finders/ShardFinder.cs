@@ -8,7 +8,6 @@ internal sealed class ShardFinder
     private const int GroupsMax = 3;
     private const int EntriesMax = 4;
     private const int OrdersMax = 2;
-    private const int ValueLength = 50;
 
     private readonly FailureScene _scene;
     private readonly FieldHistory _fields;
@@ -62,7 +61,7 @@ internal sealed class ShardFinder
     {
         var state = _scene.StateOf(node);
         var held = _entries.Where(state.Has).Take(EntriesMax).ToList();
-        var values = held.Select(entry => $"{_fields.NameOf(entry)} = {state.Describe(entry, ValueLength)}");
+        var values = held.Select(entry => $"{_fields.NameOf(entry)} = {state.Describe(entry)}");
         return held.Count == 0 ? null : $"{_scene.Words.Name(node)} has {string.Join(", ", values)}";
     }
 
@@ -90,8 +89,6 @@ internal sealed class ShardFinder
     {
         List<int> paths = [.. Settings().Where(_fields.Steps[moment].Changes.ContainsKey).Take(EntriesMax)];
         var changes = paths.ConvertAll(path => new FieldChange(path, _fields.Before(moment), _fields.After(moment)));
-        var order = new TurnText(_scene).OfStep(moment, [FieldChange.Describe(changes)], paths);
-        bool isDuringOperation = order.At >= _scene.Operation!.Begin.At;
-        return isDuringOperation || _scene.IsStall ? order : order with { Relevance = Relevance.Background };
+        return new TurnText(_scene).OfStep(moment, [FieldChange.Describe(changes)], paths);
     }
 }

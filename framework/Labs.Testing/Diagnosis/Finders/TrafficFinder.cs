@@ -12,21 +12,25 @@ internal static class TrafficFinder
     {
         if (scene.Run.Traffic is not { Rows: [var largest, ..] } traffic)
             yield break;
-        var first = Describe(scene, traffic, largest);
-        var sent = first.Event;
-        yield return first with
-        {
-            Text = $"{first.Text} from {When(traffic.From)} to {When(traffic.To)}",
-            Details = sent.Peer is null ? [] : [$"such as {Message(sent)} to {scene.Words.Name(sent.Peer)}"],
-            Kind = FactKind.Traffic,
-        };
-
         // Only a budget of bytes counts replies.
         bool countsBytes = traffic.Rows.Any(row => row.IsReply);
-        foreach (var row in traffic.Rows.Take(SendersMax).Skip(1))
+        foreach (var alike in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(SendersMax))
         {
-            bool isSmall = countsBytes && 4 * row.Bytes < largest.Bytes;
-            yield return Describe(scene, traffic, row) with { Relevance = isSmall ? Relevance.Aside : Relevance.Supporting };
+            var row = alike.First();
+            var sum = row with { Count = alike.Sum(one => one.Count), Bytes = alike.Sum(one => one.Bytes) };
+            if (!countsBytes && IsAmongCalls(scene, traffic, row))
+                continue;
+            var example = ExampleOf(scene.Index, traffic, row) ?? scene.End;
+            var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
+            bool isSmall = countsBytes && 4 * sum.Bytes < largest.Bytes;
+            if (row != largest || example.Peer is null)
+            {
+                yield return fact with { At = traffic.To, Relevance = isSmall ? Relevance.Aside : Relevance.Supporting };
+                continue;
+            }
+
+            string text = $"sends {Message(example)} to {scene.Words.Name(example.Peer)}";
+            yield return fact with { Text = text, Details = [fact.Text], Kind = FactKind.Traffic };
         }
     }
 
@@ -34,13 +38,18 @@ internal static class TrafficFinder
     public static TraceEvent? Example(FailureScene scene) =>
         scene.Run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(scene.Index, traffic, largest) : null;
 
-    private static Evidence Describe(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row)
+    // The rows of an operation's calls have their total, and their pauses, too.
+    private static bool IsAmongCalls(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>
+        scene is { Followed: { } operation, Words.HasGaps: false } && operation.Begin.Node == row.Sender
+        && scene.Index.Calls.Select(call => call.Send)
+            .Where(sent => sent.Node == row.Sender && sent.Type == row.Type && sent.At >= traffic.From && sent.At <= traffic.To)
+            .All(sent => sent.Activity == operation.Activity);
+
+    private static string Total(CountedTraffic traffic, CountedTraffic.Row row)
     {
-        string verb = row.IsReply ? "answers" : "sends";
-        string times = row.Count == 1 ? "once" : $"{AmountRule.Write(row.Count)} times";
-        string text = $"{verb} {row.Type} {times} ({AmountRule.Write(row.Bytes)} bytes)";
-        var example = ExampleOf(scene.Index, traffic, row) ?? scene.End;
-        return new Evidence(text, example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
+        string times = row.Count == 1 ? "once" : $"{AmountRule.Write(row.Count)} times in all";
+        string bytes = row.Bytes == 0 ? "" : $" ({AmountRule.Write(row.Bytes)} bytes)";
+        return $"{(row.IsReply ? "answers" : "sends")} {row.Type} {times}{bytes} from {When(traffic.From)} to {When(traffic.To)}";
     }
 
     // It is the middle one of the messages with at least the average size, because the first ones are often needed.

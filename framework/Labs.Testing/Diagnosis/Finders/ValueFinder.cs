@@ -5,8 +5,6 @@ namespace Labs.Testing;
 /// <summary>Finds the last loss and the last put of each command or value that the failure names, and the nodes that held it.</summary>
 internal sealed class ValueFinder(FailureScene scene)
 {
-    private const int ValueLength = 40;
-
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
 
@@ -36,7 +34,7 @@ internal sealed class ValueFinder(FailureScene scene)
         // Once one node has lost a value, it makes others replace it, too.
         int loss = losses.Where(IsInPast).DefaultIfEmpty(losses.Min()).Min();
         var change = new FieldChange(trail.PlacesIn(_fields.Before(loss))[0], _fields.Before(loss), _fields.After(loss));
-        string detail = $"loses {trail.Name}: {change.Describe(ValueLength)}";
+        string detail = $"loses {trail.Name}: {change}";
         return _text.OfStep(loss, [detail], [change.Path]) with { Kind = FactKind.Loss };
     }
 
@@ -85,7 +83,7 @@ internal sealed class ValueFinder(FailureScene scene)
             return null;
         var after = _fields.After(put);
         int place = trail.PlacesIn(after)[0];
-        string detail = new FieldChange(place, _fields.Before(put), after).Describe(ValueLength);
+        string detail = new FieldChange(place, _fields.Before(put), after).ToString();
         // It matters most if it has brought back a value that was gone.
         bool hasReturned = trail.MovesUpTo(state).Count > 1;
         var step = _text.OfStep(put, [detail], [place]);

@@ -3,21 +3,23 @@ namespace Labs.Testing;
 /// <summary>Writes the values that a turn has read, such as <c>reads _term = 3; _match[1, 2] = 5, 0</c>.</summary>
 internal sealed class ReadText(FieldHistory fields)
 {
-    private const int ValueLength = 30;
+    private const int LengthMax = 130;
 
     // The same member of all servers fits, but not that of all entries of a log.
     private const int AlikeMax = 7;
 
-    /// <summary>Returns as many of the first reads as fit into a number of characters, and their paths.</summary>
-    public (string Text, List<int> Paths) Of(IEnumerable<FieldRead> reads, int lengthMax)
+    /// <summary>Returns as many of the first reads as fit into about two rows, and their paths.</summary>
+    public (string Text, List<int> Paths) Of(IReadOnlyList<FieldRead> reads)
     {
         List<string> texts = [];
         List<int> paths = [];
-        foreach (var alike in reads.GroupBy(ListOf))
+        var whole = reads.Where(read => read.State.Describe(read.Path) != read.State.TextOf(read.Path)).Select(read => read.Path).ToList();
+        var needed = reads.Where(read => !fields.IsItem(read.Path) || !whole.Contains(fields.Paths[read.Path].Parent));
+        foreach (var alike in needed.GroupBy(ListOf))
         {
             var shown = alike.Take(AlikeMax).OrderBy(read => read.Path).ToList();
             string text = Describe(shown);
-            if (texts.Count > 0 && texts.Sum(other => other.Length + 2) + text.Length > lengthMax)
+            if (texts.Count > 0 && texts.Sum(other => other.Length + 2) + text.Length > LengthMax)
                 continue;
             texts.Add(text);
             paths.AddRange(shown.Select(read => read.Path));
@@ -36,7 +38,7 @@ internal sealed class ReadText(FieldHistory fields)
     private string Describe(List<FieldRead> alike)
     {
         string name = fields.NameOf(alike[0].Path);
-        string values = string.Join(", ", alike.Select(read => read.State.Describe(read.Path, ValueLength)));
+        string values = string.Join(", ", alike.Select(read => read.State.Describe(read.Path)));
         if (alike.Count == 1)
             return $"{name} = {values}";
 

@@ -11,10 +11,6 @@ internal sealed class SliceFinder(FailureScene scene)
     // Further away, nearly every step of the run is connected with the failure, and so is some restart.
     private const int DistanceMax = 2;
 
-    // The characters of the reads: two rows for the failing turn, and one for another.
-    private const int ReadsOfFailingTurn = 96;
-    private const int ReadsOfOtherTurn = 46;
-
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
     private readonly ReadIndex _reads = new(scene);
@@ -22,26 +18,28 @@ internal sealed class SliceFinder(FailureScene scene)
     public IEnumerable<Evidence> Find() => [.. OfRefusal(), .. OfFailingTurn()];
 
     private IEnumerable<Evidence> OfRefusal() => scene.Chain is { Operation: not null, Links: var links }
-        ? links.Where(link => link.IsPlainAnswer).TakeLast(1).SelectMany(answer => Decision(answer.Event, "for that reply"))
+        ? links.Where(link => link.IsPlainAnswer).TakeLast(1).SelectMany(answer => Decision(answer.Event, "for that reply", _ => true))
         : [];
 
-    /// <summary>Finds the fields by which the failure's caller has decided what to send, whom to ask, and what to return.</summary>
+    /// <summary>Finds the fields by which the failure's caller has decided what to return, and the vector of a session.</summary>
     public IEnumerable<Evidence> OfCaller()
     {
         if (scene.Followed is not { } operation || scene.Task is not null || scene.Throw is not null)
             return [];
         var own = new OperationSteps(scene.Index).EventsOf(operation);
-        var sends = own.FindAll(step => step.Event == EventKind.Send && scene.Index.CallOf(step) is { IsWithinGroup: false });
-        if (sends.Count == 0)
+        if (own.Find(step => step.Event == EventKind.Send && scene.Index.CallOf(step) is { IsWithinGroup: false }) is not { } send)
             return [];
-        if (operation.End is null)
-            return Decision(sends[^1], $"for its last {sends[^1].Type}");
-
-        // If the first server has done all the work, it doesn't matter why the caller has chosen it.
-        string?[] route = sends.Select(send => send.Peer!).Distinct().ToList() is [var server] ? [server, server.Split('/')[1]] : [];
         var exits = own.Where(step => step is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
-        var result = exits.SelectMany(exit => Decision(exit, "for its result", route));
-        return [.. Forgotten(sends[0]), .. Decision(sends[0], $"for its {sends[0].Type}", route), .. result];
+        var result = exits.SelectMany(exit => Decision(exit, "for its result", _ => true));
+        return scene.Key is { Shard: null } ? [.. Forgotten(send), .. Decision(send, $"for its {send.Type}", IsVector), .. result] : result;
+    }
+
+    // A session remembers what it has seen in a collection of numbers.
+    private bool IsVector(FieldRead read)
+    {
+        var paths = _fields.TreeOf(_fields.FieldOf(read.Path)).ToList();
+        var values = paths.Where(path => read.State.Has(path) && !_fields.PartsOf(path).Any());
+        return paths.Exists(_fields.IsItem) && values.All(path => FieldChange.NumberIn(read.State, path) is not null);
     }
 
     // A caller may set a field back just before it sends it.
@@ -53,15 +51,15 @@ internal sealed class SliceFinder(FailureScene scene)
     }
 
     // Tells what the code has read before an action, and who had set that. The last value that it has read has usually decided.
-    private IEnumerable<Evidence> Decision(TraceEvent action, string purpose, params string?[] needless)
+    private IEnumerable<Evidence> Decision(TraceEvent action, string purpose, Predicate<FieldRead> isWanted)
     {
         var turn = scene.Turns.Of(action);
-        var reads = _reads.Before(action, turn).FindAll(read => !IsSetting(read) && !needless.Contains(read.State.TextOf(read.Path)));
-        var row = WithReads(new Evidence("", action), turn, reads, ReadsOfFailingTurn);
+        var reads = _reads.Before(action, turn).FindAll(read => !IsSetting(read) && isWanted(read));
+        var row = WithReads(new Evidence("", action), turn, reads);
         if (row.Reads is null)
             return [];
         var setters = new BackwardSlice(scene, _reads).Behind([action])
-            .Where(step => step.Distance == 1 && step.Paths.Intersect(row.Paths).Any())
+            .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.Paths).Any())
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
             .Take(PlainMax)
             .Select((step, rank) => Row(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
@@ -72,7 +70,8 @@ internal sealed class SliceFinder(FailureScene scene)
     // A value that only constructors set is a setting, unless it is a flag or a small number that code may have forgotten to change.
     private bool IsSetting(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
-        && _fields.ChangesOf(read.State.Node, read.Path).TrueForAll(moment => _fields.Steps[moment].IsStart);
+        && _fields.ChangesOf(read.State.Node, read.Path)
+            .TrueForAll(moment => _fields.Steps[moment].IsStart || !_fields.Before(moment).Has(_fields.FieldOf(read.Path)));
 
     private IEnumerable<Evidence> OfFailingTurn()
     {
@@ -100,7 +99,7 @@ internal sealed class SliceFinder(FailureScene scene)
         // The values that the rows above set come first, so that the reader can connect the two.
         var explained = shown.SelectMany(step => step.Paths).ToHashSet();
         var reads = _reads.Before(failing, turn).OrderByDescending(read => explained.Contains(read.Path));
-        var row = WithReads(_text.Of(turn), turn, reads, ReadsOfFailingTurn);
+        var row = WithReads(_text.Of(turn), turn, reads);
         var changes = row.Changes.Where(change => !_reads.IsRestless(change.Path));
         row = row with { Changes = [.. changes.OrderByDescending(change => explained.Contains(change.Path))] };
         // The report quotes the line that has thrown.
@@ -108,8 +107,8 @@ internal sealed class SliceFinder(FailureScene scene)
             row = row with { Source = null };
         if (start.Goal != SliceGoal.Guess)
             row = row with { Kind = FactKind.FailingTurn };
-        // The answer itself has its own row.
-        if (start.Goal == SliceGoal.Answer)
+        // An answer and an operation's calls have their own rows.
+        if (start.Goal == SliceGoal.Answer || scene is { Run.Traffic: not null, Followed: not null })
             return row.Lines.Count > 0 ? [row] : [];
 
         var outputs = start.Actions.Select(TurnFinder.OutputOf).OfType<Evidence>();
@@ -127,7 +126,7 @@ internal sealed class SliceFinder(FailureScene scene)
         if (!onlyShowsMessage || turn.Sending(scene.Index) is not { } sending)
             return [];
         var sender = scene.Turns.Of(sending);
-        var row = WithReads(_text.Of(sender), sender, _reads.Before(sending, sender), ReadsOfFailingTurn);
+        var row = WithReads(_text.Of(sender), sender, _reads.Before(sending, sender));
         return [row with { Kind = FactKind.LastSetter }];
     }
 
@@ -166,8 +165,9 @@ internal sealed class SliceFinder(FailureScene scene)
         return start.Goal switch
         {
             SliceGoal.Action => turn.Input is null,
-            // A store that has never held the key was last changed for another key.
-            SliceGoal.Answer => !_text.HasChanges(turn) && scene.Operation!.Begin.Operation?.Kind is null,
+            // A store that has never held the key was last changed for another key. Of several calls, any may be the wrong one.
+            SliceGoal.Answer => !_text.HasChanges(turn) && scene.Operation!.Begin.Operation?.Kind is null
+                && new OperationSteps(scene.Index).Of(scene.Operation).Count <= 1,
             _ => false,
         };
     }
@@ -200,18 +200,18 @@ internal sealed class SliceFinder(FailureScene scene)
     private Evidence WithReads(Evidence row, SliceStep step)
     {
         var turn = scene.Turns.At(step.Moment);
-        return WithReads(row, turn, _reads.UpTo(step.Moment, turn), ReadsOfOtherTurn);
+        return WithReads(row, turn, _reads.UpTo(step.Moment, turn));
     }
 
     // A value that the turn has changed may have been read before or after that, so only its change is shown.
-    private Evidence WithReads(Evidence row, Turn turn, IEnumerable<FieldRead> reads, int lengthMax)
+    private Evidence WithReads(Evidence row, Turn turn, IEnumerable<FieldRead> reads)
     {
         var changed = turn.Moments.SelectMany(moment => _fields.Steps[moment].Changes.Keys).ToHashSet();
         var touched = changed.SelectMany(_fields.AncestryOf).ToHashSet();
         var kept = reads.Where(read => !touched.Contains(read.Path) && IsTelling(read)).ToList();
         if (kept.Count == 0)
             return row;
-        var (text, paths) = new ReadText(_fields).Of(kept.OrderBy(read => _fields.Paths[read.Path].IsTime), lengthMax);
+        var (text, paths) = new ReadText(_fields).Of([.. kept.OrderBy(read => _fields.Paths[read.Path].IsTime)]);
         return row with { Reads = text, Paths = [.. row.Paths, .. paths] };
     }
 

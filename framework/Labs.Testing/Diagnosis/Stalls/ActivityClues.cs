@@ -51,7 +51,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         var batch = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
         var missing = Array.FindAll(batch, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
         if (wait.Variant != EventVariant.ForDelay && missing.Length > 0)
-            return CallClues.Outcome(missing).Prepend(new Evidence($"{waited}: {Missing(batch, missing)}", wait));
+            return CallClues.Batch(missing).Prepend(new Evidence($"{waited}: {Missing(batch, missing)}", wait));
 
         var earlier = Array.FindAll(calls, call => call.Send.Id < wait.Id);
         if (wait.Variant == EventVariant.ForDelay)
@@ -65,7 +65,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < wait.At + run.LengthOf(wait));
         if (during.Length > 0)
             return [clue, .. CallClues.Calls("", during)];
-        return [clue, .. batch.Length > 0 ? CallClues.Outcome(batch) : Handed(begin, wait)];
+        return [clue, .. batch.Length > 0 ? CallClues.Batch(batch) : Handed(begin, wait)];
     }
 
     private TraceEvent[] EventsOf(TraceEvent begin, TraceEvent? until) =>

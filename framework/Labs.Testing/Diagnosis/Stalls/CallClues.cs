@@ -3,7 +3,7 @@ using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
-/// <summary>Follows calls to their replies, or to the handlers that hold the replies up.</summary>
+/// <summary>Chooses the calls of a stall, and follows them into their handlers. <see cref="CallTree"/> tells their fates.</summary>
 internal sealed class CallClues(StalledRun run, Wording words, ActivityClues activities)
 {
     private const int TypesMax = 2;
@@ -12,7 +12,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     // Even a server that picks its peers at random rarely skips the same peer for this many calls.
     private const int OvertakenMin = 40;
 
-    private readonly Dictionary<ulong, string> _flags = [];
+    private readonly CallTree _tree = new(run.Index, words);
 
     /// <summary>The servers that lack what the scenario waits for, so that they can't help each other.</summary>
     public HashSet<string> Late { get; } = [];
@@ -30,23 +30,17 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
             types = [all.MaxBy(type => type[^1].Send.Id)!];
         // The suite's own servers are right, so calls of them come last.
         types = [.. types.OrderBy(IsToSuite)];
-        TracedCall[][] counted = [.. types.Select(run.LastSeries)];
-        string sent = TraceText.List([.. counted.Select(type => Sent(type, isAlone: types.Length == 1))]);
-        string leftOut = types.Select(LeftOut).FirstOrDefault(text => text.Length > 0, "");
-        var last = types[0][^1];
-        var first = counted.Select(type => type[0].Send).MinBy(send => send.Id)!;
-        var clue = new Evidence($"{prefix}sends {sent}{leftOut}", first)
-        {
-            Source = last.Send.Source,
-            Caller = last.Send.Caller,
-            Kind = last.IsWithinGroup && leftOut.Length == 0 ? FactKind.Circumstance : FactKind.Wait,
-        };
-        var telling = types.Where(type => IsToSuite(type) == IsToSuite(types[0])).OrderBy(type => type.Any(IsRefused));
+        var rows = types.Select(type => Series(prefix, type));
+        var telling = types.Where(type => IsToSuite(type) == IsToSuite(types[0]));
         Evidence[][] outcomes = [.. telling.Select(type => Outcome(type).ToArray())];
         // A handler that holds up its reply is what the caller waits for, whatever the other calls return.
         var heldUp = outcomes.FirstOrDefault(outcome => outcome is [_, _, ..] or [{ Event.Event: EventKind.Waits }]);
-        return (heldUp ?? outcomes.SelectMany(outcome => outcome)).Prepend(clue);
+        return rows.Concat(heldUp ?? outcomes.SelectMany(outcome => outcome));
     }
+
+    /// <summary>Tells exactly these calls of a node, and follows them.</summary>
+    public IEnumerable<Evidence> Batch(TracedCall[] calls) =>
+        calls.GroupBy(call => call.Send.Type).Select(type => _tree.Row(type) with { Kind = KindOf(type.Last()) }).Concat(Outcome(calls));
 
     /// <summary>Names the servers that an operation should have asked; empty if there are none.</summary>
     public IEnumerable<Evidence> NeverAsked(TracedCall[] calls) =>
@@ -54,7 +48,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         let leftOut = LeftOut(type)
         where leftOut.Length > 0
         let asked = words.Names(type[(type.Length / 2)..].Select(call => call.Target))
-        select new Evidence($"sends {type[0].Send.Type} to {asked}{leftOut}", type[0].Send) { At = run.End };
+        select new Evidence($"sends {type[0].Send.Type} to {asked}, but {leftOut}", type[0].Send) { At = run.End };
 
     /// <summary>Returns the last calls to the server that holds up an operation, or else refuses it; null if no server does.</summary>
     /// <remarks>A group of several is the service itself, whereas a single server usually tells only whom to ask.</remarks>
@@ -69,35 +63,31 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     {
         var last = link[^1];
         if (IsHeldUp(last))
-            return CutOff(last)?.Select(cut => cut with { At = run.End }) ?? Handler(link);
-        var answer = new Evidence($"{AsRole(last, last.Reply!)}answers the last {last.Send.Type}", last.Reply!) { IsPlainAnswer = true };
+            return CutOff(last) ?? Handler(link);
 
         // A handler may only pass on the refusal of another server.
         var own = new OperationSteps(run.Index).OfHandlers(last).Select(step => step.Call).OfType<TracedCall>();
         var further = MostTellingLink(own.Where(call => call.Answer?.Id < last.Reply!.Id));
-        return [WithOrigin(answer, last), .. Result(last), .. further is null ? [] : Callee(further)];
+        return [Answer(last, "the last "), .. Result(last), .. further is null ? [] : Callee(further)];
     }
 
     private List<TracedCall[]> LinksOf(IEnumerable<TracedCall> calls) =>
         [.. calls.GroupBy(call => call.Target, (_, link) => LastAlike([.. link]))];
 
-    private string AsRole(TracedCall call, TraceEvent reply) =>
-        IsToLeader(call) && run.LeadsSince(call.Target) < reply.Id ? $"as {run.AtEnd(call.Target)!.RoleName}, " : "";
-
     private static bool IsToSuite(TracedCall[] calls) => calls.Any(call => call is { Send.Source: not null, Reply.Source: null });
 
-    private string Sent(TracedCall[] calls, bool isAlone)
+    private Evidence Series(string prefix, TracedCall[] type)
     {
-        var last = calls[^1];
-        string targets = words.Names(calls.Select(call => call.Target));
-        int rounds = calls.DistinctBy(call => call.Send.At).Count();
-        if (rounds == 1)
-            return $"{Message(last.Send)} to {targets}";
-        bool hasOneTarget = calls.All(call => call.Target == last.Target);
-        string times = words.Times(hasOneTarget ? calls.Length : rounds);
-        if (calls.All(call => call.Send.Content == last.Send.Content) && isAlone)
-            return $"{Message(last.Send)} {times} to {targets}";
-        return $"{last.Send.Type} {times} to {targets}{(isAlone ? $", ending with {Message(last.Send)}" : "")}";
+        var series = run.LastSeries(type);
+        // Calls that have only just been sent say nothing yet.
+        var last = series.LastOrDefault(HasHadTime, series[^1]);
+        series = Array.FindAll(series, call => call.Send.At <= last.Send.At);
+        var row = _tree.Row(series);
+        var telling = MostTelling(LinksOf(series))[^1];
+        row = row with { Text = prefix + row.Text, Kind = KindOf(telling) };
+        if (series.Any(call => call.Send.Value != last.Send.Value))
+            row = row.And($"at {When(telling.Send)}, it sends {Message(telling.Send)} to {words.Name(telling.Target)}");
+        return LeftOut(type) is [_, ..] leftOut ? row.And($"but {leftOut}") with { Kind = FactKind.Wait } : row;
     }
 
     private string LeftOut(TracedCall[] calls)
@@ -111,28 +101,28 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         string[] others = [.. run.GroupOf(calls[^1].Target).Except([caller, .. recent]).Where(other => run.AreConnected(caller, other))];
         string never = sent.Exists(call => others.Contains(call.Target)) ? "no longer" : "never";
         if (run.LeaderOf(calls[^1].Target, caller) is { } leader && others.Contains(leader))
-            return $", but {(sent.Exists(call => call.Target == leader) ? "no longer" : "never")} to {AsLeader(leader)}";
+            return $"{(sent.Exists(call => call.Target == leader) ? "no longer" : "never")} to {AsLeader(leader)}";
         bool isNeglect = calls[0].IsWithinGroup
             ? calls.Length >= 2 * OvertakenMin
             : !recent.Any(target => run.AreConnected(caller, target));
         return others.Length > 0 && isNeglect
-            ? $", but {never} to {words.Names(others)}, which it can reach"
+            ? $"{never} to {words.Names(others)}, which it can reach"
             : "";
     }
 
-    /// <summary>Tells what became of calls of one type. Of several targets, it follows the one that could have ended the wait.</summary>
+    /// <summary>Follows calls into their handler. Of several targets, it takes the one that could have ended the wait.</summary>
     public IEnumerable<Evidence> Outcome(TracedCall[] calls)
     {
-        var links = LinksOf(calls);
-        var link = MostTelling(links);
+        var link = MostTelling(LinksOf(calls));
         var last = link[^1];
-        if (last.Receive is null)
-            return Unreached(calls, last);
         if (IsHeldUp(last))
             return CutOff(last) ?? Handler(link);
-        var alike = links.Where(other => FormOf(other[^1]) == FormOf(last) && other[^1].Content.Reply == last.Content.Reply);
-        string[] targets = [.. alike.Select(other => other[0].Target)];
-        return last.Answer is null ? [Unheard(link)] : [WithOrigin(Answered(link, targets), last), .. Result(last)];
+        if (last.Answer is null || IsToSuite(link))
+            return [];
+        // The picture opens at this event, and what went wrong is usually just before the first round.
+        var equal = link[(Array.FindLastIndex(link, call => call.Content.Reply != last.Content.Reply) + 1)..];
+        var first = equal.Length >= RoundsMin ? equal[0] : link[0];
+        return [Answer(first, "") with { Kind = KindOf(last) }, .. Result(last)];
     }
 
     private TracedCall[] MostTelling(List<TracedCall[]> links)
@@ -145,7 +135,6 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         Prefer(IsHeldUp);
         Prefer(call => call.Reply is not null);
         Prefer(call => !IsAmongLate(call));
-        Prefer(IsRefused);
         // A reply that differs from the others says most.
         int rarest = left.Min(CountAlike);
         Prefer(call => CountAlike(call) == rarest);
@@ -154,7 +143,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
 
         void Prefer(Predicate<TracedCall> isBetter) => left = left.Exists(isBetter) ? left.FindAll(isBetter) : left;
 
-        int CountAlike(TracedCall call) => all.Count(other => FormOf(other) == FormOf(call));
+        int CountAlike(TracedCall call) => all.Count(other => EndAlike(other, call));
     }
 
     private bool IsAmongLate(TracedCall call) => Late.Contains(call.Caller) && Late.Contains(call.Target);
@@ -164,7 +153,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     {
         bool isIgnoredByLate = call.Answer is not null && Late.Contains(call.Target) && !Late.Contains(call.Caller);
         bool isSlow = (call.End?.At ?? run.End) - call.Send.At >= run.Long;
-        bool holdsUp = !call.IsWithinGroup || IsRefused(call) || isIgnoredByLate || isSlow || call.Late is not null;
+        bool holdsUp = !call.IsWithinGroup || isIgnoredByLate || isSlow || call.Late is not null;
         return holdsUp ? FactKind.Wait : FactKind.Circumstance;
     }
 
@@ -173,23 +162,18 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     // Returns the last calls of a link that ended in the same way. A lost message says nothing, unless all of them are lost.
     private TracedCall[] LastAlike(TracedCall[] link)
     {
-        var ended = Array.FindAll(link, call => call.End is not null || run.End - call.Send.At >= run.Long);
+        var ended = Array.FindAll(link, HasHadTime);
         link = ended.Length > 0 ? ended : link;
         if (!run.AreConnected(link[0].Caller, link[0].Target) && link[^1].Receive is null)
             return link[^1..];
         var told = Array.FindAll(link, call => (call.Answer ?? call.Late) is not null || IsHeldUp(call));
         link = told.Length > 0 ? told : link;
-        return link[(Array.FindLastIndex(link, call => FormOf(call) != FormOf(link[^1])) + 1)..];
+        return link[(Array.FindLastIndex(link, call => !EndAlike(call, link[^1])) + 1)..];
     }
 
-    // Replies of one form come from one line, and have the same Booleans and enums.
-    public (bool, SourceLine?, SourceLine?, string) FormOf(TracedCall call) =>
-        call.Reply is { } reply ? (call.Answer is null, reply.Source, reply.Caller, FlagsOf(reply)) : (true, null, null, "");
+    private bool EndAlike(TracedCall one, TracedCall other) => _tree.FateOf(one).Equals(_tree.FateOf(other));
 
-    private bool IsRefused(TracedCall call) => call.Reply is { } reply && FlagsOf(reply).Contains("=false", StringComparison.Ordinal);
-
-    private string FlagsOf(TraceEvent reply) =>
-        _flags.TryGetValue(reply.Content, out string? flags) ? flags : _flags[reply.Content] = RecordText.Flags(reply.Value ?? "");
+    private bool HasHadTime(TracedCall call) => call.End is not null || run.End - call.Send.At >= run.Long;
 
     // Whether the handler has needed most of the call's time, and so much that it matters.
     public bool IsHeldUp(TracedCall call)
@@ -200,33 +184,6 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         return handled * 2 > ((call.Answer ?? call.Late) ?? reply).At - call.Send.At && (call.Answer is null || handled * 6 > run.Long);
     }
 
-    private IEnumerable<Evidence> Unreached(TracedCall[] calls, TracedCall last)
-    {
-        string[] cut = [.. calls.Select(call => call.Target).Distinct().Where(target => !run.AreConnected(last.Caller, target))];
-        string why = run.AtEnd(last.Target) switch
-        {
-            _ when cut.Length > 1 && cut.All(target => run.AtEnd(target) is { IsDown: true }) => $"{words.Names(cut)} are down",
-            _ when cut.Length > 1 => $"{words.Names(cut)} can't be reached",
-            { IsDown: true } => $"{words.Name(last.Target)} is down",
-            { IsPaused: true } => $"{words.Name(last.Target)} is paused",
-            _ when cut.Contains(last.Target) => $"{words.Name(last.Target)} can't be reached",
-            _ when last.Events.Any(happened => happened.Event == EventKind.Lost) =>
-                $"its {last.Send.Type} to {words.Name(last.Target)} is lost",
-            _ => $"its {last.Send.Type} to {words.Name(last.Target)} is still on its way",
-        };
-        string text = $"gets no reply: {why}{Patience(last)}";
-        return [new(text, last.End ?? last.Send) { Source = last.Send.Source, Caller = last.Send.Caller, Kind = KindOf(last) }];
-    }
-
-    private string Patience(TracedCall call) => (call.End is null ? run.End - call.Send.At : call.Duration) switch
-    {
-        var time when time < run.Long => "",
-        var time when call.End is null => $"; the call is still open after {Span(time)}{TimeoutOf(call)}",
-        var time => $"; the call ends only after {Span(time)}{TimeoutOf(call)}",
-    };
-
-    private static string TimeoutOf(TracedCall call) => call.Send.Wait?.Timeout is { } limit ? $" (timeout: {Span(limit)})" : "";
-
     // A handler is right to wait while its server is cut off. It is the caller that has to move on.
     private Evidence[]? CutOff(TracedCall call)
     {
@@ -236,27 +193,23 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         bool hasLostCaller = run.IsRunning(call.Caller) && !run.AreConnected(call.Caller, call.Target);
         if (call.Reply is not null || !(isOutvoted || hasLostCaller))
             return null;
-        string text = $"gets no reply: {words.Name(call.Target)} is cut off from {words.Names(isOutvoted ? cut : [call.Caller])}";
+        string text = $"has asked {words.Name(call.Target)}, which is cut off from {words.Names(isOutvoted ? cut : [call.Caller])}";
         if (isOutvoted && Array.Find(cut, run.Leads) is { } leader)
             text += $" (where {words.Name(leader)} leads)";
-        return [new(text + Patience(call), call.Send)];
+        return [new(text, call.Send) { At = run.End }];
     }
 
-    private TraceEvent? LastExitIn(TracedCall call) => call is { Receive: { } receive, Reply: { } reply }
-        ? run.Index.StepsBetween(receive, reply).FindLast(step => step.Event == EventKind.Exit)
-        : null;
-
-    // A handler often only passes on the result of another method, whose line says more.
-    private Evidence WithOrigin(Evidence answer, TracedCall call)
+    private Evidence Answer(TracedCall call, string which)
     {
-        var exit = LastExitIn(call);
-        return IsPassedOn(exit) ? answer with { Source = exit.Source, Caller = exit.Caller } : answer;
+        var reply = call.Reply!;
+        string role = IsToLeader(call) && run.LeadsSince(call.Target) < reply.Id ? $"as {run.AtEnd(call.Target)!.RoleName}, " : "";
+        return ReplyText.Row(run.Index, call, $"{role}answers {which}{call.Send.Type} with {Message(reply)}") with { IsPlainAnswer = true };
     }
 
     // A follower's null is expected.
     private Evidence[] Result(TracedCall call)
     {
-        var exit = LastExitIn(call);
+        var exit = ReplyText.LastExitIn(run.Index, call);
         if (exit is not { Value: ValueText.Null } || !IsToLeader(call) || run.Index.ConditionAfter(exit)?.Role != StateRole.Leads)
             return [];
         return [new($"{exit.Type} {Returns(exit)}", exit), .. new NodeClues(run, words).Obstacle(exit.Node, exit) ?? []];
@@ -265,38 +218,6 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
     // A leader that is cut off doesn't know that it has been replaced.
     private string AsLeader(string server) =>
         $"{words.Name(server)}, which {(run.IsInMinority(server) ? "believes that it leads" : "leads")}";
-
-    private Evidence Unheard(TracedCall[] link)
-    {
-        var last = link[^1];
-        var (caller, target) = (words.Name(last.Caller), words.Name(last.Target));
-        if (last is { Reply: { } reply, Late: null } && link.Length >= RoundsMin)
-            return new Evidence($"answers {Message(reply)}, but its replies don't reach {caller}", reply) { Kind = KindOf(last) };
-        string text = last switch
-        {
-            { Timeout: { } timeout, Late: { } arrival } => $"gives up after {Span(timeout.At - last.Send.At)}, but the reply of "
-                + $"{target} arrives after {Span(arrival.At - last.Send.At)}; that happens {words.Times(link.Length)}",
-            { Reply: null } => $"gets no reply: {target} has stopped{Patience(last)}",
-            _ when last.Events.Any(happened => happened.Event == EventKind.Lost) => $"the reply of {target} is lost{Patience(last)}",
-            _ => $"the reply of {target} is still on its way{Patience(last)}",
-        };
-        return new Evidence(text, last.End ?? last.Send) { Source = last.Send.Source, Caller = last.Send.Caller, Kind = KindOf(last) };
-    }
-
-    private Evidence Answered(TracedCall[] link, string[] targets)
-    {
-        var last = link[^1];
-        var equal = link[(Array.FindLastIndex(link, call => call.Content.Reply != last.Content.Reply) + 1)..];
-        var first = equal.Length >= RoundsMin ? equal[0] : link[0];
-        string text = $"{AsRole(last, first.Reply!)}answers {Message(first.Reply!)}";
-        if (link.Length > 1)
-            text += first == equal[0] ? ", and keeps doing so" : $", and so on up to {Message(last.Reply!)}";
-        if (last.Duration >= run.Long)
-            text += $"; the reply arrives {Span(last.Duration)} after the request";
-        text += words.SoDo([.. targets.Except([last.Target])]);
-        // The picture opens at this event, and what went wrong is usually just before the first round.
-        return new Evidence(text, first.Reply!) { Kind = KindOf(last), IsPlainAnswer = true };
-    }
 
     private IEnumerable<Evidence> Handler(TracedCall[] link)
     {
@@ -307,8 +228,7 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         string inHandler = $"in its handler of {receive.Type}, ";
         if (call.Reply is not { } reply)
             return activities.Activity(inHandler, receive);
-        string late = call is { Answer: null, Timeout: not null } ? $", but the caller gives up after {Span(call.Duration)}" : "";
-        var answered = new Evidence($"answers {Message(reply)} after {Span(reply.At - receive.At)}{late}", reply);
+        var answered = new Evidence($"answers {Message(reply)} after {Span(reply.At - receive.At)}", reply);
         Evidence[] waits = [.. activities.Activity(inHandler, receive, reply)];
         return [answered, .. Result(call).Union(waits)];
     }

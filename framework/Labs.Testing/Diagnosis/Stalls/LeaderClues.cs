@@ -70,10 +70,8 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
 
         if (last.Receive is null || last.Receive.Id > change.Id)
         {
-            bool isLost = last.Receive is null && last.Events.Any(step => step.Event == EventKind.Lost);
-            string fate = isLost ? "which is lost" : "which is delayed";
-            string text = $"sends its last {last.Send.Type} to {follower} before the election, {fate}";
-            yield return new Evidence(text, last.Send) { Kind = FactKind.Circumstance };
+            var row = new CallTree(run.Index, words).Row([last]) with { Kind = FactKind.Circumstance };
+            yield return row.And($"that is its last request to {follower} before the election");
         }
 
         var silence = change.At - last.Send.At;

@@ -5,7 +5,6 @@ namespace Labs.Testing;
 /// <summary>Tells the calls of an operation that doesn't return, and then the wait, handler or refusal that holds it up.</summary>
 internal sealed class OperationClues(StalledRun run, Wording words, ActivityClues activities)
 {
-    private const int RowsOfCalls = 7;
     private const int RoundsMin = 3;
     private const int ExchangesMax = 2;
 
@@ -27,6 +26,8 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         var pause = run.ActivityOf(pending).LastOrDefault(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null }
             && run.IsRecent(wait) && wait.Id > (calls.LastOrDefault()?.Send.Id ?? 0) && chain.All(clue => clue.Source != wait.Source));
         string text = $"begins {words.Operation(operation)}, which doesn't return in time";
+        if (run.Expected is not null && run.Begin - operation.Begin.At > run.Long)
+            text += $"; the time limit counts from {Wording.When(run.Begin)}";
         return chain.Prepend(new Evidence(text, operation.Begin) { Source = pause?.Source, Caller = pause?.Caller });
     }
 
@@ -37,7 +38,7 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
         var link = activities.CallClues.MostTellingLink(current);
         bool isHeldUp = link is not null && activities.CallClues.IsHeldUp(link[^1]);
         var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == link![0].Target };
-        List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. tree.Rows(steps, RowsOfCalls)];
+        List<Evidence> rows = [.. activities.CallClues.NeverAsked(calls), .. tree.Rows(steps)];
 
         List<Evidence> waits = [.. Waits(calls, pending)];
         if (waits.Count == 0 && recent.Count == 0)
@@ -90,7 +91,7 @@ internal sealed class OperationClues(StalledRun run, Wording words, ActivityClue
             .Where(calls => calls.Count >= RoundsMin && run.IsRecent(calls[^1].Send));
         return exchanges.Take(ExchangesMax).Select((calls, rank) =>
         {
-            var row = tree.Row(calls.ConvertAll(call => _steps.Of(call)));
+            var row = tree.Row(calls);
             var relevance = rank == 0 && calls[0].IsWithinGroup ? Relevance.Supporting : Relevance.Background;
             return row with { Text = $"meanwhile {row.Text}", Kind = FactKind.Circumstance, Relevance = relevance };
         });

@@ -1,5 +1,4 @@
 using Labs.Simulation;
-using static Labs.Testing.Wording;
 
 namespace Labs.Testing;
 
@@ -7,6 +6,7 @@ namespace Labs.Testing;
 internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues activities, AwaitedState state)
 {
     private readonly CallClues _calls = activities.CallClues;
+    private readonly CallTree _tree = new(run.Index, words);
     private readonly NodeClues _nodes = new(run, words);
 
     public Evidence[] FromServers(TraceEvent expected)
@@ -42,7 +42,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
 
         // A server whose peers disagree has come further than one that all of them refuse. So its obstacle is the one that counts.
         var own = run.Calls.Where(call => late.Contains(call.Caller) && run.IsDue(call)).GroupBy(call => call.Caller)
-            .OrderBy(calls => calls.Where(call => call.Answer is not null && run.IsRecent(call.Send)).DistinctBy(_calls.FormOf).Count())
+            .OrderBy(calls => calls.Where(call => call.Answer is not null && run.IsRecent(call.Send)).DistinctBy(_tree.FateOf).Count())
             .ThenBy(calls => calls.Last().Send.Id).LastOrDefault();
         if (own is not null && Own(own.Last()) is { } working)
             return working;
@@ -50,7 +50,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         if (theirs is null || !run.Calls.Any(call => call.Caller == theirs.Caller && run.IsRecent(call.Send)))
             return Silence(late);
         var quiet = run.Calls.LastOrDefault(call => late.Contains(call.Caller));
-        Evidence[] since = quiet is null ? [] : [new($"sends {quiet.Send.Type}, and no request after that", quiet.Send)];
+        Evidence[] since = quiet is null ? [] : [_tree.Row([quiet]).And("after that, it sends no request")];
         var link = Link("", theirs.Caller, [theirs.Target]);
         // The scenario expects nothing from a server that it has cut off.
         if (!run.AreConnected(theirs.Caller, theirs.Target))
@@ -83,11 +83,10 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
             return [new(never, run.AtEnd(node)!.Since) { Source = null }];
         }
 
-        string text = $"sends {Message(last.Send)}, and then no more requests to {words.Names(silent)}";
         var outcome = _calls.Outcome([last]);
         if (last.Answer is not null)
             outcome = outcome.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
-        return [new(text, last.Send), .. outcome, .. After(last)];
+        return [_tree.Row([last]).And($"after that, it sends no request to {words.Names(silent)}"), .. outcome, .. After(last)];
     }
 
     // Finds a long wait for several of these calls, or a long delay after one of them.
@@ -135,9 +134,8 @@ internal sealed class ServerClues(StalledRun run, Wording words, ActivityClues a
         }
 
         var batch = calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
-        string targets = words.Names(batch.Select(call => call.Target));
-        string text = $"sends {Message(last.Send)} to {targets}; after that, no request is sent{others}";
-        var lastCalls = _calls.Outcome([.. batch]).Prepend(new Evidence(text, last.Send)).Select(StalledRun.AsCircumstance);
+        var row = _tree.Row(batch).And($"after that, no request is sent{others}");
+        var lastCalls = _calls.Outcome([.. batch]).Prepend(row).Select(StalledRun.AsCircumstance);
         return [.. lastCalls, .. batch.Select(After).FirstOrDefault(after => after.Any()) ?? []];
     }
 

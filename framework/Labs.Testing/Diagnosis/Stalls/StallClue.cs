@@ -14,7 +14,8 @@ public sealed record StallClue(string Text, TraceEvent Event)
     internal static StallClue Of(Evidence link, Wording words)
     {
         string where = link.Node.Length == 0 ? "" : $" on {words.Name(link.Node)}";
-        return new StallClue($"At {Wording.When(link.At)}{where}: {link.Text}", link.Event) { Source = link.Source };
+        string details = link.Details.Count == 0 ? "" : $" ({string.Join("; ", link.Details)})";
+        return new StallClue($"At {Wording.When(link.At)}{where}: {link.Text}{details}", link.Event) { Source = link.Source };
     }
 
     /// <summary>Returns the whole sentence, with its place in the code.</summary>

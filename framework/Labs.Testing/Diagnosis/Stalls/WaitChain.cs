@@ -105,7 +105,7 @@ internal sealed class WaitChain
         if (text.Length == 0 || !Run.IsRunning(caller))
             return [];
         var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
-        return [row with { Origin = EvidenceOrigin.Suite, IsEssential = true }];
+        return [row with { Origin = EvidenceOrigin.Suite }];
     }
 
     // The way of the demanded value has its own line in the report, so this tells only who has stopped or waits.

@@ -6,8 +6,7 @@ namespace Labs.Testing;
 /// <summary>The change of one value between two states of a node.</summary>
 internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
 {
-    private const int ValueLength = 40;
-    private const int ListLength = 102;
+    private const int ListLength = 160;
     private const int NamesMax = 2;
 
     private FieldHistory Fields => Before.History;
@@ -43,7 +42,7 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         return [.. changes.OrderBy(change => change.IsFlag).ThenBy(change => change.IsInItem()).ThenBy(change => !change.GoesBack)];
     }
 
-    /// <summary>Writes as many changes as fit into two rows.</summary>
+    /// <summary>Writes as many changes as fit into three rows.</summary>
     /// <remarks>Others are named, but not counted, because a finder may have passed only some of a turn's changes.</remarks>
     public static string Describe(IReadOnlyList<FieldChange> changes)
     {
@@ -67,11 +66,11 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     }
 
     /// <summary>Writes the change, such as <c>_term: 2 -> 3</c>.</summary>
-    public string Describe(int valueLength)
+    public override string ToString()
     {
         string name = Fields.NameOf(Path);
-        string before = Before.Describe(Path, valueLength);
-        string after = After.Describe(Path, valueLength);
+        string before = Before.Describe(Path);
+        string after = After.Describe(Path);
         // A field that holds a timer or a delegate is not recorded until it is null for the first time.
         if (!Before.Has(Path) && After.IsNullOrAbsent(Path) && !Fields.IsItem(Path) && Before.Has(Fields.Paths[Path].Parent))
             return $"{name}: {FieldText.Unread} -> {after}";
@@ -82,8 +81,6 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         bool showsOnlyCount = after == After.TextOf(Path);
         return $"{name}: {before} -> {after}{(showsOnlyCount ? NewItem() : "")}";
     }
-
-    public override string ToString() => Describe(Before.Has(Path) && After.Has(Path) ? ValueLength / 2 : ValueLength);
 
     private static string Names(List<FieldChange> changes)
     {
@@ -96,7 +93,7 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     {
         var changed = Fields.PartsOf(Path).Where(part => After.Differences(part, Before).Any()).Take(2).ToList();
         bool isOneNewItem = changed is [int only] && Fields.IsItem(only) && !Before.Has(only) && Fields.IsReadWhole(only);
-        return isOneNewItem ? $" (new: {After.DescribeItem(changed[0], ValueLength)})" : "";
+        return isOneNewItem ? $" (new: {After.DescribeItem(changed[0])})" : "";
     }
 
     private bool IsInItem() => Fields.AncestryOf(Path).Any(Fields.IsItem);

@@ -30,6 +30,7 @@ internal sealed class TurnText(FailureScene scene)
         Paths = [.. changes.Take(3).Select(change => change.Path)],
         Source = changes is [var first, ..] ? first.Line : LineOf(turn),
         Caller = null,
+        Outer = null,
         IsOfTurn = true,
         Input = turn.Input,
     };
@@ -93,7 +94,7 @@ internal sealed class TurnText(FailureScene scene)
         var atInstant = _index.Events.Where(other => other.At == turn.At && other.Node == turn.Node);
         return atInstant.Where(other => other.Is(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
         {
-            [] => "runs on a timer",
+            [] => "continues after a wait",
             [{ Event: EventKind.Start }] => "runs just after its start",
             [{ Event: EventKind.Enter } call] when call.Id < turn.Event.Id => $"runs just after the call {Message(call)}",
             _ => "runs",
@@ -110,12 +111,9 @@ internal sealed class TurnText(FailureScene scene)
         return $"{role}in {epoch.Name} {epoch.Text}, ";
     }
 
-    // In a protocol without roles, a node takes part in many rounds at once, and each has its own ballot.
-    private StateValue? EpochIn(NodeCondition? condition)
-    {
-        bool hasRoles = _index.Nodes.Any(node => _index.ConditionsOf(node)[^1].RoleName is not null);
-        return hasRoles && condition is { IsOutdated: false } ? condition.Epoch : null;
-    }
+    // A node without a role takes part in many rounds at once, or makes new views itself, which the suite sees only later.
+    private static StateValue? EpochIn(NodeCondition? condition) =>
+        condition is { IsOutdated: false, RoleName: not null } ? condition.Epoch : null;
 
     // An equal request that changes nothing, such as a heartbeat, is not worth a mention.
     private string Again(Turn turn)

@@ -21,8 +21,10 @@ function evidenceElement(page, row) {
   };
   const details = row.details.map(text => element('code', {}, text));
   const code = run.code[row.source - 1];
+  const outer = run.code[row.outer - 1];
   return element('li', { 'aria-current': String(row.event === page.selected), class: `depth${row.depth}${row.isLead ? ' lead' : ''}` },
     element('button', { click: show },
       element('small', {}, `${row.at} `), element('b', {}, run.texts[row.node]), ` ${row.text}`, ...details),
-    code && placeElement(code));
+    code && placeElement(code),
+    outer && element('small', {}, ', called from ', placeElement(outer)));
 }

@@ -3,7 +3,7 @@
 /* global element, hintLink, styled, timeText */
 
 /**
- * The header has room for two lines of the reason, one of the rule and one of facts. The details of the failure have the rest.
+ * The header has room for two lines of the reason, the rule, and one line of facts. The details of the failure have the rest.
  * @param {ShownPage} page
  */
 function headElement(page) {
@@ -16,7 +16,7 @@ function headElement(page) {
   const wrong = run.seconds[run.violation] < run.end ? `, went wrong at ${timeText(run.seconds[run.violation])} s` : '';
   return element('header', {},
     element('h1', { title: run.reason }, run.reason || 'Nothing failed.'),
-    run.rule ? element('div', { class: 'rule', title: run.rule }, 'The rule ', ...styled(run.rule)) : null,
+    run.rule ? element('div', { class: 'rule' }, 'The rule ', ...styled(run.rule)) : null,
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,

@@ -1,7 +1,7 @@
 // The drawings: the overview of the whole run, and the columns beside the list of events.
 
 // The distance of the columns from the left edge, after an event's number, time and gap.
-const LanesLeft = 172;
+const LanesLeft = 196;
 
 function theme() {
   const style = getComputedStyle(document.documentElement);

@@ -92,9 +92,29 @@ public sealed class CallTreeTests
         });
 
         Assert.That(rows, Has.Some.StartsWith("client/0 repeats this round until")
-            .And.Some.Match(@"\nsends Ask\(Key=""k"", Round=<0 to \d+>\) to servers 1 and 0, \d+ times; gets Told\(IsDone=false\)"
-                + @"\nsends Ask.* to server 2, \d+ times; no reply after 100 ms: the target is down; pauses 50 ms$")
+            .And.Some.Match(@"\nsends Ask\(Key=""k"", Round=<0 to \d+>\) to servers 1 and 0, \d+ times in all; gets Told\(IsDone=false\)"
+                + @"\nsends Ask.* to server 2, \d+ times in all; no reply after 100 ms: the target is down; pauses 50 ms$")
             .And.Some.EqualTo("client/0 can't reach server 2 (down), or server 3 (cut off)"));
+    }
+
+    [Test]
+    public void Unequal_series_are_no_round_and_a_long_list_loses_only_its_middle()
+    {
+        var run = Run(toy => toy.WrongAsync(async node =>
+        {
+            for (int round = 1; round <= 30; round++)
+            {
+                await node.Connect("server/0").CallAsync(new Read());
+                for (int i = 0; i < round; i++)
+                    await node.Connect("server/0").CallAsync(new Ask("k", round));
+            }
+        }));
+
+        string report = $"{new FailureReport("A", "Asks", "safety", "").WithEventsOf(new TrialResult(1, Verdict.Failed, run))}";
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(report, Does.Not.Contain("this round").And.Not.Contain("Round=15").And.Contain("facts are left out"));
+        Assert.That(report, Does.Match(@"(?s)sends Read\(\) to .*sends Ask \d+ times, Read \d+ times in all.*Round=30"));
     }
 
     [Test]
@@ -132,6 +152,20 @@ public sealed class CallTreeTests
     }
 
     [Test]
+    public void A_flood_keeps_a_short_trace_and_its_gaps_are_no_pauses()
+    {
+        var run = Run(toy => toy.WrongAsync(async node =>
+        {
+            for (int round = 0; round < 21_000; round++)
+                await node.Connect("server/0").CallAsync(new Ask("k", 0));
+        }));
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(run.Trace, Has.Count.LessThan(40_000));
+        Assert.That(Diagnosis.Of(run)!.Shown.Select(row => row.Text), Has.Some.Match("^sends Ask.*at least").And.None.Contains("pauses"));
+    }
+
+    [Test]
     public void A_handler_has_its_own_calls_below_the_request()
     {
         var run = Run(toy => toy.WrongAsync(node => node.Connect("server/0").CallAsync(new Relay())));
@@ -151,7 +185,7 @@ public sealed class CallTreeTests
             return toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k")));
         });
 
-        Assert.That(rows, Has.Some.Match(@"^server/0 meanwhile sends Ask\(Key=""transfer"".* to server 1, \d+ times until .*IsDone=false"));
+        Assert.That(rows, Has.Some.Match(@"^server/0 meanwhile sends Ask\(Key=""transfer"".* to server 1, \d+ times in all.*IsDone=false"));
     }
 
     [Test]

@@ -9,9 +9,9 @@ public sealed class ReportTextTests
         ["(", ")", "[", "]", "{", "}", "\"", "\\", ", ", " ", " = ", "=", "Put", "Key", "null", "1234567", "... 3 more", " bytes", "::error"];
 
     [Test]
-    public void Ids_and_empty_members_are_shortened_before_the_value() => Assert.That(
+    public void An_id_keeps_its_last_digits_and_a_short_record_all_its_fields() => Assert.That(
         ShortText.Of("PutRequest { Clerk = 1234567890123456789, Hint = null, Note = \"\", Value = \"1234567890123456789\" }"),
-        Is.EqualTo("PutRequest(Clerk=123..789, Value=\"1234567890123456789\")"));
+        Is.EqualTo("PutRequest(Clerk=...6789, Hint=null, Note=\"\", Value=\"1234567890123456789\")"));
 
     [Test]
     public void A_list_that_the_trace_has_cut_keeps_its_length() => Assert.That(
@@ -23,8 +23,8 @@ public sealed class ReportTextTests
     {
         foreach (string text in RandomTexts())
         {
-            Assert.That(ShortText.Of(text), Has.Length.LessThan(240), text);
-            Assert.That(ShortText.Of($"Put {{ Items = [{text}] }}"), Has.Length.LessThan(240), text);
+            Assert.That(ShortText.Of(text), Has.Length.LessThan(330), text);
+            Assert.That(ShortText.Of($"Put {{ Items = [{text}] }}"), Has.Length.LessThan(330), text);
         }
     }
 

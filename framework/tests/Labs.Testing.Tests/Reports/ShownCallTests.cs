@@ -67,10 +67,10 @@ public sealed class ShownCallTests
         Assert.That(index.Calls.First(call => call.Send.Type == "Ping").Answer!.Text, Does.EndWith("from toy/1"));
     }
 
-    [TestCase("calls", 1, "server 0  sends Ping .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:11")]
-    [TestCase("calls", 3, "server 0  sends Ping .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:11")]
-    [TestCase("bytes", 1, "server 1  sends Load .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:12")]
-    [TestCase("calls of one", 1, "server 1  sends Load .* from 1.000 s to 4.000 s\n.*\n +Subject.cs:12")]
+    [TestCase("calls", 1, "server 0  sends Ping.*\n.* in all.* from 1.000 s to 4.000 s\n +Subject.cs:11")]
+    [TestCase("calls", 3, "server 0  sends Ping.*\n.* in all.* from 1.000 s to 4.000 s\n +Subject.cs:11")]
+    [TestCase("bytes", 1, "server 1  sends Load.*\n.* in all.* from 1.000 s to 4.000 s\n +Subject.cs:12")]
+    [TestCase("calls of one", 1, "server 1  sends Load.*\n.* in all.* from 1.000 s to 4.000 s\n +Subject.cs:12")]
     public void A_budget_lists_exactly_the_messages_that_it_has_counted(string counter, int divisor, string firstRow)
     {
         long used = 0;

@@ -33,12 +33,14 @@ public sealed class TrueRowTests
             {
                 if (command == "start")
                     _timer = _node.Clock.CreateTimer(_ => { }, null, 60.Seconds(), 60.Seconds());
+                if (command == "sleep")
+                    _node.Start(async () => await _node.Delay(2.Seconds()));
                 if (command == "clear")
                     _callback = null;
                 if (command.StartsWith("add"))
                     _words.Add(command);
                 if (command.StartsWith("add"))
-                    _node.Persister.Save(new Stored(string.Concat(_words))); // saves
+                    _node.Persister.Save(new Stored(string.Concat(_words)), _node.Persister.Snapshot); // saves
                 if (command == "compact")
                     _node.Persister.Save(new Stored(""), new byte[7]);
                 if (command.StartsWith("note"))
@@ -70,7 +72,33 @@ public sealed class TrueRowTests
 
     [Test]
     public void A_long_collection_names_its_new_item() =>
-        Assert.That(ReportAfter("add first", "add second", "add third").ToString(), Does.Contain("3 items (new: [2]=\"add third\")"));
+        Assert.That($"{ReportAfter("add the first word", "add the second word", "add third")}", Does.Contain("(new: [2]=\"add third\")"));
+
+    [Test]
+    public void A_rule_says_why_a_check_has_another_limit()
+    {
+        var few = Rule.AtMost("few", "A", "At most {} calls.", 3000);
+        var soon = Rule.Within("soon", "A", "Within {}.", 2.Seconds());
+
+        using var scope = Assert.EnterMultipleScope();
+        Assert.That(few.Times(1).Describe("").Demand, Is.EqualTo("At most 3,000 calls."));
+        Assert.That(few.Plus(69).Describe("").Demand, Does.Contain("Here the limit is 3,069, because"));
+        Assert.That(soon.Plus(3.Seconds()).Describe("").Demand, Does.Contain("Here the limit is 5 s, because"));
+    }
+
+    [Test]
+    public void A_delay_that_has_ended_early_names_the_change_of_the_clock([Values] bool slowsDown)
+    {
+        var report = Report(async server =>
+        {
+            await AskAsync(server, "sleep");
+            server.SetClockDrift(slowsDown ? -500_000 : 0);
+            await Expect.Within(server.World, 5.Seconds(), "a leader", () => Task.FromResult<string?>(null));
+        });
+
+        var end = report.Diagnosis!.Scene.Index.Events.Single(happened => happened.Variant == EventVariant.LastTimer);
+        Assert.That(end.Text, slowsDown ? Does.Contain("its clock's speed had changed at 1.000 s") : Does.Not.Contain("clock"));
+    }
 
     [Test]
     public void The_line_below_a_change_has_made_it() =>
@@ -98,16 +126,17 @@ public sealed class TrueRowTests
     }
 
     [Test]
-    public void The_rule_and_one_line_of_code_stay_if_no_row_is_left()
+    public void A_long_report_leaves_out_only_its_background_and_says_so()
     {
         var report = ReportAfter("add a");
         var restart = new Evidence("restarts", report.Diagnosis!.Scene.End) { Source = null };
         var withLine = restart with { Text = "votes", Source = new SourceLine("Subject.cs", 7) };
-        var links = restart with { Text = "can't reach server 1", IsEssential = true };
+        var links = restart with { Text = "can't reach server 1" };
         var background = restart with { Text = string.Concat(Enumerable.Repeat("crashes ", 100)), Relevance = Relevance.Background };
         report = report with
         {
             Violation = new Violation("it went wrong", Rule: "votes") { Demand = "A server votes once." },
+            Commands = ["./lab replay toy"],
             Diagnosis = report.Diagnosis with { Evidence = [restart, withLine, links, background] },
         };
 
@@ -116,6 +145,8 @@ public sealed class TrueRowTests
 
         Assert.That(timeline, Does.Contain("Subject.cs:7").And.Contain("can't reach server 1").And.Not.Contain("crashes"));
         Assert.That(body, Does.Contain("rule     votes: A server votes once."));
+        Assert.That(body, Does.Contain("1 fact is left out").And.Contain("./lab replay toy --verbose"));
+        Assert.That($"{report}", Does.Contain("crashes").And.Not.Contain("--verbose"));
     }
 
     [TestCase("*Read your writes* and **monotonic reads**: a get", "Read your writes and monotonic reads: a get")]

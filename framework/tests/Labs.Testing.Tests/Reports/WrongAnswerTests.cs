@@ -19,10 +19,17 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         public sealed record Entry(ReadOnlyMemory<byte> Command);
         public interface IClerk { Task<object> GetAsync(string way); }
         public interface IGroup { Task<ReadOnlyMemory<byte>?> SubmitAsync(); ReadOnlyMemory<byte> Apply(); }
-        public interface IStore { Task<string> PutAsync(); }
+        public interface IStore { Task<string> PutAsync(); Task<int> ReadAsync(string key, long version); }
+        public sealed record Private : IRequest<Entry>;
         public sealed class Store(INode node) : IStore
         {
+            public static void Serve(INode server) => server.Handle((Private _) => new Entry(default));
             public async Task<string> PutAsync() { await node.Delay(5.Milliseconds()); return "Maybe"; }
+            public async Task<int> ReadAsync(string key, long version)
+            {
+                await node.Connect("toy/0").CallAsync(new Private(), TimeSpan.FromTicks(1));
+                return (await node.Connect("toy/0").CallAsync(new Private())).Command.Length;
+            }
         }
         """;
 
@@ -35,11 +42,19 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         public sealed record Get(string Way, int Number) : IRequest<Got>;
         public sealed record Got(string Value);
         public sealed record Result(int Code);
+        public sealed class Inner(INode node)
+        {
+            public async Task<Got> AskAsync()
+            {
+                await node.Delay(1.Milliseconds());
+                return await node.Connect("toy/0").CallAsync(new Get("", 0));
+            }
+        }
         public sealed class Toy : Labs.Toy.IToy, IClerk, IGroup
         {
             private readonly INode _node;
             private readonly AsyncLock _lock = new();
-            public Toy(INode node) { _node = node; node.Handle((Get get) => OnGetAsync(get)); }
+            public Toy(INode node) { _node = node; node.Handle((Get get) => OnGetAsync(get)); Store.Serve(node); }
             public string Ask(string question)
             {
                 if (question == "early")
@@ -71,6 +86,10 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
                     return null; // locked
                 if (way == "stored")
                     return await ((IStore)new Store(_node)).PutAsync(); // stored
+                if (way == "outer")
+                    await new Inner(_node).AskAsync(); // outer
+                if (way == "private")
+                    return await ((IStore)new Store(_node)).ReadAsync("k", 3); // private
                 if (way == "text")
                     return new Entry("put k"u8.ToArray()); // text
                 if (way == "lazy")
@@ -101,6 +120,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     [TestCase("promised", "returns 7")]
     [TestCase("locked", "returns null after 10 ms")]
     [TestCase("stored", "its call of PutAsync returns \"Maybe\" after 5 ms")]
+    [TestCase("outer", "called from")]
     [TestCase("text", "returns (Command=\"put k\")")]
     [TestCase("lazy", "returns ... after")]
     [TestCase("retried", "server 0  answers Get with Got(Value=\"old\")")]
@@ -137,6 +157,15 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         Is.Not.Empty.And.All.Property(nameof(Evidence.IsCause)).False);
 
     [Test]
+    public void A_client_gets_the_mark_only_after_a_resend([Values("once", "resent")] string way) =>
+        Assert.That(Diagnosis.Of(Run(client => GetAsync(client, way)))!.Lead?.Node == "client/0", Is.EqualTo(way == "resent"));
+
+    [Test]
+    public void A_call_of_the_suite_is_shown_as_it_was_written() => Assert.That(
+        AnswerOf(Run(client => GetAsync(client, "private"))),
+        Does.Contain("calls ReadAsync(\"k\", 3) on server 0; no reply").And.Contain("ReadAsync returns 0").And.Not.Contain("Private"));
+
+    [Test]
     public void A_return_is_quoted_with_its_condition() => Assert.That(
         AnswerOf(Run(client => client.InvokeAsync((IToy toy) => toy.Ask("early")))),
         Does.Contain("| if (question == \"early\") return \"no\";"));
@@ -169,7 +198,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     {
         var contract = Submissions.Compile("Clerk.Api", level, [Contract]);
         var reference = MetadataReference.CreateFromImage(contract.Assembly);
-        return Subject.Load([Submissions.Compile("Labs.Toy", level, [Source], reference), contract]);
+        return Subject.Load([Submissions.Compile("Labs.Toy", level, [Source], reference), contract with { Symbols = null }]);
     }
 
     private static Task GetAsync(SimulatedNode client, string way) =>

@@ -67,7 +67,7 @@ public sealed class KeyFactTests
             await OperateWronglyAsync(client, OperationKind.Get, "");
         });
 
-        const string Loss = "server 1  sends Set to server 0 once, but it never arrives";
+        const string Loss = "server 1  sends Set.* to server 0; no reply .*: the link is cut";
         Assert.That(report, Does.Contain("_table[\"k\"] is absent on server 0"));
         Assert.That(report, isLost ? Does.Match(Loss) : Does.Not.Match(Loss));
     }

@@ -11,11 +11,12 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private const string Node = @"(?:(?:server|client|worker)s? |[\w-]+/)\d+";
     private const string List = $@"{Node}(?:(?:, | and )(?:{Node}|\d+))*";
     private const string Nodes = $"(?<nodes>{List})";
+    private const string Until = @"times in all, until (?<last>\S+ s)";
 
     private static readonly (string Name, string Words, Func<RowClaims, Evidence, Match, bool> Holds)[] Claims =
     [
         ("same", "sends the same ", (run, row, _) => run.WasSentBefore(row.Event)),
-        ("calls", $@"sends .* to {Nodes}, (?<count>[\d,]+) times until (?<last>\S+ s)", (run, row, words) => run.Calls(row, words)),
+        ("calls", $@"sends .* to {Nodes}, (?<count>[\d,]+) {Until}", (run, row, words) => run.Calls(row, words)),
         ("reply", @"sends .*; gets (?<type>\w+)", (run, row, words) => run.GetsReply(row.Event, words.Groups["type"].Value)),
         ("loss", "; no reply.*: the (?:target |request is )?(?<why>is down|lost|link is cut)", (run, row, words) => run.Loses(row, words)),
         ("reach", $"^can't reach {Nodes}", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
@@ -23,25 +24,22 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         ("arrival", $@"(?:^|, )gets [A-Z].* from {Nodes}", (run, row, words) => run.Arrives(row, words)),
         ("late", @"late: it was sent (?<age>[^ ]+ m?s) earlier", (run, row, words) => run.HasAge(row.Event, words.Groups["age"].Value)),
         ("restart", "^restarts", (run, row, _) => run.Restarts(row)),
-        ("timer", "^runs on a timer", (run, row, _) => run.HasNoInput(row)),
+        ("wait", "^continues after a wait", (run, row, _) => run.HasNoInput(row)),
         ("step-down", "^steps down|stops leading", (run, row, _) => run.StepsDown(row)),
         ("standing", @"^as \w+ in \w+ \d+, gets", (run, row, _) => run.HasShownLead(row.Node, row.Event.Id - 1)),
         ("election", $"begins an election while {Nodes} leads", (run, row, words) => run.Leads(run.NodesIn(words)[0], row.Event.Id)),
-        ("count", @"sends (?<type>\w+).* (?<count>[\d,]+) times to", (run, row, words) => run.SendsSoOften(row, words)),
-        ("series", $@"^as leader, sends .* (?<count>[\d,]+) times to {Nodes}", (run, row, words) => run.SendsExactly(row, words)),
+        ("series", $@"^as leader, sends .* to {Nodes}, (?<count>[\d,]+) {Until}", (run, row, words) => run.SendsExactly(row, words)),
         ("last request", $"^gets its last request from {Nodes}", (run, row, words) => run.Arrives(row, words)),
         ("together", $"^(?:restarts|crashes).*; so (?:do|does) {Nodes}", (run, row, words) => run.HappensAlsoAt(row, words)),
         ("never", $"never sen(?:t|ds) a request to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("left out", $"sends (?<type>\\w+).*, but never to {Nodes}", (run, row, words) => run.NeverSends(row, words)),
         ("unreached", $"no \\w+ with (?<value>.+) (?:has reached|was ever sent to) {Nodes}", (run, _, words) => run.Lacks(words)),
         ("down", $"{Nodes} (?:is|are) down", (run, _, words) => run.NodesIn(words).TrueForAll(node => run.AtEnd(node).IsDown)),
-        ("cut", $"{Nodes} can't be reached", (run, row, words) => run.NodesIn(words).TrueForAll(node => run.IsOutOfReach(node, row.Node))),
         ("parted", $"{Nodes} (?:is|are) cut off from (?<others>{List})(?:;|$)", (run, _, words) => !run.Passes(words)),
         ("one way", $"{Nodes} (?:is|are) cut off from (?<others>{List}) in at least one", (run, _, words) => run.Passes(words)),
         ("answer", @", and answers (?<type>\w+)", (run, row, words) => run.Answers(row.Event, words.Groups["type"].Value)),
+        ("content", @"answers .* with (?<type>[A-Z]\w*)\(", (run, row, words) => run.Answers(row.Event, words.Groups["type"].Value)),
         ("caught", "^throws ", (run, row, _) => row.Event.Event == EventKind.Throw && row.Event.Id < run.End.Id),
-        ("lost", "which is lost|it never arrives", (run, row, _) => run._index.CallOf(row.Event)!.Receive is null),
-        ("delayed", "which is delayed", (run, row, _) => run.IsDelayed(row.Event)),
     ];
 
     private readonly RunIndex _index = diagnosis.Scene.Index;
@@ -53,19 +51,23 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     /// <summary>Lists each claim of each row, with its kind.</summary>
     public IEnumerable<(string Name, string Row, bool Holds)> All() =>
         from row in diagnosis.Evidence
+        let exceptions = row.Details.Where(line => line.StartsWith("but ", StringComparison.Ordinal))
+        let text = string.Join(", ", exceptions.Prepend(row.Text + row.Sequel))
         from claim in Claims
-        let words = Regex.Match(row.Text + row.Sequel, claim.Words, RegexOptions.ExplicitCapture, TimeSpan.FromMinutes(1))
+        let words = Regex.Match(text, claim.Words, RegexOptions.ExplicitCapture, TimeSpan.FromMinutes(1))
         where words.Success
-        select (claim.Name, row.Text + row.Sequel, claim.Holds(this, row, words));
+        select (claim.Name, text, claim.Holds(this, row, words));
 
     private bool WasSentBefore(TraceEvent send) => SendsOf(send.Node).Any(other => other.Content == send.Content && other.Id < send.Id);
 
     // Other operations of the node may send such requests, too.
-    private bool Calls(Evidence row, Match words)
+    private bool Calls(Evidence row, Match words) => CountSends(row, words) >= CountIn(words);
+
+    private int CountSends(Evidence row, Match words)
     {
         var sends = SendsOf(row.Node).Where(send => send.Type == row.Event.Type && send.Id >= row.Event.Id).ToList();
         int last = sends.FindLastIndex(send => Wording.When(send) == words.Groups["last"].Value);
-        return sends.Take(last + 1).Count(send => NodesIn(words).Contains(send.Peer!)) >= CountIn(words);
+        return sends.Take(last + 1).Count(send => NodesIn(words).Contains(send.Peer!));
     }
 
     private bool GetsReply(TraceEvent send, string type) =>
@@ -104,18 +106,7 @@ internal sealed class RowClaims(Diagnosis diagnosis)
 
     private bool Leads(string node, int number) => _index.ConditionAt(node, number)?.Role == StateRole.Leads;
 
-    private bool SendsSoOften(Evidence row, Match words) =>
-        SendsOf(row.Node).Count(send => row.Text.Contains(send.Type!, StringComparison.Ordinal)) >= CountIn(words);
-
-    // Several targets get their requests in rounds. A row about two types of request has a count for each.
-    private bool SendsExactly(Evidence row, Match words)
-    {
-        if (HasGaps || row.Text.Split(" times to ").Length > 2)
-            return true;
-        var targets = NodesIn(words);
-        var sends = SendsOf(row.Node).Where(send => send.Type == row.Event.Type && send.Id >= row.Event.Id && targets.Contains(send.Peer!));
-        return CountIn(words) == (targets.Count == 1 ? sends.Count() : sends.DistinctBy(send => send.At).Count());
-    }
+    private bool SendsExactly(Evidence row, Match words) => CountSends(row, words) == CountIn(words);
 
     private static int CountIn(Match words) =>
         int.Parse(words.Groups["count"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
@@ -164,12 +155,6 @@ internal sealed class RowClaims(Diagnosis diagnosis)
 
     private bool Answers(TraceEvent arrival, string type) =>
         _index.CallOf(arrival)?.Reply?.Value?.StartsWith(type, StringComparison.Ordinal) == true;
-
-    private bool IsDelayed(TraceEvent send)
-    {
-        var call = _index.CallOf(send)!;
-        return call.Receive is not null || call.Events.All(happened => happened.Event != EventKind.Lost);
-    }
 
     private NodeCondition AtEnd(string node) => _index.ConditionsOf(node)[^1];
 

@@ -42,12 +42,12 @@ public sealed class TimelineTruthTests
     [TestCase("raft", "log-not-saved", "restart")]
     [TestCase("raft", "timer-reset-by-heartbeats-of-an-old-leader", "one way")]
     [TestCase("raft", "leader-ignores-its-successor", "answer")]
-    [TestCase("raft", "no-heartbeats-while-commands-arrive", "lost")]
+    [TestCase("raft", "no-heartbeats-while-commands-arrive", "loss")]
     [TestCase("raft", "back-up-off-by-one", "series")]
     [TestCase("raft", "snapshot-not-given-after-a-restart", "together")]
     [TestCase("broadcast", "delivers-the-counter", "arrival")]
     [TestCase("primary-backup", "refused-forward-counts-as-done", "standing")]
-    [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "count")]
+    [TestCase("primary-backup", "dead-backup-waits-for-the-acknowledgement", "calls")]
     public void A_known_claim_is_found_and_true(string lab, string name, string claim) =>
         Assert.That(Check(FailureOf(lab, name)), Has.Member(claim));
 
@@ -71,6 +71,7 @@ public sealed class TimelineTruthTests
         Assert.That(lead?.Source?.File, Does.EndWith("KeyValueServer.Reads.cs"));
     }
 
+    [TestCase("primary-backup", "acknowledgement-of-any-view-counts", @"Primary: null -> \(Address=", @"in view \d+, gets Ping")]
     [TestCase("paxos", "min-leaves-the-unheard-out", "gets AcceptReply", "in ballot")]
     [TestCase("paxos", "kv-paxos-waits-for-all-votes", "for Task.WhenAny", "(?m)^in other code|^answers AcceptReply")]
     [TestCase("kv-raft", "length-of-a-key-in-one-byte", @"adds _waiters", "SubmitAsync.* at index")]
@@ -81,12 +82,17 @@ public sealed class TimelineTruthTests
         Assert.That(TextOf(FailureOf(lab, name)), Does.Match(fact).And.Not.Match(misleading));
 
     [Test]
+    public void An_answer_without_consent_is_blamed_neither_on_the_clerk_nor_on_a_loss() => Assert.That(
+        Diagnosis.Of(FailureOf("primary-backup", "refused-forward-counts-as-done"))!.Lead?.Kind,
+        Is.Not.AnyOf(FactKind.Result, FactKind.Loss));
+
+    [Test]
     public void A_worker_that_reduces_wrongly_is_not_blamed_on_the_coordinator() =>
         Assert.That(Diagnosis.Of(FailureOf("map-reduce", "value-ends-at-its-first-space"))!.Cause, Is.Null);
 
     [Test]
     public void A_key_that_was_never_stored_is_not_blamed_on_another_change() => Assert.That(
-        Diagnosis.Of(FailureOf("primary-backup", "key-created-during-the-transfer-is-left-out"))!.Cause!.Kind, Is.EqualTo(FactKind.Result));
+        Diagnosis.Of(FailureOf("primary-backup", "key-created-during-the-transfer-is-left-out"))!.Cause, Is.Null);
 
     [Test]
     public void A_primary_that_restarts_does_not_step_down()

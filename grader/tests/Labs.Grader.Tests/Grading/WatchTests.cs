@@ -47,6 +47,16 @@ public sealed class WatchTests
     }
 
     [Test]
+    public void A_report_that_is_taller_than_the_terminal_ends_with_its_reason()
+    {
+        using var submission = EchoSubmission.Saying("return \"no\";");
+        var choice = new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []);
+        using var watch = new Watching(choice, "echo", terminalRows: 8);
+
+        watch.Wait("It says back what it hears (part A)\n  safety: server 0 heard 'hello' and said 'no'\n\nSave a file");
+    }
+
+    [Test]
     public void A_part_that_has_passed_is_named_until_it_fails()
     {
         var passed = new PassedParts();
@@ -130,15 +140,22 @@ public sealed class WatchTests
         private readonly Task _run;
         private int _read;
 
-        public Watching(SubmissionChoice choice, string lab)
+        public Watching(SubmissionChoice choice, string lab, int? terminalRows = null)
         {
             _output = TextWriter.Synchronized(_screen);
             var console = AnsiConsole.Create(new AnsiConsoleSettings
             {
-                Ansi = AnsiSupport.No,
+                Ansi = terminalRows is null ? AnsiSupport.No : AnsiSupport.Yes,
                 Interactive = InteractionSupport.No,
                 Out = new AnsiConsoleOutput(_output),
             });
+            if (terminalRows is { } rows)
+            {
+                console.Profile.Height = rows;
+                console.Profile.Width = 80;
+                console.Profile.Capabilities.Interactive = true;
+            }
+
             var suite = choice.Catalog.Open(lab);
             _session = new WatchSession(suite, choice, suite.Suite.Scenarios, new WatchReport(console, choice.Catalog, lab), jobs: 2)
             {

@@ -52,7 +52,7 @@ public sealed class SessionClient : NodeHandle
         "a server to answer a session",
         () => GetAsync(server, key),
         answer => answer.Status == AnswerStatus.Ok && isExpected?.Invoke(answer) != false,
-        answer => $"{this} gets \"{key}\" from {server}, and the last answer is {answer}");
+        answer => $"{this} gets \"{key}\" from {server}, and the last answer is {Describe(answer)}");
 
     /// <summary>Puts a key on a server repeatedly until the server has accepted the put.</summary>
     public async Task PutsAsync(Server server, string key, string value)
@@ -64,7 +64,7 @@ public sealed class SessionClient : NodeHandle
             "a server to accept a put",
             () => PutAsync(server, key, lost == 0 ? value : $"{value}, again {lost}"),
             answer => IsDone(answer.Status),
-            answer => $"{this} puts \"{key}\" on {server}, and the last answer is {answer}");
+            answer => $"{this} puts \"{key}\" on {server}, and the last answer is {Describe(answer)}");
 
         bool IsDone(AnswerStatus status)
         {
@@ -84,6 +84,9 @@ public sealed class SessionClient : NodeHandle
         _isNew = false;
         _home = status == AnswerStatus.Ok ? server : null;
     }
+
+    private static string Describe(Answer answer) =>
+        $"{answer.Status}, with {(answer.Value is null ? "no value" : TraceText.Excerpt(answer.Value, 0))} and stamp {answer.Stamp}";
 
     private async Task<Answer> AskAsync(Server server, string key, string what, Func<ISession, Task<Answer>> ask)
     {

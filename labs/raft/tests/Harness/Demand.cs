@@ -93,7 +93,7 @@ internal static class Demand
         var check = new SavedStateCheck(cluster)
         {
             Count = (state, snapshot) => state + Math.Max(0, snapshot - SnapshotBytes),
-            Advice = server => $"{server} must remove the entries that its service's snapshots cover",
+            Advice = server => $"does {server} save a shorter log after each snapshot, its own or the leader's?",
         };
         await check.RunAsync(among);
     }
