@@ -9,7 +9,7 @@ public sealed class RandomHistoryTests(string name)
     private static IEnumerable<string> Models => SequentialModel.All.Select(model => model.Name);
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void Ten_thousand_tiny_histories_get_the_verdict_of_a_checker_that_tries_all_orders()
     {
         int legal = 0;
@@ -40,7 +40,7 @@ public sealed class RandomHistoryTests(string name)
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void An_altered_read_makes_exactly_its_key_illegal()
     {
         var kinds = new Dictionary<string, int>();

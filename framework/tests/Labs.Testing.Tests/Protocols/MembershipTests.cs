@@ -88,7 +88,7 @@ public sealed class MembershipTests
     }
 
     [TestCase("", null)]
-    [TestCase("islands", "spread", Category = "Long")]
+    [TestCase("islands", "spread", Category = "Thorough")]
     public void Gossip_among_25_servers_is_checked(string bug, string? rule) =>
         Assert.That(FirstFailure(Load(Fixture("Rumors"), bug, Ladder), AllFaults, trials: 3), Is.EqualTo(rule));
 

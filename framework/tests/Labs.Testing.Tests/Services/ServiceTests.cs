@@ -49,9 +49,9 @@ public sealed class ServiceTests
     [TestCase("never wakes", Waiting, "Concurrent_clients_get_right_answers", "answer")]
     [TestCase("always client 0", Who, "Concurrent_clients_get_right_answers", "linearizable")]
     [TestCase("no filter", "", "The_service_works_with_lost_messages", "linearizable")]
-    [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable", Category = "Long")]
-    [TestCase("poked", "", "The_service_works_with_all_faults", "poked", Category = "Long")]
-    [TestCase("holds 100", "", "Search_in_all_situations", "linearizable", Category = "Long")]
+    [TestCase("no disk", "", "The_service_works_with_crashes", "linearizable", Category = "Thorough")]
+    [TestCase("poked", "", "The_service_works_with_all_faults", "poked", Category = "Thorough")]
+    [TestCase("holds 100", "", "Search_in_all_situations", "linearizable", Category = "Thorough")]
     public void A_bug_first_fails_in_the_simplest_scenario_that_can_show_it(string bug, string more, string name, string rule)
     {
         var failures = Load(bug, more).Scenarios

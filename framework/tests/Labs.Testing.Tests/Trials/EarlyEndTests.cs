@@ -188,7 +188,7 @@ public sealed class EarlyEndTests
     ];
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void A_bug_fails_a_trial_however_it_stops([ValueSource(nameof(Stops))] Ending stop, [ValueSource(nameof(Bugs))] Bug bug) =>
         Assert.That(Outcome(stop, bug.Name), Is.EqualTo(bug.Kind?.ToString() ?? stop.Outcome));
 

@@ -14,11 +14,8 @@ public sealed partial class WrongSubmissionTests
     /// <summary>The files of the faulty submissions, whose first lines say how they fail.</summary>
     public static IEnumerable<TestCaseData> Files =>
         Directory.GetFiles(Path.Combine(Submissions.BadSubjects, "bad"), "*.cs")
-            .Select(Path.GetFileNameWithoutExtension)
             .Order(StringComparer.Ordinal)
-            .Select(name => new TestCaseData(name).SetName($"{{m}}({name})"))
-            // The gate runs all of these files in the grader's BadSubjectTests, and every fifth here.
-            .Select((one, index) => index % 5 == 0 ? one : one.SetCategory("Long"));
+            .Select(CaseOf);
 
     [TestCaseSource(nameof(Files))]
     [Category("Thorough")]
@@ -55,6 +52,15 @@ public sealed partial class WrongSubmissionTests
                 Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), $"{result.Run.Failure}");
             }
         }
+    }
+
+    // In the gate, the grader's BadSubjectTests run the files that the grader accepts. Only this class can run the others.
+    private static TestCaseData CaseOf(string file)
+    {
+        string name = Path.GetFileNameWithoutExtension(file);
+        var one = new TestCaseData(name).SetName($"{{m}}({name})");
+        bool isRefused = File.ReadLines(file).ElementAt(1).StartsWith("// labs check refuses it", StringComparison.Ordinal);
+        return isRefused ? one : one.SetCategory("Long");
     }
 
     private static (string Reason, TimeSpan At, ulong Hash) Outcome(TrialResult result) =>
