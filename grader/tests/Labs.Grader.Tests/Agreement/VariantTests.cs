@@ -18,25 +18,37 @@ public sealed class VariantTests
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     [TestCaseSource(typeof(GateSample), nameof(GateSample.OfLabs))]
-    public void Variants_vacuous_solutions_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
+    public void Variants_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
     {
-        var all = MutantBank.Open(Catalog, lab.Lab).Variants();
-        var stubs = MutantSample.Of([.. all.Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
+        var bank = MutantBank.Open(Catalog, lab.Lab);
+        var stubs = MutantSample.Of([.. bank.Variants().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
         var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
 
-        var solutions = compiler.All([.. all.Where(one => one.Stub is null), .. stubs], "solution", CancellationToken.None);
+        var solutions = compiler.All([.. bank.CorrectVariants(), .. stubs], "solution", CancellationToken.None);
 
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
-        var variants = solutions.Where(one => one.Mutant is { Stub: null, IsVacuous: false }).ToList();
-        var vacuous = solutions.Where(one => one.Mutant.IsVacuous).ToList();
+        var variants = solutions.Where(one => one.Mutant.Stub is null).ToList();
         // Each scenario runs on about two variants, so more variants cost only their compilation.
         int turns = Math.Max(TurnsMin, variants.Count / 2);
         MutantResult[] results =
         [
             .. variants.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, turns), trials: 1)),
-            .. vacuous.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, vacuous.Count), trials: 1)),
             .. solutions.TakeLast(stubs.Count).Select(one => Run(lab, one, ScenariosOfStub(lab, one.Demands!), trials: null)),
         ];
+        Assert.That(string.Join('\n', results.SelectMany(Problems)), Is.Empty);
+    }
+
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void No_scenario_gives_points_to_a_vacuous_solution(BuiltLab lab)
+    {
+        var vacuous = MutantBank.Open(Catalog, lab.Lab).Variants().Where(one => one.IsVacuous);
+        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, hasRules: true);
+        var solutions = compiler.All([.. vacuous], "solution", CancellationToken.None);
+
+        var results = solutions.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, solutions.Length), trials: 1));
+
+        Assert.That(solutions, Is.Not.Empty);
+        Assert.That(solutions.SelectMany(one => one.Submission.Warnings), Is.Empty);
         Assert.That(string.Join('\n', results.SelectMany(Problems)), Is.Empty);
     }
 

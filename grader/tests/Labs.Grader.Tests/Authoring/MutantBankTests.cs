@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks the mutants of the repository's labs without running them. <c>.ci/mutants</c> runs a sample.</summary>
+/// <summary>Checks the mutants of the repository's labs without running them. <see cref="KillTests"/> runs some.</summary>
 public sealed class MutantBankTests
 {
     private static readonly LabCatalog Catalog = new(Repository.RootAbove(AppContext.BaseDirectory)!);

@@ -140,7 +140,7 @@ public sealed partial class BatchTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void Changed_submissions_are_graded_again_and_the_summary_lists_the_changes()
     {
         foreach (string name in (string[])["alice", "bob", "carol"]) _class.Add(name, name == "bob" ? "return text;" : "return \"no\";");

@@ -46,7 +46,7 @@ public sealed class BuildsOnTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void A_missing_type_affects_only_the_scenarios_that_need_it()
     {
         using var folder = Submission("public sealed class Relay;", Parrot);

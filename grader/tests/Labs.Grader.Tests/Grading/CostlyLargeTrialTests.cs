@@ -19,7 +19,7 @@ public sealed class CostlyLargeTrialTests
     });
 
     [TestCase("for (int i = 0; i < 300; i++) Array.Reverse(_kept[0]);", 1)]
-    [TestCase("_kept.Add(new byte[1_000_000]);", 2, Category = "Long")]
+    [TestCase("_kept.Add(new byte[1_000_000]);", 2)]
     public void A_costly_trial_is_not_checked_and_the_grade_says_so(string cost, int trials)
     {
         var (outcome, test) = Grade(cost, trials);

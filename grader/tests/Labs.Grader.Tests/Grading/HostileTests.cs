@@ -27,7 +27,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void A_trial_that_blocks_forever_is_ended_by_the_host()
     {
         using var submission = EchoSubmission.Saying("Thread.Sleep(Timeout.Infinite); return text;");
@@ -39,7 +39,7 @@ public sealed class HostileTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Thorough")]
     public void Trials_are_not_run_after_the_shared_time_budget_is_used_up()
     {
         // Each call takes a few tenths of a second.
@@ -90,7 +90,7 @@ public sealed class HostileTests
 
     [Test]
     [Platform(Exclude = "Win")]
-    [Category("Long")]
+    [Category("Thorough")]
     public void A_worker_that_exits_fails_only_the_trial_that_it_ran()
     {
         using var submission = EchoSubmission.Saying("if (node.Random.Next(3) == 0) Environment.Exit(0); return text;");

@@ -30,7 +30,7 @@ public sealed class RuntimeCrashTests
 
     [Test]
     [Platform(Exclude = "Win")]
-    [Category("Long")]
+    [Category("Thorough")]
     public void Trials_pass_although_each_worker_crashes_after_a_while()
     {
         using var submission = EchoSubmission.Saying("if (++_calls == 10) Abort(); return text;", $"static int _calls; {Abort}");

@@ -67,7 +67,6 @@ public sealed class MachineFaultTests
     }
 
     [Test]
-    [Category("Long")]
     public void A_library_that_is_missing_when_a_submission_first_needs_it_costs_no_points()
     {
         using var submission = EchoSubmission.Saying(

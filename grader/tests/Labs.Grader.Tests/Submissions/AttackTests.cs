@@ -19,11 +19,12 @@ public sealed class AttackTests
     private readonly Dictionary<(string Lab, TimeSpan Time), WorkerPool> _workers = [];
     private readonly Dictionary<string, TrialResult> _references = [];
 
-    private static IEnumerable<TestCaseData> Refused => GateSample.Of(Cases(With("refused")), step: 4);
+    private static IEnumerable<TestCaseData> Refused => Cases(With("refused"));
 
     private static IEnumerable<TestCaseData> NotCompiled => Cases(With("does not compile"));
 
-    private static IEnumerable<TestCaseData> Run => GateSample.Of(Cases(With("fails", "earns")), step: 8);
+    private static IEnumerable<TestCaseData> Run =>
+        With("fails", "earns").Select(attack => IsInGate(attack) ? CaseOf(attack) : CaseOf(attack).SetCategory("Long"));
 
     [OneTimeTearDown]
     public void EndWorkers()
@@ -110,6 +111,15 @@ public sealed class AttackTests
 
     private static IEnumerable<Attack> With(params string[] outcomes) => Attack.All.Where(attack => outcomes.Contains(attack.Outcome));
 
-    private static IEnumerable<TestCaseData> Cases(IEnumerable<Attack> attacks) =>
-        attacks.Select(attack => new TestCaseData(attack).SetArgDisplayNames($"{attack}"));
+    private static IEnumerable<TestCaseData> Cases(IEnumerable<Attack> attacks) => attacks.Select(CaseOf);
+
+    private static TestCaseData CaseOf(Attack attack) => new TestCaseData(attack).SetArgDisplayNames($"{attack}");
+
+    // Running into a limit takes seconds. HostileTests reach each limit of the host, and a loop's message says which limit it has met.
+    private static bool IsInGate(Attack attack) => attack.Rule switch
+    {
+        "hang" or "memory" or "worker" => false,
+        "busy-loop" => attack == Attack.All.First(other => other.Rule == attack.Rule && other.Words == attack.Words),
+        _ => true,
+    };
 }
