@@ -40,6 +40,13 @@ public interface INode
     IPeer Connect(string address);
 
     /// <summary>Waits for a time by this node's clock.</summary>
+    /// <remarks>If the clock changes its speed meanwhile, the delay ends early or late by that clock, and so does any timer. To be sure
+    /// that a time has passed, wait in a loop for the rest:
+    /// <code>
+    /// while (node.Clock.GetElapsedTime(start) &lt; timeout)
+    ///     await node.Delay(timeout - node.Clock.GetElapsedTime(start));
+    /// </code>
+    /// </remarks>
     /// <param name="time">The time to wait. Zero or less waits for the shortest possible time: a delay never completes
     /// immediately, so a loop around it always lets other code run.</param>
     /// <param name="cancel">Ends the wait early with an <see cref="OperationCanceledException"/>.</param>

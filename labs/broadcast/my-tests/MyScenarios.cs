@@ -3,7 +3,7 @@ using Labs.BroadcastLab.Tests;
 namespace Labs.BroadcastLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade broadcast --mine
-// labs/README.md#your-own-tests explains them, and ../tests has more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A")]

@@ -3,7 +3,7 @@ using Labs.KvServerLab.Tests;
 namespace Labs.KvServerLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade kv-server --mine
-// labs/README.md#your-own-tests explains them, and ../tests has many more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has many more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A")]

@@ -3,7 +3,7 @@ using Labs.MapReduceLab.Tests;
 namespace Labs.MapReduceLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade map-reduce --mine
-// labs/README.md#your-own-tests explains them, and ../tests has many more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has many more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A", Servers = 3)]

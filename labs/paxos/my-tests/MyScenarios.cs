@@ -3,7 +3,7 @@ using Labs.PaxosLab.Tests;
 namespace Labs.PaxosLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade paxos --mine
-// labs/README.md#your-own-tests explains them, and ../tests has many more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has many more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A", Servers = 3)]

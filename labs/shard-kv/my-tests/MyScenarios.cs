@@ -3,7 +3,7 @@ using Labs.ShardKvLab.Tests;
 namespace Labs.ShardKvLab.MyTests;
 
 // Your own tests, which give no points. Run them with: ./lab grade shard-kv --mine
-// labs/README.md#your-own-tests explains them, and ../tests has many more examples.
+// labs/REFERENCE.md#your-own-tests explains them, and ../tests has many more examples.
 public sealed class MyScenarios
 {
     [Scenario(Part = "A")]
