@@ -155,28 +155,31 @@ public sealed class AgreementFaultScenarios
     /// <summary>Only one of the connected servers has a log that can win, and its clock is the slowest. It is elected anyway, because
     /// candidates that can't win don't delay its election (5.2, 5.4.1).</summary>
     /// <remarks>Usual bug: a server resets its election timer when it refuses to vote.</remarks>
-    [Scenario(Part = "B", Servers = 5)]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task Servers_that_cannot_win_do_not_prevent_an_election(RaftCluster cluster)
     {
+        // The clocks get their speeds before the servers start, and keep them. So no delay ends early.
         const int drift = 100_000;
-        await cluster.AgreeAsync();
+        var good = cluster.Draw(cluster.World.RandomFor("slow clock"), 1)[0];
+        foreach (var server in cluster.Servers)
+            server.ClockDrift = server == good ? -drift : drift;
+        var others = cluster.Except(good).ToArray();
         for (var round = 0; round < 10; round++)
         {
-            var leader = await cluster.LeaderAsync(Rules.Election);
-            var others = cluster.Except(leader).ToArray();
-            cluster.RandomFor(round).Shuffle(others);
-            var (good, ally) = (others[0], others[1]);
+            // The slow server misses a command, so one of its two allies leads while it catches up.
+            cluster.ConnectOnly(others);
+            await cluster.AgreeAsync(others);
+            var leader = await cluster.LeaderAsync(Rules.Election, others);
+            var ally = cluster.Except(good, leader)[cluster.RandomFor(round).Next(3)];
             cluster.ConnectOnly([leader, good, ally]);
             await cluster.AgreeAsync([leader, good, ally]);
 
             cluster.ConnectOnly(cluster.Except(leader, ally));
-            foreach (var server in cluster.Servers)
-                server.ClockDrift = server == good ? -drift : drift;
             await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader, ally));
-            cluster.EndFaults();
         }
 
-        await cluster.ConvergeAsync();
+        cluster.ConnectOnly(cluster.Servers);
+        await cluster.AgreeAsync();
     }
 
     /// <summary>Two slow followers of four don't delay commits (5.3: 'a single round of RPCs to a majority; a minority of slow servers need

@@ -270,13 +270,13 @@ public sealed class AgreementScenarios
     /// <remarks>6.5840: TestCount3B, with the same limits: three requests for each command, and six more. Usual bugs: a message for each
     /// entry and each retry; entries that are sent again until the reply arrives; a late reply to a request of an earlier leadership, after
     /// which the leader sends requests with the old term, one after the other.</remarks>
-    [Scenario(Part = "B")]
+    [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Agreement_costs_few_messages(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var before = cluster.Network.Calls;
-        var last = await cluster.ProposeAsync(leader, 12);
+        var last = await cluster.ProposeTogetherAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
         Rules.BurstRequests.Check(cluster.World, cluster.Network.Calls - before, "requests to replicate 12 commands on 3 servers");
 

@@ -160,7 +160,7 @@ public sealed class ElectionFaultScenarios
     /// figure 2 'reply false if term is less than currentTerm').</summary>
     /// <remarks>The old term already had a leader, so another vote would elect a second one. Usual bug: a server checks whether it has
     /// voted, but not the request's term.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    [Scenario(Part = "A", ChangedIn = "1.10.0")]
     public async Task A_request_of_an_old_term_gets_no_vote(RaftCluster cluster)
     {
         for (var round = 0; round < 6; round++)
@@ -309,20 +309,23 @@ public sealed class ElectionFaultScenarios
     }
 
     // While a candidate's requests are under way, the other two servers elect a leader in the same term. The leader then learns of a newer
-    // term from the other server's reply.
+    // term from the other server's reply. A clock slows down only while its server is down, so no delay ends early.
     private static async Task AskLateAsync(
         RaftCluster cluster, int before, RaftServer candidate, RaftServer one, RaftServer other)
     {
         foreach (var voter in cluster.Except(candidate))
         {
             cluster.Network.Cut(voter.Node, candidate.Node);
-            cluster.Network.SetLatency(candidate.Node, voter.Node, 900.Milliseconds(), 1100.Milliseconds());
+            cluster.Network.SetLatency(candidate.Node, voter.Node, 1200.Milliseconds(), 1400.Milliseconds());
         }
 
-        cluster.RestartAll();
-        await cluster.PassUntilAsync(1.Seconds(), () => candidate.Term > before);
-        // The slow clock keeps the candidate in its election long enough.
+        // The slow clock keeps the candidate in its election long enough. It also makes a timeout of 2 s last for 20.
         candidate.ClockDrift = -900_000;
+        candidate.Restart();
+        var end = cluster.World.Now + 20.Seconds();
+        while (candidate.Term <= before && cluster.World.Now < end)
+            await cluster.PassAsync(50.Milliseconds());
+        cluster.RestartAll();
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads);
         var (leader, follower) = one.Leads ? (one, other) : (other, one);
         var term = leader.Term;
@@ -332,9 +335,12 @@ public sealed class ElectionFaultScenarios
         cluster.Network.Join(leader.Node, follower.Node);
         cluster.Network.Join(follower.Node, leader.Node);
         await cluster.PassUntilAsync(150.Milliseconds(), () => leader.Term > term);
-        leader.ClockDrift = -500_000;
+        leader.Crash();
+        leader.ClockDrift = -900_000;
+        leader.Restart();
         cluster.ConnectOnly([leader, candidate]);
-        await cluster.PassAsync(1.Seconds());
+        await cluster.PassAsync(1500.Milliseconds());
+        cluster.CrashAll();
     }
 
     // One server is down while the others restart and elect a leader.

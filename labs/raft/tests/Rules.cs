@@ -95,7 +95,7 @@ internal static class Rules
         "commit",
         "B",
         "While a leader keeps its term, the servers with good links to it apply a command within {}, if they are a majority. This holds "
-        + "for up to 25 commands that arrive together, and if each message takes 30 ms. For more commands, `catch-up` applies.",
+        + "even if 25 commands are proposed at the same instant, and each message takes 30 ms. For more commands, `catch-up` applies.",
         1.Seconds(),
         "no-agreement");
 
@@ -173,15 +173,17 @@ internal static class Rules
     public static readonly AmountRule SnapshotOnce = Rule.AtMost(
         "snapshot-once",
         "D",
-        "A follower doesn't get the same snapshot again and again. Catching up costs at most {} times the size of a large snapshot.",
+        "A follower doesn't get the same snapshot again and again. With a snapshot of 20,000 bytes, catching up costs at most {} times "
+        + "that size.",
         5,
         "budget");
 
     public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
         "needless-snapshot",
         "D",
-        "A follower that can be served from the log gets no snapshot. To check this, the tests count bytes: the group may send at most "
-        + "the size of {} large snapshot. Longer checks allow up to four times as much.",
+        "A follower that can be served from the log gets no snapshot. The tests use snapshots of 20,000 bytes, and count all bytes that "
+        + "the group sends. It may send the size of {} snapshot in 2 s without commands, or while a follower catches up with one command. "
+        + "It may send three times as much in 8 s without commands, and four times as much for twelve short commands.",
         1,
         "budget");
 

@@ -8,7 +8,8 @@ public sealed class SearchScenarios
     public Task Search_in_elections(RaftCluster cluster) => new RaftSearch(cluster, part: 'A').RunAsync();
 
     /// <summary>All servers apply the same commands, whichever majorities elect leaders and get entries (5.3, 5.4).</summary>
-    [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2], AddedIn = "1.2.0")]
+    [Scenario(
+        Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2], AddedIn = "1.2.0", ChangedIn = "1.10.0")]
     public Task Search_in_agreement(RaftCluster cluster) => new RaftSearch(cluster, part: 'B').RunAsync();
 
     /// <summary>The same holds if servers crash after any message, save or applied command.</summary>

@@ -87,6 +87,10 @@ public sealed partial class RaftCluster
         return last!;
     }
 
+    /// <summary>Proposes new commands in one event to a leader that must accept them, and returns the position of the last.</summary>
+    internal async Task<Proposal> ProposeTogetherAsync(RaftServer leader, int commands) =>
+        await leader.ProposeTogetherAsync([.. Enumerable.Range(0, commands).Select(_ => NextCommand())]) ?? throw NotTaken(leader);
+
     /// <summary>Proposes a command to a server that must take it.</summary>
     public async Task<Proposal> ProposeAsync(RaftServer leader, string command) =>
         await leader.ProposeAsync(command) ?? throw NotTaken(leader);

@@ -49,22 +49,36 @@ public sealed partial class RaftServer : NodeHandle
     /// <param name="isNeeded">Whether the scenario depends on the command. If not, a shrunk run may leave it out.</param>
     /// <returns>The promised position; <see langword="null"/> if the server doesn't lead, is paused or down, or crashes before it
     /// answers.</returns>
-    public async Task<Proposal?> ProposeAsync(string command, bool isNeeded = true)
+    public Task<Proposal?> ProposeAsync(string command, bool isNeeded = true) => ProposeTogetherAsync([command], isNeeded);
+
+    /// <summary>Proposes commands in one event, so that no other code of the server runs between them.</summary>
+    /// <returns>The result of <see cref="ProposeAsync"/> for the last one.</returns>
+    internal async Task<Proposal?> ProposeTogetherAsync(IReadOnlyList<string> commands, bool isNeeded = true)
     {
-        if (!IsUp || Node.IsPaused || !Node.World.ShouldInclude(Node.Address, () => $"{command} is proposed to {this}", isNeeded))
+        if (!IsUp || Node.IsPaused)
+            return null;
+        var included = commands
+            .Where(command => Node.World.ShouldInclude(Node.Address, () => $"{command} is proposed to {this}", isNeeded))
+            .ToList();
+        if (included.Count == 0)
             return null;
 
-        _committedLog.Offer(command);
-        var bytes = Commands.Bytes(command);
+        foreach (string command in included)
+            _committedLog.Offer(command);
         var life = Node.Incarnation;
         try
         {
             return await Node.InvokeAsync<IRaft, Proposal?>(raft =>
             {
-                var answer = raft.Propose(bytes);
-                // The answer of a crashed server doesn't count.
-                if (Node.IsRunning && Node.Incarnation == life)
-                    _committedLog.Answer(this, command, answer, raft.Status, MayRefuse(raft));
+                Proposal? answer = null;
+                foreach (string command in included)
+                {
+                    answer = raft.Propose(Commands.Bytes(command));
+                    // The answer of a crashed server doesn't count.
+                    if (Node.IsRunning && Node.Incarnation == life)
+                        _committedLog.Answer(this, command, answer, raft.Status, MayRefuse(raft));
+                }
+
                 return answer;
             });
         }
