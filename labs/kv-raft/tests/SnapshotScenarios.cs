@@ -48,8 +48,9 @@ public sealed class SnapshotScenarios
     /// <summary>A server creates a snapshot only when its log has become long, and then even if commands are always under way.</summary>
     /// <remarks>A snapshot of a large machine is expensive, so a server must not create one for every command. Usual bugs: the server
     /// creates one after each command, and then compares the size of the log; it waits until no caller is waiting; it adds the size of
-    /// the snapshot to that of the log; it creates no snapshot that is longer than the log.</remarks>
-    [Scenario(Part = "C")]
+    /// the snapshot to that of the log; it creates no snapshot that is longer than the log, or none that leaves the log above its
+    /// limit.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.10.0")]
     public async Task A_snapshot_is_created_only_when_the_log_is_long(MachineCluster cluster)
     {
         cluster.LogLimit = 2000;
@@ -64,7 +65,7 @@ public sealed class SnapshotScenarios
             cluster.World,
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
             "snapshots on three servers for 200 commands",
-            "compare only the size of the saved state with logLimit, and only then call the machine's Snapshot");
+            "call the machine's Snapshot only when the saved state alone has reached logLimit, and let Raft save its shorter log at once");
 
         // An answer takes three times as long as the pause between two commands.
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
@@ -92,6 +93,7 @@ public sealed class SnapshotScenarios
             cluster.Servers.Sum(server => server.Snapshots) - before,
             "snapshots although the logs are far below the limit",
             "compare the size of the saved state with logLimit");
+        await KeepLogsShortUnderLoadAsync(cluster);
 
         Task SubmitAsync()
         {
@@ -150,5 +152,32 @@ public sealed class SnapshotScenarios
         }
 
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
+    }
+
+    // At least one command is always under way, and it alone reaches logLimit. But all that are under way are far shorter than the limit
+    // of the rule, in any encoding.
+    private static async Task KeepLogsShortUnderLoadAsync(MachineCluster cluster)
+    {
+        const int CommandBytes = 40;
+        cluster.CrashAll();
+        cluster.LogLimit = CommandBytes;
+        cluster.RestartAll();
+        await cluster.AgreeAsync(cluster.Servers);
+        var leader = await cluster.LeaderAsync();
+        cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
+        var commands = new List<Command>();
+        while (commands.Count < 100)
+        {
+            await SubmitAsync();
+            await cluster.CheckLogsSoonAsync(Rules.LogSize, SubmitAsync);
+        }
+
+        await cluster.OverAsync(commands, Rules.Answer, "the leader");
+
+        Task SubmitAsync()
+        {
+            commands.Add(cluster.Submit(leader, $"load {commands.Count} ".PadRight(CommandBytes, 'x')));
+            return cluster.PassAsync(20.Milliseconds());
+        }
     }
 }
