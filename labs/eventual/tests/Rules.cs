@@ -118,7 +118,10 @@ internal static class Rules
         "C",
         "Once the others can reach a server, it catches up and gives each session results within {}. It may take six times as long if one message in ten is lost each way.",
         5.Seconds(),
-        "no-answer");
+        "no-answer") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     public static readonly TimeRule SameSiblings = Rule.Within(
         "same-siblings",

@@ -81,7 +81,12 @@ internal static class Rules
 
     // (100)
     public static readonly AmountRule IdleWork = Rule.AtMost(
-        "idle-work", "A", "After a hundred commands, idle servers do at most {} % of the work that they did before.", 200, "budget");
+        "idle-work",
+        "A",
+        "Commands leave no timers or loops behind. The tests count how often the servers' code runs in 2 s of idle time, before and after "
+        + "a hundred commands. The second count is at most {} % of the first.",
+        200,
+        "budget");
 
     public static readonly AmountRule EarlySnapshots = Rule.AtMost(
         "early-snapshots",
@@ -179,8 +184,8 @@ internal static class Rules
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "During a minute of intermittent faults, the clients together complete at least {} operation. A scenario with milder faults "
-        + "requires more, up to 40.",
+        "During a minute of intermittent faults, the clients together complete at least {} operation. Each scenario sets its own number: "
+        + "up to 15 with partitions or pauses, up to 30 with only crashes or lost messages, and 40 without faults.",
         1,
         "no-answer") with
     {

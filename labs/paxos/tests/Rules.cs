@@ -99,7 +99,7 @@ internal static class Rules
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
-        "Once every server has proposed after the last `Done`, `Min` is one more than the lowest `Done` on all servers within {}. A service doesn't repeat `Done` after a restart.",
+        "Once every server has proposed after the last `Done`, `Min` is one more than the lowest `Done` on all servers within {}. A service need not repeat `Done` after a restart.",
         5.Seconds(),
         "min");
 
@@ -233,7 +233,10 @@ internal static class Rules
         "Long values are freed. Once ten short operations have followed them and three seconds have passed, the saved state has at most "
         + "{} bytes, without the snapshot. This also holds if another server has rejoined just before these operations.",
         20_000,
-        "saved-state");
+        "saved-state") with
+    {
+        LoosenedIn = "1.9.0",
+    };
 
     // 199
     public static readonly AmountRule SnapshotSize = Rule.AtMost(
