@@ -7,6 +7,11 @@ internal sealed class Link
     private readonly Fault _cut;
     private readonly Fault _latency;
 
+    // The incarnation that has sent the newest request, and when the last requests of all incarnations and of the earlier ones arrive.
+    private int _senderLife;
+    private long _lastArrival = -1;
+    private long _lastArrivalOfEarlierLives = -1;
+
     public Link(SimulatedNode source, SimulatedNode target)
     {
         (Source, Target) = (source, target);
@@ -34,6 +39,17 @@ internal sealed class Link
 
     /// <summary>For requests and for replies, the event that began the newest call of which one has arrived, if events are kept.</summary>
     public Dictionary<EventKind, int> NewestArrived => field ??= [];
+
+    /// <summary>The time at which the last request arrives whose sender has crashed since; -1 if there was none.</summary>
+    public long LastArrivalAfterCrash => Source.IsUp && Source.Incarnation == _senderLife ? _lastArrivalOfEarlierLives : _lastArrival;
+
+    /// <summary>Records when a request will arrive that the source sends now.</summary>
+    public void NoteRequest(long arrival)
+    {
+        if (_senderLife != Source.Incarnation)
+            (_senderLife, _lastArrivalOfEarlierLives) = (Source.Incarnation, _lastArrival);
+        _lastArrival = Math.Max(_lastArrival, arrival);
+    }
 
     /// <summary>Cuts the link, unless the schedule suppresses the fault.</summary>
     public void Cut(bool happens) => _cut.Inject(happens);

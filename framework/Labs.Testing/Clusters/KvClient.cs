@@ -6,6 +6,7 @@ namespace Labs.Testing;
 
 /// <summary>A client of a key/value service, as a scenario uses it. It does one operation at a time, and the history records them
 /// all.</summary>
+/// <remarks>If a scenario calls a busy client, the operation waits for the earlier ones.</remarks>
 /// <param name="node">The client's node, whose program is a <see cref="KvClerk"/>.</param>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
 /// <param name="history">The history of all clients.</param>
@@ -13,6 +14,8 @@ namespace Labs.Testing;
 public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory history, IEnumerable<SimulatedNode> servers)
     : NodeHandle(node, $"client {node.Id}")
 {
+    private readonly CallQueue _calls = new(node);
+
     /// <summary>Gets a key.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task<string> GetAsync(string key) => DoAsync(OperationKind.Get, key, null, clerk => clerk.GetAsync(key));
@@ -48,7 +51,10 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
         return value;
     }
 
-    private async Task<string> DoAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call)
+    private Task<string> DoAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call) =>
+        _calls.RunAsync(() => DoNowAsync(kind, key, value, call));
+
+    private async Task<string> DoNowAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call)
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);

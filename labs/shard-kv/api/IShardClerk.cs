@@ -7,7 +7,8 @@ namespace Labs.ShardKvLab;
 /// <remarks>
 /// <para>
 /// Your class is <c>public sealed class ShardClerk : IShardClerk</c>, with one constructor, <c>ShardClerk(INode node, IClerk store)</c>.
-/// It runs on the client's node. The store contains what your controller has put there. A clerk only reads it.
+/// It runs on the client's node. The store contains what your controller has put there. A clerk only reads it. A client waits for
+/// each operation to return before it starts the next.
 /// </para>
 /// <para>
 /// <c>GetAsync</c> and <c>PutAsync</c> never give up. They wait until the first group has joined, until a moving shard has arrived, or

@@ -8,7 +8,7 @@ namespace Labs.ShardKvLab;
 /// chooses the keys, and stores the configuration. The store never fails, but its answers can get lost, so a put can return <c>Maybe</c>.
 /// </para>
 /// <para>
-/// A controller is not a server. An operator starts one, changes the configuration, and ends it. Each change returns before the operator
+/// A controller is not a server. An operator starts one, changes the configuration, and ends it. Each call returns before the operator
 /// begins the next one.
 /// </para>
 /// <para>
@@ -41,7 +41,8 @@ public interface IShardController
     Task MoveAsync(int shard, int group);
 
     /// <summary>Completes the change that another controller has begun, if there is one. Part B.</summary>
-    /// <remarks>In part B, an operator calls this first if another controller has crashed. In part C, the other controller may only be
-    /// slow, and an operator may also begin a change without this call.</remarks>
+    /// <remarks>In part B, an operator calls this first if another controller has crashed. By then, the dead controller's requests to the
+    /// store have arrived or are lost. In part C, the other controller may only be slow, and an operator may also begin a change
+    /// without this call.</remarks>
     Task RecoverAsync();
 }

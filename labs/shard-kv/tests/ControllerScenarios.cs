@@ -8,7 +8,7 @@ public sealed class ControllerScenarios
     /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again. So
     /// does a recovery.</summary>
     /// <remarks>6.5840: TestJoinLeave5B. Usual bug: the controller gives up, but stores the new configuration anyway.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.9.0")]
+    [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 3);
@@ -38,7 +38,7 @@ public sealed class ControllerScenarios
 
     /// <summary>A group can leave although it has already given away all of its shards, the first one by a recovery.</summary>
     /// <remarks>Usual bug: the controller doesn't store a configuration in which all shards have the same owners as before.</remarks>
-    [Scenario(Part = "B", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", AddedIn = "1.5.0", ChangedIn = "1.10.0")]
     public async Task A_group_without_shards_can_leave(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 1);
@@ -54,17 +54,17 @@ public sealed class ControllerScenarios
     /// <remarks>6.5840: TestRecoverCtrler5B. Usual bugs: the store doesn't say which change the first controller was making; a frozen shard
     /// counts as empty, or is missing in the snapshot; the second controller makes another plan; a recovery needs a
     /// configuration.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Another_controller_completes_an_interrupted_change(ShardCluster cluster)
     {
         cluster.LogLimit = 2000;
         // Before the first change, the store is empty, and there is nothing to complete.
         var early = cluster.AddController();
         await cluster.ChangedAsync($"{early}", early.RecoverAsync());
-        await cluster.StartAsync(2, 3);
+        await cluster.StartAsync(2, 4);
         cluster.Patience = null;
         var load = new KvWorkload(cluster);
-        load.Start(cluster.Clients);
+        load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
@@ -90,7 +90,7 @@ public sealed class ControllerScenarios
                     || (after.Number == next.Number && after.Owners.SequenceEqual(next.Owners)),
                 $"a controller crashed during the change to configuration {next.Number}, and the recovery left configuration {after.Number}, "
                 + $"which is neither the old one nor the new one");
-            await cluster.GetAllAsync();
+            await cluster.GetByLastClientAsync(ShardCluster.Keys);
             var later = await second.QueryAsync();
             Rules.RightConfiguration.Check(
                 later.Number == after.Number,
@@ -107,7 +107,7 @@ public sealed class ControllerScenarios
     /// <summary>Orders of a dead controller that arrive seconds late, several times, don't undo newer puts or later moves.</summary>
     /// <remarks>Usual bugs: a group doesn't compare the numbers of orders, or doesn't save them in its snapshot; a repeated install
     /// replaces values that clients have put since.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Late_orders_of_a_dead_controller_undo_nothing(ShardCluster cluster)
     {
         cluster.LogLimit = 500;
@@ -152,7 +152,7 @@ public sealed class ControllerScenarios
     /// <summary>The old owner removes the shards that have moved from its disks, even if their controller has crashed.</summary>
     /// <remarks>Usual bugs: the controller deletes only after it has stored the new configuration, so a recovery finds nothing to do; a
     /// recovery skips a shard that the new owner already has.</remarks>
-    [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.8.0")]
+    [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.10.0")]
     public async Task A_recovery_removes_moved_content(ShardCluster cluster)
     {
         cluster.LogLimit = 4000;
@@ -225,13 +225,13 @@ public sealed class ControllerScenarios
     /// change and made new ones.</summary>
     /// <remarks>6.5840: TestPartitionControllerJoin5C, TestPartitionRecovery...5C (four tests). Usual bugs: the old controller overwrites
     /// newer configurations; a group follows its old orders.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.10.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
-        await cluster.StartAsync(2, 3);
+        await cluster.StartAsync(2, 4);
         cluster.Patience = null;
         var load = new KvWorkload(cluster) { PauseMax = 50.Milliseconds() };
-        load.Start(cluster.Clients);
+        load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);

@@ -13,7 +13,7 @@ public sealed class SearchScenarios
     public Task Search_in_recoveries(ShardCluster cluster) => new ShardSearch(cluster, part: 'B').RunAsync();
 
     /// <summary>The same holds if three controllers work at once, and each of them can stop or crash at any moment.</summary>
-    [Scenario(Part = "C", ServersFrom = [1, 1, 1, 1, 1, 1, 1, 1, 1, 3], AddedIn = "1.2.0")]
+    [Scenario(Part = "C", ServersFrom = [1, 1, 1, 1, 1, 1, 1, 1, 1, 3], AddedIn = "1.2.0", ChangedIn = "1.10.0")]
     public Task Search_among_controllers(ShardCluster cluster) => new ShardSearch(cluster, part: 'C').RunAsync();
 
     /// <summary>Gets, puts and transactions have one order, while shards move and clients stop or crash at any moment.</summary>

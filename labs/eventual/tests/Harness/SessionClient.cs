@@ -1,19 +1,24 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>A client's session, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A client's session, as a scenario uses it. It does one operation at a time, and never exposes the student's object.</summary>
 public sealed class SessionClient : NodeHandle
 {
     // Sessions of servers have lower numbers.
     private const int First = 1000;
 
     private readonly EventualCluster _cluster;
+    private readonly CallQueue _calls;
 
     // The server that has all that this session has seen; null if that is unknown.
     private Server? _home;
     private bool _isNew = true;
 
     internal SessionClient(SimulatedNode node, EventualCluster cluster)
-        : base(node, $"client {node.Id}") => _cluster = cluster;
+        : base(node, $"client {node.Id}")
+    {
+        _cluster = cluster;
+        _calls = new CallQueue(node);
+    }
 
     private long Session => First + Id;
 
@@ -21,30 +26,10 @@ public sealed class SessionClient : NodeHandle
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
 
     /// <summary>Gets a key from a server, with a single attempt.</summary>
-    public async Task<Answer> GetAsync(Server server, string key)
-    {
-        var what = $"{this} gets \"{key}\" from {server}";
-        var call = _cluster.History.Begin(this, Session, key, what);
-        var answer = await AskAsync(server, key, what, session => session.GetAsync(server.Node.Address, key));
-        if (answer.Status == AnswerStatus.Ok)
-            _cluster.History.AddGet(call, answer.Value, answer.Stamp);
-        CheckBehind(server, answer.Status);
-        return answer;
-    }
+    public Task<Answer> GetAsync(Server server, string key) => _calls.RunAsync(() => GetNowAsync(server, key));
 
     /// <summary>Puts a key on a server, with a single attempt.</summary>
-    public async Task<Answer> PutAsync(Server server, string key, string? value)
-    {
-        var what = $"{this} {EventualCluster.DescribePut(key, value)} on {server}";
-        var call = _cluster.History.BeginPut(this, Session, key, value, what);
-        var answer = await AskAsync(server, key, what, session => session.PutAsync(server.Node.Address, key, value));
-        if (answer.Status == AnswerStatus.Behind)
-            _cluster.History.Refuse(call);
-        else
-            _cluster.History.AddPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
-        CheckBehind(server, answer.Status);
-        return answer;
-    }
+    public Task<Answer> PutAsync(Server server, string key, string? value) => _calls.RunAsync(() => PutNowAsync(server, key, value));
 
     /// <summary>Asks a server repeatedly until it has everything that this session has seen.</summary>
     public Task<Answer> GetsAsync(Server server, string key, Func<Answer, bool>? isExpected = null) => _cluster.UntilAsync(
@@ -71,6 +56,30 @@ public sealed class SessionClient : NodeHandle
             lost += status == AnswerStatus.NoAnswer ? 1 : 0;
             return status == AnswerStatus.Ok;
         }
+    }
+
+    private async Task<Answer> GetNowAsync(Server server, string key)
+    {
+        var what = $"{this} gets \"{key}\" from {server}";
+        var call = _cluster.History.Begin(this, Session, key, what);
+        var answer = await AskAsync(server, key, what, session => session.GetAsync(server.Node.Address, key));
+        if (answer.Status == AnswerStatus.Ok)
+            _cluster.History.AddGet(call, answer.Value, answer.Stamp);
+        CheckBehind(server, answer.Status);
+        return answer;
+    }
+
+    private async Task<Answer> PutNowAsync(Server server, string key, string? value)
+    {
+        var what = $"{this} {EventualCluster.DescribePut(key, value)} on {server}";
+        var call = _cluster.History.BeginPut(this, Session, key, value, what);
+        var answer = await AskAsync(server, key, what, session => session.PutAsync(server.Node.Address, key, value));
+        if (answer.Status == AnswerStatus.Behind)
+            _cluster.History.Refuse(call);
+        else
+            _cluster.History.AddPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
+        CheckBehind(server, answer.Status);
+        return answer;
     }
 
     private void CheckBehind(Server server, AnswerStatus status)

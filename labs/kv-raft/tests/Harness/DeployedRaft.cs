@@ -13,13 +13,15 @@ public sealed class DeployedRaft : IRaftHost
     /// <summary>Starts Raft.</summary>
     public DeployedRaft(Subject subject, INode node, IRaftHost service, ServiceOptions options)
     {
-        (_node, _service) = (node, service);
+        var guard = new ProposeGuard(node);
+        _node = node;
+        _service = guard.ForRaft(service);
         Raft = subject.Create<IRaft>(node, this);
         if (options.Reads == KvDeployment.Lease)
             (Raft as IRaftReads)?.UseLeases();
         if (node.GroupSize > options.Servers)
             (Raft as IRaftMembership)?.SetFirstMembers(Enumerable.Range(0, options.Servers).ToHashSet());
-        ForService = options.Reads is KvDeployment.Index or KvDeployment.Lease ? Raft : new LogOnly(Raft);
+        ForService = guard.ForService(Raft, offersReads: options.Reads is KvDeployment.Index or KvDeployment.Lease);
         node.Handle((GroupRequest request) => Answer(request));
     }
 
@@ -77,13 +79,4 @@ public sealed class DeployedRaft : IRaftHost
 
     /// <summary>A server's state, with whether it has applied an entry of its term, and whether its last change is uncommitted.</summary>
     public sealed record GroupReply(int Server, bool IsLeader, int Term, IReadOnlyList<int> Members, bool HasCommitted, bool IsPending);
-
-    private sealed class LogOnly(IRaft raft) : IRaft
-    {
-        public RaftStatus Status => raft.Status;
-
-        public Proposal? Propose(ReadOnlyMemory<byte> command) => raft.Propose(command);
-
-        public void Snapshot(int index, ReadOnlyMemory<byte> snapshot) => raft.Snapshot(index, snapshot);
-    }
 }

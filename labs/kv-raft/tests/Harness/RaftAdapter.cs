@@ -10,8 +10,7 @@ namespace Labs.KvRaftLab.Tests;
 internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, IRaftHost
 {
     private readonly int _life = server.Node.Incarnation;
-    private readonly Queue<Action> _held = new();
-    private bool _isProposing;
+    private readonly ProposeGuard _guard = new(node);
     private IRaft? _raft;
     private IRaftHost? _service;
 
@@ -55,9 +54,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     Proposal? IRaft.Propose(ReadOnlyMemory<byte> command)
     {
-        _isProposing = true;
-        var place = Raft.Propose(command);
-        _isProposing = false;
+        var place = _guard.Propose(Raft, command);
         LastProposalTerm = place?.Term ?? LastProposalTerm;
         return place;
     }
@@ -99,20 +96,5 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     /// <summary>Passes a call of Raft on to the service.</summary>
     protected virtual void Pass(Action call) => call();
 
-    // A single server's Raft may apply a command inside Propose, but the service needs the command's index first.
-    private void PassAfterPropose(Action call)
-    {
-        if (!_isProposing && _held.Count == 0)
-        {
-            Pass(call);
-            return;
-        }
-
-        _held.Enqueue(call);
-        node.Start(() =>
-        {
-            Pass(_held.Dequeue());
-            return Task.CompletedTask;
-        });
-    }
+    private void PassAfterPropose(Action call) => _guard.Pass(() => Pass(call));
 }

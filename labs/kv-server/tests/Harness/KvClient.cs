@@ -6,6 +6,9 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
 {
     private readonly KvCluster _cluster = cluster;
 
+    // The lock objects that are between the call of AcquireAsync and the return of ReleaseAsync.
+    private readonly HashSet<(string Name, int Holder, int Life)> _locksInUse = [];
+
     public override Task<GetReply> GetAsync(string key) => GetAsync(key, (ClientProgram client) => client.Clerk.GetAsync(key));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
@@ -21,9 +24,20 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Waits until a holder on this client has the lock.</summary>
+    /// <remarks>If that holder is in use, the call first waits until its release has returned, as the contract promises.</remarks>
     /// <exception cref="NodeDownException">The client crashed before it got the lock.</exception>
     public async Task AcquireAsync(string name, int holder = 0)
     {
+        int life = Node.Incarnation;
+        while (IsUp && _locksInUse.Contains((name, holder, life)))
+        {
+            await _cluster.PassAsync(10.Milliseconds());
+            if (Node.Incarnation != life)
+                throw new NodeDownException(Node.Address);
+        }
+
+        if (IsUp)
+            _locksInUse.Add((name, holder, life));
         var call = _cluster.Locks.Acquires(name, this, holder);
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).AcquireAsync());
         _cluster.Locks.Acquired(call);
@@ -34,8 +48,10 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public async Task ReleaseAsync(string name, int holder = 0)
     {
         var call = _cluster.Locks.Releases(name, this, holder);
+        int life = Node.Incarnation;
         long answered = Node.CallsAnswered;
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
+        _locksInUse.Remove((name, holder, life));
         _cluster.Locks.Released(call);
         Rules.Released.Check(
             Node.CallsAnswered > answered || _cluster.IsReal,

@@ -2,7 +2,7 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Stops a change, and then a recovery, before and after each of its calls to the store. Another controller takes over each
 /// time.</summary>
-/// <remarks><see cref="ChangeHistory"/> checks each configuration.</remarks>
+/// <remarks><see cref="ChangeHistory"/> checks each configuration. The last client should be idle.</remarks>
 internal sealed class ControllerStops
 {
     // A controller that keeps renewing a lease has no last call. A change of the reference has 10 places.
@@ -73,7 +73,7 @@ internal sealed class ControllerStops
             await RecoverAsync();
 
             // The next move could hide that a shard has stayed frozen.
-            await _cluster.GetAllAsync(ShardCluster.Keys.DistinctBy(Shards.Of).Take(2));
+            await _cluster.GetByLastClientAsync(ShardCluster.Keys.DistinctBy(Shards.Of).Take(2));
             place += 1 + PlacesToSkip(_cluster.World.Now - start);
         }
 

@@ -73,9 +73,13 @@ public sealed class Group : Cluster<Server>
     private object Boot(INode node, SimulatedNode handle)
     {
         var server = Servers[handle.Id];
-        Func<IRaftHost, IRaft> startRaft = host => server.Raft = _model is not null
-            ? new ModelRaft(_model, node, new AppliedHost(host, server))
-            : Subject.Create<IRaft>(node, new AppliedHost(host, server));
+        Func<IRaftHost, IRaft> startRaft = service =>
+        {
+            var guard = new ProposeGuard(node);
+            var host = guard.ForRaft(new AppliedHost(service, server));
+            server.Raft = _model is not null ? new ModelRaft(_model, node, host) : Subject.Create<IRaft>(node, host);
+            return guard.ForService(server.Raft, offersReads: true);
+        };
         return Subject.Create<IShardServer>(node, (Func<IStateMachine, IReplicatedStateMachine>)StartGroup);
 
         IReplicatedStateMachine StartGroup(IStateMachine machine)

@@ -10,7 +10,7 @@ public sealed class ShardCluster : Cluster
     private readonly Trial _trial;
     private readonly List<Group> _groups = [];
     private readonly List<Client> _clients = [];
-    private int _controllers;
+    private readonly List<SimulatedNode> _controllers = [];
 
     // The configuration after the last change that was checked.
     private Configuration _checked = Configuration.Empty;
@@ -58,14 +58,22 @@ public sealed class ShardCluster : Cluster
     /// <summary>The number of servers that the seed has drawn for each group of a search.</summary>
     internal int DrawnGroupSize => _trial.Servers;
 
+    /// <summary>The time at which the store gets the last request of a dead controller; null if none is on its way.</summary>
+    internal TimeSpan? LastArrivalFromDeadControllers => _controllers.Max(node => Network.LastArrivalAfterCrash(node, Store));
+
     // ---- Beginning -----------------------------------------------------------------------------------------------------------
 
     /// <summary>Starts a controller.</summary>
     public Controller AddController() => AddController(breakpoint: null);
 
     /// <summary>Starts a controller that a scenario can stop at its calls to the store.</summary>
-    internal Controller AddController(StoreBreakpoint? breakpoint) => new(World.AddClients($"controller-{++_controllers}", 1, (node, _) =>
-        Subject.Create<IShardController>(node, new StoreClerk(node, Store.Address, isReadOnly: false, breakpoint)))[0]);
+    internal Controller AddController(StoreBreakpoint? breakpoint)
+    {
+        var nodes = World.AddClients($"controller-{_controllers.Count + 1}", 1, (node, _) =>
+            Subject.Create<IShardController>(node, new StoreClerk(node, Store.Address, isReadOnly: false, breakpoint)));
+        _controllers.Add(nodes[0]);
+        return new Controller(nodes[0]) { Cluster = this };
+    }
 
     /// <summary>Starts the servers of another group, which serves no shard yet.</summary>
     public Group AddGroup(int size = 3)
@@ -160,11 +168,16 @@ public sealed class ShardCluster : Cluster
     // ---- What must come ------------------------------------------------------------------------------------------------------
 
     /// <summary>Gets all keys, or the given ones, with a different client each time. The history checks each answer.</summary>
-    public async Task GetAllAsync(IEnumerable<string>? keys = null)
+    public Task GetAllAsync(IEnumerable<string>? keys = null) => GetAllAsync(keys ?? Keys, _clients);
+
+    /// <summary>Gets keys with the last client, while a workload uses the others.</summary>
+    internal Task GetByLastClientAsync(IEnumerable<string> keys) => GetAllAsync(keys, [_clients[^1]]);
+
+    private async Task GetAllAsync(IEnumerable<string> keys, List<Client> clients)
     {
         // Each get has a limit, even without Patience: if no group serves a shard, its keys never answer.
-        foreach (var (i, key) in (keys ?? Keys).Index())
-            await FinishAsync($"a get of \"{key}\"", _clients[i % _clients.Count].GetAsync(key));
+        foreach (var (i, key) in keys.Index())
+            await FinishAsync($"a get of \"{key}\"", clients[i % clients.Count].GetAsync(key));
     }
 
     /// <summary>Waits for everything that was under way at the end of the faults.</summary>

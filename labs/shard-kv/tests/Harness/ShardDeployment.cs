@@ -33,7 +33,12 @@ public sealed class ShardDeployment : Deployment
     {
         var member = new GroupNode(node, GroupSize);
         IRaft? raft = null;
-        Func<IRaftHost, IRaft> startRaft = host => raft = subject.Create<IRaft>(member, host);
+        Func<IRaftHost, IRaft> startRaft = service =>
+        {
+            var guard = new ProposeGuard(member);
+            raft = subject.Create<IRaft>(member, guard.ForRaft(service));
+            return guard.ForService(raft, offersReads: true);
+        };
         Func<IStateMachine, IReplicatedStateMachine> startGroup =
             machine => subject.Create<IReplicatedStateMachine>(member, machine, startRaft, LogLimit);
         var server = subject.Create<IShardServer>(member, startGroup);

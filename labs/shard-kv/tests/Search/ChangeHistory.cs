@@ -81,7 +81,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     public async Task RecoverAsync(Controller controller)
     {
         var crashed = _attempts.FindAll(attempt => attempt is { HasCrashed: true, Ended: Never });
-        // The last request of a crashed controller reaches the store first.
+        // Saved plans rely on this pause.
         await cluster.PassAsync(1.Milliseconds());
         await controller.RecoverAsync();
         crashed.ForEach(attempt => attempt.Ended = Math.Min(attempt.Ended, ++_moment));

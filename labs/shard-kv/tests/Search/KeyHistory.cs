@@ -46,7 +46,7 @@ internal sealed class KeyHistory
         var (key, value, version) = asked;
         var put = Begin(client, [asked], $"puts {Write(asked)}", Claim.Either);
         var result = await (_hasTransactions
-            ? client.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value!, version))
+            ? client.PutUnrecordedAsync(key, value!, version)
             : client.PutAsync(key, value!, version));
         // The reply to a copy of a request can report the version that the request itself has made.
         bool isUnsure = result == PutResult.Maybe || (result == PutResult.VersionMismatch && client.WasDuplicated);
