@@ -49,7 +49,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        only: [generated, tests, declared, classes, packages, release, stryker, upgrade, wine]
+        only: [generated, tests, lower, declared, classes, packages, release, stryker, upgrade, wine]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
