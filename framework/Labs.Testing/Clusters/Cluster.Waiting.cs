@@ -152,7 +152,7 @@ public abstract partial class Cluster
     }
 
     private static string WithAnswer<T>(string what, T answer, Func<T, string>? describe) =>
-        $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {answer}"})";
+        $"{what} ({describe?.Invoke(answer) ?? $"the last answer is {ValueText.Of(answer)}"})";
 
     private async Task WaitAsync(TimeSpan within, string what, string of, Task task, Func<Exception> timedOut)
     {

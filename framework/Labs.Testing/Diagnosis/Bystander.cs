@@ -1,5 +1,3 @@
-using Labs.Simulation;
-
 namespace Labs.Testing;
 
 /// <summary>Recognizes the facts that must never count as the cause of a failed operation, whatever their kind.</summary>

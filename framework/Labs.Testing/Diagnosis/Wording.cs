@@ -108,11 +108,10 @@ internal sealed class Wording(RunIndex index)
     }
 
     /// <summary>Formats a number of rounds.</summary>
-    public string Times(int rounds) => rounds switch
+    public string Times(int rounds) => (HasGaps ? "at least " : "") + rounds switch
     {
         1 => "once",
         2 => "twice",
-        > 2 when HasGaps => FormattableString.Invariant($"at least {rounds:N0} times"),
         _ => FormattableString.Invariant($"{rounds:N0} times"),
     };
 }

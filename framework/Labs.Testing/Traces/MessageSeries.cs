@@ -34,7 +34,9 @@ internal static partial class MessageSeries
     {
         var records = texts.ConvertAll(text => RecordText.Fields(text is ['{', .. var inner, '}'] ? $"({inner})" : text));
         var names = records[0].Select(field => field.Name).ToList();
-        if (names.Count == 0 || records.Exists(record => !record.Select(field => field.Name).SequenceEqual(names)))
+        // The key of a dictionary and the beginning of its value are not the name of a field.
+        bool areNames = names.Count > 0 && string.Concat(names).All(letter => char.IsLetterOrDigit(letter) || letter is '_' or '$');
+        if (!areNames || records.Exists(record => !record.Select(field => field.Name).SequenceEqual(names)))
             return null;
         string fields = string.Join(", ", names.Select((name, place) => $"{name}={ValueOf(records.ConvertAll(all => all[place].Value))}"));
         return texts[0].StartsWith('{') ? $"{{{fields}}}" : $"{texts[0].Split('(')[0]}({fields})";

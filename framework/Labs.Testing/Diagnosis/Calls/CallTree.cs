@@ -113,7 +113,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
         if (read.Call is not null)
         {
             var put = new StepText(words, _folding).Of(new Fold([[_steps.At(read.Writes[0])]]));
-            put = put with { Details = [$"{reader} finds this value at {Wording.When(read.Event)}"] };
+            put = put with { Details = [$"{reader} finds this value at {Wording.When(read.Reply ?? read.Event)}"] };
             return [isLast ? put with { Kind = FactKind.LastWrite } : AsBackground(put) with { Kind = FactKind.Circumstance }];
         }
 

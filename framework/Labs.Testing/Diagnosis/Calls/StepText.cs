@@ -19,8 +19,8 @@ internal sealed class StepText(Wording words, Folding folding)
     {
         var last = fold.Steps[^1];
         List<string> texts = fold.Lines is [var only]
-            ? Of(only, Until(only))
-            : [$"repeats this round until {When(last.Event)}:", .. fold.Lines.SelectMany(line => Of(line, until: ""))];
+            ? Of(only, Until(only), FatesMax)
+            : [$"repeats this round until {When(last.Event)}:", .. fold.Lines.SelectMany(line => Of(line, until: "", FatesMax / 2))];
         return new Evidence(texts[0], fold.Steps[0].Event)
         {
             Details = texts[1..],
@@ -95,7 +95,7 @@ internal sealed class StepText(Wording words, Folding folding)
         return steps[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {Span(timeout)})" : " yet";
     }
 
-    private List<string> Of(List<OperationStep> steps, string until)
+    private List<string> Of(List<OperationStep> steps, string until, int fatesMax)
     {
         if (steps[0].Call is null)
             return [Files(steps)];
@@ -108,7 +108,7 @@ internal sealed class StepText(Wording words, Folding folding)
         if (fates.Count == 1)
             return [$"{sent}{(steps[0].Fate == CallFate.None ? "" : $"; {Fate(steps)}")}{Arrivals(steps)}{Pauses(steps)}"];
 
-        var latest = fates.OrderBy(alike => alike[^1].Event.Id).TakeLast(FatesMax).ToList();
+        var latest = fates.OrderBy(alike => alike[^1].Event.Id).TakeLast(fatesMax).ToList();
         int others = steps.Count - latest.Sum(alike => alike.Count);
         var lines = latest.Select(alike => $"- {words.Times(alike.Count)} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
         return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {words.Times(others)} with other results")];
@@ -156,7 +156,8 @@ internal sealed class StepText(Wording words, Folding folding)
         CallFate.Crashed => "the target crashes before it answers",
         CallFate.ReplyLost => $"{Replies(steps)} is lost",
         CallFate.ReplyCut => $"{Replies(steps)} is lost, because the link back is cut",
-        CallFate.Late when steps[^1].Call!.Late is { } late => $"{Replies(steps)} arrives after {Span(late.At - steps[^1].Event.At)}",
+        CallFate.Late when steps.TrueForAll(step => step.Call!.Late is not null) =>
+            $"{Replies(steps)} arrives after {Range(steps.ConvertAll(step => step.Call!.Late!.At - step.Event.At))}",
         CallFate.Late => $"{Replies(steps)} is too late",
         CallFate.Unanswered => "the handler doesn't answer",
         _ => steps[^1].Reply is null ? "the request has not arrived" : $"{Replies(steps)} is still on its way",

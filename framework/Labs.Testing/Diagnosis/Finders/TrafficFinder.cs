@@ -23,7 +23,8 @@ internal static class TrafficFinder
             var example = ExampleOf(scene.Index, traffic, row) ?? scene.End;
             var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
             bool isSmall = countsBytes && 4 * sum.Bytes < largest.Bytes;
-            if (row != largest || example.Peer is null)
+            // The rows of an operation have the example already.
+            if (row != largest || example.Peer is null || scene.Followed is not null)
             {
                 yield return fact with { At = traffic.To, Relevance = isSmall ? Relevance.Aside : Relevance.Supporting };
                 continue;

@@ -19,6 +19,16 @@ public sealed class ReportTextTests
         Is.EqualTo("Append(Term=2, Entries=[at least 61 items], ...)"));
 
     [Test]
+    public void A_dictionary_that_varies_is_not_taken_for_a_record()
+    {
+        string[] replies = ["All { Keys = { \"k\": State { Seen = 1 } } }", "All { Keys = { \"k\": State { Seen = 2 } } }"];
+
+        string text = MessageSeries.Text(replies.Select(reply => new Simulation.TraceEvent(default, "", "", "") { Value = reply }));
+
+        Assert.That(text, Is.EqualTo("All(Keys=<varies>)"));
+    }
+
+    [Test]
     public void Any_text_becomes_short()
     {
         foreach (string text in RandomTexts())
