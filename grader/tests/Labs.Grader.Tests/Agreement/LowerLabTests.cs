@@ -15,9 +15,9 @@ public sealed class LowerLabTests
 
     private static readonly SlowDesign[] SlowDesigns =
     [
-        new("raft", "no-eager-replication", "Send a new command at once", "sends a new command only with its next heartbeat"),
-        new("raft", "late-and-seldom", "Apply a committed command at once", "applies committed commands on a timer"),
-        new("raft", "late-and-seldom", "save the shorter log at once", "shortens its log on a timer"),
+        new("raft", ["no-eager-replication"], "Send a new command at once", "sends a new command only with its next heartbeat"),
+        new("raft", ["applies-on-a-timer", "late-and-seldom"], "Apply a committed command at once", "applies committed commands on a timer"),
+        new("raft", ["compacts-on-a-timer", "late-and-seldom"], "save the shorter log at once", "shortens its log on a timer"),
     ];
 
     // A variant that checks its own lab's promises is not meant for the tests of another.
@@ -35,7 +35,7 @@ public sealed class LowerLabTests
         {
             var above = BuiltLab.All.Where(lab => lab.Lab.BuildsOn.Contains(design.Lab));
 
-            Assert.That(VariantsOf(design.Lab).Select(variant => variant.Name), Does.Contain(design.Variant));
+            Assert.That(VariantsOf(design.Lab).Select(variant => variant.Name), Is.SupersetOf(design.Variants));
             Assert.That(Read($"labs/{design.Lab}/README.md"), Does.Contain(design.Warning).IgnoreCase);
             Assert.That(above.Select(lab => Read($"labs/{lab.Name}/FAILURES.md")), Has.Some.Contains(design.Cause));
         }
@@ -47,7 +47,7 @@ public sealed class LowerLabTests
     {
         string[] settings = (Environment.GetEnvironmentVariable("LABS_LOWER") ?? "0x1,1").Split(',');
         var subject = LoadOn(lab, lower, VariantsOf(lower).Single(one => one.Name == variant).Files);
-        var designs = SlowDesigns.Where(design => design.Lab == lower && design.Variant == variant).ToList();
+        var designs = SlowDesigns.Where(design => design.Lab == lower && design.Variants.Contains(variant)).ToList();
 
         var unexplained =
             from scenario in Catalog.Open(lab).Suite.Scenarios
@@ -89,8 +89,8 @@ public sealed class LowerLabTests
 
     /// <summary>A design that its own lab accepts, but that is too slow for a later lab.</summary>
     /// <param name="Lab">Its own lab.</param>
-    /// <param name="Variant">A variant with this design.</param>
+    /// <param name="Variants">The variants with this design.</param>
     /// <param name="Warning">The words with which its README warns of it.</param>
     /// <param name="Cause">The words with which a later lab's hints name it.</param>
-    private sealed record SlowDesign(string Lab, string Variant, string Warning, string Cause);
+    private sealed record SlowDesign(string Lab, string[] Variants, string Warning, string Cause);
 }
