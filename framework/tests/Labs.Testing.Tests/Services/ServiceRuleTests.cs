@@ -51,6 +51,17 @@ public sealed class ServiceRuleTests
         Assert.That(run.Failure?.Reason, Does.StartWith("even after the end of all faults"));
     }
 
+    [Test]
+    public void A_write_that_still_waits_for_its_answer_may_have_been_seen()
+    {
+        var suite = Load($$"""if (raises) { await node.Connect("server/0").CallAsync(new Flag(true)); {{Hangs}} }""");
+        var plan = Searching.CounterSearch.Plan("client/0 calls raise()", "wait 1 s", "client/1 calls look()", "wait 1 s");
+
+        var run = TrialRunner.Run(suite.Find(Search)!, Any, seed: 1, new TrialOptions { Schedule = plan }).Run;
+
+        Assert.That(run.Failure?.Rule, Is.EqualTo("after-faults"), run.Failure?.Reason ?? run.Inconclusive);
+    }
+
     private static Suite Load(string bug) => Submissions.LoadSuite($$"""
         using System.Threading.Tasks; using Labs.Framework; using Labs.Testing;
 

@@ -28,6 +28,8 @@ public sealed class GuardTests
         class Sink { public Task Work { set { } } }
         static class Hen { public static readonly int Age = Egg.Age + 1; }
         static class Egg { public static readonly int Age = Hen.Age + 1; }
+        static class Day { public static readonly TimeSpan Length = new(Night.Length.Ticks + 1); }
+        static class Night { public static readonly TimeSpan Length = new(Day.Length.Ticks + 1); }
         static class Broken { public static readonly int Number = int.Parse("none"); }
         """;
 
@@ -58,6 +60,7 @@ public sealed class GuardTests
         new("new Lazy<Random, int>(1);", NoSeed),
         new("Random random = null; LazyInitializer.EnsureInitialized(ref random);", NoSeed),
         new("Hen.Age.ToString();", "use each other's static fields"),
+        new("Day.Length.ToString();", "use each other's static fields"),
         new("Broken.Number.ToString();", "a static constructor or initializer threw FormatException"),
         new("try { Broken.Number.ToString(); } catch { }", "whose static initializer had failed"),
         new("try { _ = new int[1].GetEnumerator().Current; } catch { }", "read Current"),

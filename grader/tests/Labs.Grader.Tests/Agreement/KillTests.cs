@@ -37,7 +37,8 @@ public sealed class KillTests
 
         var repeated = kills.ConvertAll(kill => Repeat(lab, subjects[kill.Mutant], kill));
 
-        Assert.That(string.Join('\n', kills.Where((_, index) => repeated[index] is null)), Is.Empty, $"A check no longer fires; {Help}.");
+        var lost = kills.Where((kill, index) => Approved.IsApproving ? repeated[index] is null : repeated[index] != kill);
+        Assert.That(string.Join('\n', lost), Is.Empty, $"These checks no longer fire in this way; {Help}.");
         Approved.Check(string.Concat(repeated.Select(kill => $"{kill}\n")), NameOf(lab));
     }
 

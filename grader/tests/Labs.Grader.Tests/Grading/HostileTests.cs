@@ -196,6 +196,18 @@ public sealed class HostileTests
     }
 
     [Test]
+    [Category("Thorough")]
+    public void A_difference_only_in_the_saved_state_is_reported()
+    {
+        using var submission = EchoSubmission.Saying(
+            "node.Persister.Save(new Saved(Guid.NewGuid().ToString())); return text;", "public sealed record Saved(string Text);");
+
+        var result = submission.RunUnverified(trials: 1, seed: 1);
+
+        Assert.That(result.Failures.Select(failure => failure.Kind), Is.EqualTo(["nondeterministic"]));
+    }
+
+    [Test]
     [Category("Long")]
     public void An_exceptions_text_does_not_depend_on_the_age_of_its_process()
     {

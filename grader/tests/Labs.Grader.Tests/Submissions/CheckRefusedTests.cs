@@ -66,6 +66,18 @@ public sealed class CheckRefusedTests
         Of("LABS002", "'All'", Seen.InBoth, "class C { static readonly List<int> All = []; } // <-"),
         Of("LABS002", "'Gate'", Seen.InBoth, "class C<T> { static readonly object Gate = new(); } // <-"),
         Of("LABS002", "'Shared'", Seen.InBoth, "interface IC { static int Shared; } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "class C { static readonly (int, List<int>) All = (1, []); } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "class C { static readonly KeyValuePair<int[], int> All; } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "sealed record R(int N, List<int> L); class C { static readonly R? All; } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "struct S { public int N; public int[] A; } class C { static readonly S All; } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "class Open; class C { static readonly Open? All; } // <-"),
+        Of("LABS002", "'All'", Seen.InBoth, "sealed class Heir : List<int>; class C { static readonly Heir? All; } // <-"),
+
+        // A text without a date gets that of the machine.
+        Of("LABS005", "today's date", Seen.InSources, "class C { bool M(string s) => DateTime.TryParse(s, out _); } // <-"),
+        Of("LABS005", "today's date", Seen.InSources, "class C { bool M(string s) => DateOnly.TryParseExact(s, s, out _); } // <-"),
+        Of("LABS005", "today's date", Seen.InSources, "class C { object M(string s) => Convert.ToDateTime(s); } // <-"),
+        Of("LABS005", "today's date", Seen.InSources, "class C { T M<T>(ReadOnlySpan<char> s) where T : ISpanParsable<T> => T.Parse(s, null); } // <-"),
 
         // Parts of the language.
         Of("LABS005", "'dynamic'", Seen.InBoth, "class C { void M(object o) {\n    dynamic d = o; // <-\n    d.Run(); // <-\n} }"),
