@@ -74,7 +74,7 @@ public sealed class KillTests
 
     private sealed record Kill(string Rule, string Mutant, string Scenario, int Trial = 1, string End = "", string Text = "")
     {
-        public const int TextLengthMax = 100;
+        public const int TextLengthMax = 300;
 
         private const string Separator = " | ";
 
