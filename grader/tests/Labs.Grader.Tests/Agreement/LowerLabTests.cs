@@ -16,7 +16,7 @@ public sealed class LowerLabTests
     private static readonly SlowDesign[] SlowDesigns =
     [
         new("raft", ["no-eager-replication"], "Send a new command at once", "sends a new command only with its next heartbeat"),
-        new("raft", ["applies-on-a-timer", "late-and-seldom"], "Apply a committed command at once", "applies committed commands on a timer"),
+        new("raft", ["applies-on-a-timer", "late-and-seldom"], "Apply a committed command at once", "committed commands on a timer"),
         new("raft", ["compacts-on-a-timer", "late-and-seldom"], "save the shorter log at once", "shortens its log on a timer"),
     ];
 
