@@ -120,7 +120,7 @@ internal sealed class ViewWatch(World world)
 
     private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Say(server)}";
 
-    /// <summary>Describes a server, with the last digits of its life.</summary>
+    /// <summary>Describes a server and its life. A report shortens the number.</summary>
     public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
 
     // No fault excuses this failure, so it is valid even if a shrunk run leaves faults out.
