@@ -26,8 +26,9 @@ internal static class Folders
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             string problem = FullDisk.Explain(error) is { } full ? $"{full}, or" : $"{error.Message.TrimEnd('.')};";
+            string variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
             throw new GraderException(
-                $"the folder for temporary files, {Path.GetTempPath()}, can't be used: {problem} set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to another folder");
+                $"the folder for temporary files, {Path.GetTempPath()}, can't be used: {problem} set {variable} to another folder");
         }
     }
 
