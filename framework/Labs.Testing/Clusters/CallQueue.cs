@@ -3,10 +3,9 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>A queue that gives a student's object one call at a time, for a contract that promises this.</summary>
-/// <remarks>A handle passes each whole operation through its queue, so that the history and the time limit begin with the call's turn.
-/// A call that need not wait adds no event to the trial.</remarks>
+/// <remarks>A call that need not wait adds no event to the trial.</remarks>
 /// <param name="node">The object's node.</param>
-public sealed class CallQueue(SimulatedNode node)
+internal sealed class CallQueue(SimulatedNode node)
 {
     private Task _last = Task.CompletedTask;
     private int _life;

@@ -14,8 +14,6 @@ namespace Labs.Testing;
 public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory history, IEnumerable<SimulatedNode> servers)
     : NodeHandle(node, $"client {node.Id}")
 {
-    private readonly CallQueue _calls = new(node);
-
     /// <summary>Gets a key.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task<string> GetAsync(string key) => DoAsync(OperationKind.Get, key, null, clerk => clerk.GetAsync(key));
@@ -52,7 +50,7 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     }
 
     private Task<string> DoAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call) =>
-        _calls.RunAsync(() => DoNowAsync(kind, key, value, call));
+        OneAtATimeAsync(() => DoNowAsync(kind, key, value, call));
 
     private async Task<string> DoNowAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call)
     {

@@ -9,6 +9,8 @@ namespace Labs.Testing;
 /// <param name="name">Its name in messages, such as <c>server 2</c>.</param>
 public abstract class NodeHandle(SimulatedNode node, string name)
 {
+    private readonly CallQueue _calls = new(node);
+
     /// <summary>The node that it runs on.</summary>
     public SimulatedNode Node => node;
 
@@ -73,4 +75,15 @@ public abstract class NodeHandle(SimulatedNode node, string name)
 
     /// <inheritdoc/>
     public override string ToString() => name;
+
+    /// <summary>Whether a call through <see cref="OneAtATimeAsync{T}"/> has not returned yet.</summary>
+    protected bool HasOpenCall => _calls.IsBusy;
+
+    /// <summary>Makes a call as soon as all earlier ones have returned, for a contract that promises one call at a time.</summary>
+    /// <remarks>Pass the whole operation, so that its history and its time limit begin when it stops waiting.</remarks>
+    /// <exception cref="NodeDownException">The node crashed while the call was waiting.</exception>
+    protected Task<T> OneAtATimeAsync<T>(Func<Task<T>> call) => _calls.RunAsync(call);
+
+    /// <inheritdoc cref="OneAtATimeAsync{T}"/>
+    protected Task OneAtATimeAsync(Func<Task> call) => _calls.RunAsync(call);
 }

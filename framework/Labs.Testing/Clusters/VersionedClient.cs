@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <summary>A client of a key/value service whose keys have versions, as a scenario sees it. The history records each operation, and checks
 /// it when it returns.</summary>
 /// <remarks>A lab derives its own client, which calls the student's clerk. If the clerk may rely on one call at a time, that
-/// client uses a <see cref="CallQueue"/>.</remarks>
+/// client uses <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</remarks>
 /// <param name="node">The client's node.</param>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
 /// <param name="history">The history of all clients.</param>

@@ -7,7 +7,6 @@ public sealed class SessionClient : NodeHandle
     private const int First = 1000;
 
     private readonly EventualCluster _cluster;
-    private readonly CallQueue _calls;
 
     // The server that has all that this session has seen; null if that is unknown.
     private Server? _home;
@@ -17,7 +16,6 @@ public sealed class SessionClient : NodeHandle
         : base(node, $"client {node.Id}")
     {
         _cluster = cluster;
-        _calls = new CallQueue(node);
     }
 
     private long Session => First + Id;
@@ -26,10 +24,10 @@ public sealed class SessionClient : NodeHandle
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
 
     /// <summary>Gets a key from a server, with a single attempt.</summary>
-    public Task<Answer> GetAsync(Server server, string key) => _calls.RunAsync(() => GetNowAsync(server, key));
+    public Task<Answer> GetAsync(Server server, string key) => OneAtATimeAsync(() => GetNowAsync(server, key));
 
     /// <summary>Puts a key on a server, with a single attempt.</summary>
-    public Task<Answer> PutAsync(Server server, string key, string? value) => _calls.RunAsync(() => PutNowAsync(server, key, value));
+    public Task<Answer> PutAsync(Server server, string key, string? value) => OneAtATimeAsync(() => PutNowAsync(server, key, value));
 
     /// <summary>Asks a server repeatedly until it has everything that this session has seen.</summary>
     public Task<Answer> GetsAsync(Server server, string key, Func<Answer, bool>? isExpected = null) => _cluster.UntilAsync(

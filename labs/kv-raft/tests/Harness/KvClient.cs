@@ -5,12 +5,11 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
     private readonly KvCluster _cluster = cluster;
-    private readonly CallQueue _calls = new(node);
 
-    public override Task<GetReply> GetAsync(string key) => _calls.RunAsync(() => GetAsync(key, (IClerk clerk) => clerk.GetAsync(key)));
+    public override Task<GetReply> GetAsync(string key) => OneAtATimeAsync(() => GetAsync(key, (IClerk clerk) => clerk.GetAsync(key)));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
-        _calls.RunAsync(() => PutAsync(key, value, version, (IClerk clerk) => clerk.PutAsync(key, value, version)));
+        OneAtATimeAsync(() => PutAsync(key, value, version, (IClerk clerk) => clerk.PutAsync(key, value, version)));
 
     /// <summary>Limits the servers that the client can reach, in both directions.</summary>
     public void ReachOnly(params IEnumerable<Server> servers) =>

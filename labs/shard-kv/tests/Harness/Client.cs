@@ -8,7 +8,6 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
     private readonly ShardCluster _cluster = cluster;
-    private readonly CallQueue _calls = new(node);
 
     /// <summary>Whether a search has duplicated one of its requests during its current operation.</summary>
     internal bool WasDuplicated { get; set; }
@@ -17,10 +16,10 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
 
     private long UnansweredCalls => Node.Calls - Node.CallsAnswered;
 
-    public override Task<GetReply> GetAsync(string key) => _calls.RunAsync(() => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key)));
+    public override Task<GetReply> GetAsync(string key) => OneAtATimeAsync(() => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key)));
 
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
-        _calls.RunAsync(() => PutAsync(key, value, version, (IShardClerk clerk) => clerk.PutAsync(key, value, version)));
+        OneAtATimeAsync(() => PutAsync(key, value, version, (IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
     /// <summary>Puts a value with the right version, without faults and without other clients that put this key.</summary>
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
@@ -84,7 +83,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <exception cref="NodeDownException">The client crashed before the transaction returned.</exception>
     public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) => CallAsync(clerk => clerk.PutAllAsync([.. puts]));
 
-    private Task<T> CallAsync<T>(Func<IShardClerk, Task<T>> call) => _calls.RunAsync(() => Node.InvokeAsync(call));
+    private Task<T> CallAsync<T>(Func<IShardClerk, Task<T>> call) => OneAtATimeAsync(() => Node.InvokeAsync(call));
 
     /// <summary>Checks the result of a put with a wrong version. Returns the words for a suspect <c>Maybe</c>, or null.</summary>
     private string? WrongMaybe(string key, string value, long version, PutResult result)

@@ -3,19 +3,19 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>A controller, as a scenario uses it. If it is busy, a change or a recovery waits for the earlier calls.</summary>
 public sealed class Controller : NodeHandle
 {
-    private readonly CallQueue _calls;
-
     internal Controller(SimulatedNode node)
-        : base(node, node.Address) => _calls = new CallQueue(node);
+        : base(node, node.Address)
+    {
+    }
 
     /// <summary>The service that has started this controller; null if a scenario has created the node itself.</summary>
     internal ShardCluster? Cluster { get; init; }
 
     /// <summary>Gets the current configuration.</summary>
     /// <remarks>If this controller is busy, a new one answers. So a scenario can ask while a change waits for a group.</remarks>
-    public Task<Configuration> QueryAsync() => _calls.IsBusy && Cluster is not null
+    public Task<Configuration> QueryAsync() => HasOpenCall && Cluster is not null
         ? Cluster.AddController().QueryAsync()
-        : _calls.RunAsync(() => Node.InvokeAsync((IShardController controller) => controller.QueryAsync()));
+        : OneAtATimeAsync(() => Node.InvokeAsync((IShardController controller) => controller.QueryAsync()));
 
     /// <summary>Lets a group join.</summary>
     public Task JoinAsync(Group group)
@@ -40,7 +40,7 @@ public sealed class Controller : NodeHandle
 
     /// <summary>Lets the controller complete a change that another one has begun.</summary>
     /// <remarks>The recovery begins when no request of a dead controller is on its way to the store.</remarks>
-    public Task RecoverAsync() => _calls.RunAsync(BeginRecoveryAsync);
+    public Task RecoverAsync() => OneAtATimeAsync(BeginRecoveryAsync);
 
     /// <summary>Checks that a change which needs a group that is down has not returned.</summary>
     internal void CheckUnfinished(Task change, string seen)
@@ -50,7 +50,7 @@ public sealed class Controller : NodeHandle
         Rules.OneOwner.Check(!change.IsCompleted, seen);
     }
 
-    private Task CallAsync(Func<IShardController, Task> call) => _calls.RunAsync(() => Node.InvokeAsync(call));
+    private Task CallAsync(Func<IShardController, Task> call) => OneAtATimeAsync(() => Node.InvokeAsync(call));
 
     private Task BeginRecoveryAsync() => Cluster?.LastArrivalFromDeadControllers is { } arrival
         ? RecoverAfterAsync(arrival)
