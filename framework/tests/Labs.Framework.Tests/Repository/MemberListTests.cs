@@ -15,7 +15,7 @@ internal sealed class MemberListTests
             from lab in WorkingTree.Labs
             let skeleton = string.Concat(WorkingTree.Code.Where(file => file.IsIn($"labs/{lab}/src")).Select(file => file.Text))
             let page = File.ReadAllText(WorkingTree.FullPath($"labs/{lab}/README.md"))
-            from Match member in Regex.Matches(page, Member, RegexOptions.Multiline)
+            from Match member in Regex.Matches(page, Member, RegexOptions.Multiline | RegexOptions.ExplicitCapture)
             select (Line: $"{lab}: {member.Value}", IsRight: IsIn(skeleton.Replace("async ", "", StringComparison.Ordinal), member));
         var all = members.ToList();
 

@@ -9,61 +9,63 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks what is left of a course that drops parts or hints.</summary>
 public sealed class CutPagesTests
 {
+    private const string PageWithPartC = """
+        # Lab
+
+        It has one idea. In part C you build
+        a lock. Part C has a limit. It is short.
+
+        Contents: [Part B](#part-b) · [Part C: a lock](#part-c-a-lock) ·
+        [More](MORE.md) · [End](#end)
+
+        ## Part B
+
+        ```
+        ## Part C: only code
+        ./lab grade kv-server --part C
+        class Clerk
+        {
+            void Get();   // part B
+            void Wait();  // part C
+        }
+
+        class Lock
+        {
+            void Acquire();  // part C
+            void Release();  // part C
+        }
+        ```
+
+        <!-- limits: C except fast-lock -->
+        | rule |
+
+        <!-- rules: C -->
+        | rule |
+
+        - In part C, clients crash. They restart.
+        - In parts B and C, see [the lock](#part-c-a-lock).
+
+        ## Part C: a lock
+
+        ### Its steps
+
+        Text.
+
+        ## More
+
+        [MORE.md](MORE.md) has more.
+
+        ## End
+
+        Text.
+        """;
+
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     [Test]
     public void A_dropped_part_leaves_no_section_table_command_or_link()
     {
-        var pages = Cut(hasHints: true, ("README.md", """
-            # Lab
-
-            It has one idea. In part C you build
-            a lock. Part C has a limit. It is short.
-
-            Contents: [Part B](#part-b) · [Part C: a lock](#part-c-a-lock) ·
-            [More](MORE.md) · [End](#end)
-
-            ## Part B
-
-            ```
-            ## Part C: only code
-            ./lab grade kv-server --part C
-            class Clerk
-            {
-                void Get();   // part B
-                void Wait();  // part C
-            }
-
-            class Lock
-            {
-                void Acquire();  // part C
-                void Release();  // part C
-            }
-            ```
-
-            <!-- limits: C except fast-lock -->
-            | rule |
-
-            <!-- rules: C -->
-            | rule |
-
-            - In part C, clients crash. They restart.
-            - In parts B and C, see [the lock](#part-c-a-lock).
-
-            ## Part C: a lock
-
-            ### Its steps
-
-            Text.
-
-            ## More
-
-            [MORE.md](MORE.md) has more.
-
-            ## End
-
-            Text.
-            """), ("MORE.md", "# More\n\nText.\n\n## Part C: more\n\nText."));
+        var pages = Cut(hasHints: true, ("README.md", PageWithPartC), ("MORE.md", "# More\n\nText.\n\n## Part C: more\n\nText."));
 
         Assert.That(pages.Single().Text(), Is.EqualTo("""
             # Lab
