@@ -259,9 +259,12 @@ public sealed class ControllerScenarios
             joining.RestartAll();
             await cluster.WithinAsync(
                 isDown ? Rules.TakesOver : Rules.Change, "another controller's change to finish", $"{successor}, after {old}", completion);
+            // If the old controller was stopped before it stored its plan, the new group has not joined, and can't get a shard.
+            var recovered = await successor.QueryAsync();
+            var members = cluster.Groups.Where(group => group != joining || recovered.Groups.Any(one => one.Id == group.Id)).ToList();
             for (var i = 0; i < 6; i++)
             {
-                var to = cluster.Groups[random.Next(cluster.Groups.Count)];
+                var to = members[random.Next(members.Count)];
                 await cluster.ChangedAsync($"{successor}", successor.MoveAsync(random.Next(Shards.Count), to));
             }
 
