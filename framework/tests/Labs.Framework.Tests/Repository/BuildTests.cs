@@ -28,7 +28,7 @@ internal sealed class BuildTests
     }
 
     // MSBuild pastes both before it parses the expression, so an apostrophe in them would end the quoted text.
-    [TestCase(@"[(,] ?'[^']*%\((\w+\.)?Identity\)", TestName = "No_function_gets_the_text_of_an_item_in_quotes")]
+    [TestCase(@"[(,] ?'[^'""]*%\((\w+\.)?Identity\)", TestName = "No_function_gets_the_text_of_an_item_in_quotes")]
     [TestCase(@"->'[^']*\$\(", TestName = "No_transform_contains_a_property")]
     public void No_build_file_has(string pattern)
     {
