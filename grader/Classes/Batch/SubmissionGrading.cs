@@ -23,7 +23,13 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
-        if (counted.EarlierCommit is not null) WriteCopy(counted);
+        if (counted.EarlierCommit is not null)
+        {
+            WriteCopy(counted);
+            // Even if the latest work is too late for any points, the term's late days may let it win.
+            Of(submission.First);
+        }
+
         if (!existed) Write(own);
         File.Delete(journal);
         return own.Result;

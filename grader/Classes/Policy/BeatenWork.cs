@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>The latest work of a clone in which an earlier commit counts. With a smaller penalty, it could still win.</summary>
-/// <param name="Points">The points of its scenarios; null if it was too late to be graded.</param>
+/// <param name="Points">The points of its scenarios; null if it is not graded yet.</param>
 /// <param name="Lateness">Its time.</param>
 internal sealed record BeatenWork(int? Points, Lateness Lateness)
 {

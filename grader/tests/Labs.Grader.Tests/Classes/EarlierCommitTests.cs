@@ -43,6 +43,16 @@ public sealed class EarlierCommitTests
         Assert.That((echo.Column("final_score")[0], echo.Column("with_late_days")[0]), Is.EqualTo(("3", "3 | 4 | 5")));
     }
 
+    [Test]
+    public void Late_days_can_save_work_that_was_too_late_for_any_points()
+    {
+        using var echo = ClassOf("half 15; right 18");
+
+        echo.Grade("out", "--deadline", "2026-10-15 23:59 UTC, 50% a day", "--attempts", "best");
+
+        Assert.That((echo.Column("final_score")[0], echo.Column("with_late_days")[0]), Is.EqualTo(("3", "3 | 3 | 5")));
+    }
+
     private static EchoClass ClassOf(string commits)
     {
         var echo = new EchoClass();
