@@ -21,7 +21,7 @@ internal sealed partial class RosterColumns
         var named = options.Columns;
         (Header, Sheet, _options) = (header, sheet, options);
         _headings = [.. header.Cells.Select(Names.Letters)];
-        int[] others = [.. Where(column => options.Labs.NamesOther(header[column]))];
+        int[] others = [.. Where(column => options.Labs.NamesOther(header[column]) || options.Labs.NamesOtherParts(header[column]))];
         var readings = Where(column => true).Except(others).Except(named.Values.SelectMany(Named))
             .SelectMany(column => ReadingsOf(column, options.Labs)).ToLookup(reading => reading.Heading);
         foreach (var (field, headings) in RosterWords.Headings)
@@ -158,8 +158,15 @@ internal sealed partial class RosterColumns
     private IEnumerable<(string Heading, int Column, int Rank, Func<RosterField, bool> Fits)> ReadingsOf(int column, LabNames labs)
     {
         string[] words = labs.WordsBesideOwn(ZoneOf(column) is [_, ..] zone ? Header[column].Replace(zone, " ") : Header[column]);
-        string withoutUnit = string.Concat(words.Where(word => !Extension.IsUnit(word) && word is not ("in" or "for")));
         int rank = labs.NamesOwn(Header[column]) ? 0 : 2;
+        if (labs.NamesOwnParts(Header[column]))
+        {
+            // The week's own column comes even before the lab's.
+            rank = -1;
+            words = Array.FindAll(words, word => !labs.Parts.IsWordForThem(word));
+        }
+
+        string withoutUnit = string.Concat(words.Where(word => !Extension.IsUnit(word) && word is not ("in" or "for")));
         yield return (_headings[column], column, 1, _ => true);
         yield return (string.Concat(words), column, rank, field => field >= RosterField.Group);
         yield return (withoutUnit, column, rank, field => field == RosterField.ExtraDays);

@@ -39,6 +39,17 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
         return named.Length > 0 && (hasOthers || !named.Contains(last));
     }
 
+    /// <summary>Returns the parts in a heading such as 'Extension (LAB B)'; none if a letter may mean something else.</summary>
+    public string[] AnnouncedIn(string heading, string lab)
+    {
+        string[] tokens = Tokens(heading, lab);
+        bool isAnnounced = tokens.Zip(tokens.Skip(1)).Any(pair => PartWords.Contains(pair.First) && IndexOf(pair.Second) >= 0);
+        return isAnnounced ? [.. Lettered(tokens)] : [];
+    }
+
+    /// <summary>Whether a word of a heading only names the graded parts.</summary>
+    public bool IsWordForThem(string word) => PartWords.Contains(word) || Graded.Contains(word, StringComparer.OrdinalIgnoreCase);
+
     // The lab's name announces a part just as the word 'part' does.
     private string[] Tokens(string name, string lab)
     {

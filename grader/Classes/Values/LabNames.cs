@@ -19,6 +19,12 @@ internal sealed record LabNames(string Own, IReadOnlyList<string> All)
     /// <summary>Whether a heading names only other labs.</summary>
     public bool NamesOther(string heading) => In(heading) is [_, ..] labs && !labs.Contains(Own);
 
+    /// <summary>Whether a heading names the lab with exactly the graded parts.</summary>
+    public bool NamesOwnParts(string heading) => PartsIn(heading) is [_, ..] parts && parts.ToHashSet().SetEquals(Parts.Graded);
+
+    /// <summary>Whether a heading names the lab, but only parts that are not graded.</summary>
+    public bool NamesOtherParts(string heading) => PartsIn(heading) is [_, ..] parts && !parts.Intersect(Parts.Graded).Any();
+
     /// <summary>Returns the words of a heading without the name of the lab that is graded.</summary>
     public string[] WordsBesideOwn(string heading) => Names.Words(Marked(heading).Replace(Marked(Own), "-", StringComparison.Ordinal));
 
@@ -26,6 +32,8 @@ internal sealed record LabNames(string Own, IReadOnlyList<string> All)
 
     // A name may have other spaces and hyphens, as in 'KeyValue'.
     private static bool Has(string text, string lab) => Names.PartsOf(text).Any(part => Names.Letters(text[part]) == Names.Letters(lab));
+
+    private string[] PartsIn(string heading) => !Parts.IsWhole && NamesOwn(heading) ? Parts.AnnouncedIn(heading, Own) : [];
 
     // One lab's name may be a part of another's.
     private string[] In(string heading)

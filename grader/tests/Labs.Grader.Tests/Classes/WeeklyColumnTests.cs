@@ -49,6 +49,20 @@ public sealed class WeeklyColumnTests
         Assert.That(outcome.Output + outcome.Error, Does.Match(pattern));
     }
 
+    [TestCase("Extension (raft B)", "Extension (raft D)")]
+    [TestCase("Extension (raft part B)", "Extension (raft part A)")]
+    [TestCase("Extension raft (d)", "Extension (raft D)")]
+    public void Only_the_extensions_of_the_graded_week_count(string own, string other)
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("roster.csv", $"login,{own},{other}\nana,2,\nben,,3\n");
+        var parts = new GradedParts([.. Parts, new("D", "Snapshots")], ["B"], IsWhole: false);
+
+        var roster = RosterFile.Read($"{folder.Path}/roster.csv", new RosterOptions { Labs = new("raft", ["raft"]) { Parts = parts } });
+
+        Assert.That(roster.Members.Select(one => (one.Login, one.Extensions.Count)), Is.EqualTo(new[] { ("ana", 1), ("ben", 0) }));
+    }
+
     private static string[] Fitting(string graded, params string[] names)
     {
         var parts = new GradedParts(Parts, [.. graded.Select(letter => $"{letter}")], IsWhole: graded.Length == Parts.Length);
