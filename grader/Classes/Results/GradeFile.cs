@@ -42,7 +42,7 @@ internal sealed partial class GradeFile
     /// <summary>The heading of the column that gets the scores.</summary>
     public string Heading => PlainText.Line(_column.Heading);
 
-    /// <summary>The warning if the column was chosen for some parts of a lab, but doesn't name them; otherwise there is none.</summary>
+    /// <summary>The warning if the column may be for other parts than the graded ones; otherwise there is none.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     private string Name => $"{_sheet.Platform.ToLowerInvariant()}.csv";
@@ -61,7 +61,8 @@ internal sealed partial class GradeFile
             + "export it again, and keep the headings of its columns");
         var chosen = GradeColumn.Choose(path.Shown, sheet.Assignments, labs, column);
         sheet.Check(path.Shown, chosen);
-        bool isGuess = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet && !labs.Parts.AreNamedBy(chosen.Name, labs.Own);
+        bool isByWeek = !labs.Parts.IsWhole || labs.Parts.AnnouncedIn(chosen.Name, labs.Own).Length > 0;
+        bool isGuess = column is null && isByWeek && sheet is not MoodleSheet && !labs.Parts.AreNamedBy(chosen.Name, labs.Own);
         string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";
         return new GradeFile(path.Shown, sheet, chosen) { Warnings = isGuess ? [warning] : [] };
