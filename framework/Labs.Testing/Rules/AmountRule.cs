@@ -18,7 +18,7 @@ public sealed record AmountRule : Rule
     internal long Stated { get; init; }
 
     private protected override string LimitRemark =>
-        Limit == Stated ? "" : $" Here the limit is {Write(Limit)}, because it is scaled to the length and size of this test.";
+        Limit == Stated ? "" : $" Here the limit is {Write(Limit)}, because it depends on this test's length, size or settings.";
 
     /// <summary>Returns the same rule for several units, if the handout states its limit for each operation, server or second.</summary>
     public AmountRule Times(long units) => this with { Limit = Limit * units };
