@@ -29,7 +29,7 @@ public sealed class EarlierGradingTests
     }
 
     [TestCase("1.7.0/result.json", false, Verified)]
-    [TestCase("1.4.0/result.json", false, Verified)]
+    [TestCase("1.4.0/result.json", false, "Today's score differs: 8 of 17, not 9 of 18.\n")]
     [TestCase("1.3.0/result.json", false, "Today's score differs: 8 of 17, not 9 of 18.\n")]
     [TestCase("1.2.0/result.json", false, "Today's score differs: 8 of 17, not 9 of 18.\n")]
     [TestCase("1.2.0/secret-result.json", true, "Today's score differs: 4 of 4, not 5 of 5.\n")]
