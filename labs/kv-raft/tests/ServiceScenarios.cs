@@ -8,6 +8,9 @@ public sealed class ServiceScenarios
     // The lower 32 bits of this version are 0.
     private const long FarAhead = 1L << 32;
 
+    // A late copy of a refused put would be executed if its key reached its version.
+    private const long NeverReached = 6;
+
     // Each character twice, because a separator can have two.
     internal static readonly string Ascii = string.Concat(Enumerable.Range(0, 128).Select(code => new string((char)code, 2)));
 
@@ -19,7 +22,7 @@ public sealed class ServiceScenarios
     /// 1.</summary>
     /// <remarks>6.5840: TestBasic4B. Usual bugs: the service doesn't compare versions; a refused put still changes something; any version
     /// creates a missing key; a version is cut to 32 bits; the service takes a put for an equal one of another client.</remarks>
-    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.5.0")]
+    [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task A_put_needs_the_right_version(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
@@ -29,7 +32,7 @@ public sealed class ServiceScenarios
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var key = $"key {random.Next()}";
             await one.FindsNoKeyAsync(key);
-            await one.PutsAsync(key, "too early", random.NextInt64(1, 1000), PutResult.NoKey);
+            await one.PutsAsync(key, "too early", Math.Max(NeverReached, random.NextInt64(1, 1000)), PutResult.NoKey);
             await one.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
             await other.FindsNoKeyAsync(key);
             await one.PutsAsync(key, "first", 0, PutResult.Ok);
@@ -37,7 +40,7 @@ public sealed class ServiceScenarios
             await other.PutsAsync(key, "first", 0, PutResult.VersionMismatch);
             await other.GetsAsync(key, "first", 1);
             await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
-            await one.PutsAsync(key, "ahead", random.NextInt64(2, 1000), PutResult.VersionMismatch);
+            await one.PutsAsync(key, "ahead", Math.Max(NeverReached, random.NextInt64(2, 1000)), PutResult.VersionMismatch);
             await one.PutsAsync(key, "far ahead", FarAhead + 1, PutResult.VersionMismatch);
             await other.PutsAsync(key, "second", 1, PutResult.Ok);
             await one.GetsAsync(key, "second", 2);
