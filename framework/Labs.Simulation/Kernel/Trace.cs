@@ -297,7 +297,7 @@ internal sealed record Origin(SourceLine Line, SourceLine? Caller)
     /// <inheritdoc cref="TraceEvent.Outer"/>
     public SourceLine? Outer { get; init; }
 
-    /// <summary>The call for which the suite sends a request of its own; null if the submission sends it.</summary>
+    /// <summary>The call that made the suite's code send this request; null if the submission sent the request itself.</summary>
     public CallText? SuiteCall { get; init; }
 }
 

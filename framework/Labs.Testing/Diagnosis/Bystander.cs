@@ -25,7 +25,7 @@ internal static class Bystander
         return index.Operations.Any(other => other.Activity == send.Activity);
     }
 
-    // A client has a result of its own only if it has got no answer, or if it has had to judge the answer to a resend.
+    // A client decides the result itself only if it got no answer, or had to interpret the answer to a resend.
     private static bool PassesAnswerOn(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)

@@ -51,7 +51,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <summary>Lists the submissions with their results, including results of earlier runs.</summary>
     public IReadOnlyList<GradedSubmission> Rows() => [.. (request.Only is null ? request.Share : request.Submissions).Select(RowOf)];
 
-    /// <summary>Names the submissions whose folders no longer have the sources that were read; there is no sentence if all do.</summary>
+    /// <summary>Returns a note that names the submissions that were changed or removed during the batch, if there are any.</summary>
     public IEnumerable<string> Changes(CancellationToken cancel)
     {
         var changed = request.Share.Where(submission =>

@@ -4,7 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>The skeletons and reference solutions that the submissions of a class are compiled with.</summary>
-/// <remarks>They are read once, before the first student, so that a file of the course that goes missing costs nobody points.</remarks>
+/// <remarks>They are read once, before grading begins. So no student loses points if a course file goes missing later.</remarks>
 internal sealed class CourseSources
 {
     private readonly Lab[] _labs;

@@ -18,8 +18,8 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
     {
         if (ColumnOf(lab) is not { } column)
         {
-            string note = $"The column of {lab.Name} (line {lab.Line}) was not found in {gradeFile}, so this file excuses nobody from it.";
-            if (_sheet is not MoodleSheet) note += " If it has that column, write the assignment's name in the line's column 'name'.";
+            string note = $"The column of {lab.Name} (line {lab.Line}) was not found in {gradeFile}, so it was not checked for excused students.";
+            if (_sheet is not MoodleSheet) note += " If the file has that column, write the assignment's name in the line's column 'name'.";
             return lab with { Notes = [.. lab.Notes, note] };
         }
 
