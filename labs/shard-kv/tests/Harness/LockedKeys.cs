@@ -36,7 +36,7 @@ internal static class LockedKeys
         await lost.LookAsync(keys[0]);
         foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
             cluster.Network.Cut(server.Node, writer.Node);
-        var put = writer.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(keys[0], "once", 0));
+        var put = writer.PutUnrecordedAsync(keys[0], "once", 0);
         await cluster.PassAsync(20.Milliseconds());
         var found = await lost.LookAsync(keys[0]);
         lost.CrashAt(EffectKind.Send, 1, Boundary.After);

@@ -29,7 +29,7 @@ internal sealed class TransactionLog
     public async Task<ListRead> ReadAsync(Client client, string key)
     {
         var called = _cluster.World.NextMoment();
-        var reply = await RunAsync(client, $"reads \"{key}\"", key, client.LookAsync(key));
+        var reply = await RunAsync(client, $"reads \"{key}\"", key, () => client.LookAsync(key));
         var list = Parse(client, key, reply.Value);
         Add(client, [ListStep.Read(key, list)], called);
         return new ListRead(key, list, reply.Version);
@@ -52,8 +52,7 @@ internal sealed class TransactionLog
         ListStep[] steps = [ListStep.Append(key, value)];
         string text = string.Join(' ', [.. list, value]);
         var unknown = AddUnknown(client, steps, called);
-        var coming = client.Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, text, version));
-        var result = await RunAsync(client, $"appends {value} to \"{key}\"", key, coming);
+        var result = await RunAsync(client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version));
         // The version is one that the key has had, or 0, which creates it.
         Rules.RightAnswer.Check(result != PutResult.NoKey, $"{client} puts \"{key}\" with version {version}, which was read, and is told NoKey");
         if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
@@ -84,7 +83,7 @@ internal sealed class TransactionLog
         var called = _cluster.World.NextMoment();
         string text = $"puts at one instant {string.Join(", ", puts)}";
         var unknown = AddUnknown(client, appends, called);
-        bool isDone = await RunAsync(client, text, reads[0].Key, client.PutAllAsync(puts));
+        bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts));
         _transactions.Remove(unknown);
         if (!isDone)
             return false;
@@ -113,16 +112,19 @@ internal sealed class TransactionLog
     // Versions only rise.
     private async Task CheckRefusalAsync(Client client, string key, long version)
     {
+        var put = _lastOf.GetValueOrDefault(client);
         var (_, _, found) = await ReadAsync(client, key);
-        Rules.RightAnswer.Check(
-            found != version,
-            $"{client} puts \"{key}\" with version {version} and is told {PutResult.VersionMismatch}, but then it gets this version");
+        string seen = $"{client} puts \"{key}\" with version {version} and is told {PutResult.VersionMismatch}, but then it gets this version";
+        if (found == version && _cluster.World.Tester.IsLogging)
+            _cluster.World.NoteOperation(client.Node, "conflict", seen, key, put.Began, put.Ended);
+        Rules.RightAnswer.Check(found != version, seen);
     }
 
-    private async Task<T> RunAsync<T>(Client client, string text, string key, Task<T> coming)
+    private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call)
     {
         var world = _cluster.World;
         int began = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", $"{client} {text}", key) : 0;
+        var coming = call();
         if (_cluster.Patience is { } patience)
         {
             var rule = _cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
