@@ -36,13 +36,17 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     // The compiler moves lambdas and local functions: 'Raft.<>c.<Start>b__7_0' is a part of Raft.Start.
     private static string NameInSource(string method)
     {
-        string[] names = method.Replace(".ctor", "ctor").Replace(".cctor", "cctor").Split('.', '+');
+        string[] names = InterfaceName().Replace(method, "").Replace(".ctor", "ctor").Replace(".cctor", "cctor").Split('.', '+');
         int generated = Array.FindIndex(names, name => name.StartsWith('<'));
         if (generated < 1)
             return string.Join('.', names.TakeLast(2));
         string? owner = names[generated..].Select(name => name.TrimStart('<').Split('>')[0]).FirstOrDefault(name => name.Length > 0);
         return $"{names[generated - 1]}.{owner}";
     }
+
+    // The interface of an explicit implementation, in a name that the compiler has generated.
+    [GeneratedRegex(@"(?<=<)(?:\w+[.-])+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex InterfaceName();
 
     // A file of a lab's contract or suite.
     [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
