@@ -12,7 +12,6 @@ internal sealed class ValueText(bool mayRunCode)
     /// <summary>The text of a null. Fields and results show strings in quotes, so no string looks like it there.</summary>
     public const string Null = "null";
 
-    private const int CharactersMax = 400;
     private const int DepthMax = 4;
     private const int BytesMax = 200;
 
@@ -23,6 +22,9 @@ internal sealed class ValueText(bool mayRunCode)
     ];
 
     private readonly StringBuilder _text = new();
+
+    // A report shortens data field by field, so it needs the last fields, too.
+    private int CharactersMax => mayRunCode ? 400 : 2000;
 
     public static string Of(object? value) => new ValueText(mayRunCode: true).Write(value);
 
@@ -60,6 +62,10 @@ internal sealed class ValueText(bool mayRunCode)
         return bytes.Length > BytesMax ? $"{quoted}... {bytes.Length} bytes" : quoted;
     }
 
+    // A JSON object is shown with its fields, as it is in bytes.
+    private static string Quote(string text) =>
+        text is ['{', '"', .., '}'] ? text : $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+
     private string Write(object? value)
     {
         Append(value, 0);
@@ -77,8 +83,11 @@ internal sealed class ValueText(bool mayRunCode)
             case bool flag:
                 _text.Append(flag ? "true" : "false");
                 break;
+            case string text when !mayRunCode:
+                _text.Append(Quote(text));
+                break;
             case string text:
-                _text.Append(mayRunCode && depth == 0 && text.Length > 0 ? text : $"\"{text}\"");
+                _text.Append(depth == 0 && text.Length > 0 ? text : $"\"{text}\"");
                 break;
             case byte[] bytes:
                 _text.Append(TextOf(bytes));

@@ -15,6 +15,9 @@ internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Par
 
     public static void End() => Running.Value = Running.Value?.Parent;
 
+    /// <summary>Forgets all running calls, because an exception may leave any of them without its <see cref="End"/>.</summary>
+    public static void Abandon() => Running.Value = null;
+
     /// <summary>Adds the running call to the origin of a request.</summary>
     /// <param name="acting">The last line of the submission that has acted; null if none has.</param>
     public static Origin? OriginOfRequest(Origin? acting)

@@ -31,6 +31,7 @@ internal static class FirstChanceExceptions
         // The suite throws a FailureException through a node's code, and the trace already contains the failure.
         if (!kernel.Trace.IsKept || args.Exception is FailureException)
             return;
+        ClassCall.Abandon();
         _isNoting = true;
         try
         {

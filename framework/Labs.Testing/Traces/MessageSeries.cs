@@ -21,12 +21,12 @@ internal static partial class MessageSeries
     }
 
     /// <summary>Returns a text that is equal for messages that mean the same kind of thing. One type may carry all commands of a
-    /// service, so it has the first names inside, and all Booleans and enums.</summary>
+    /// service, so it has the first names inside, and all Booleans and enums. A value without fields stands for itself.</summary>
     public static string FormOf(string message)
     {
         string text = ShortText.Whole(message);
         var names = Name().Matches(text).Take(NamesOfForm).Select(name => name.Value);
-        return $"{string.Concat(names)} {RecordText.Flags(text)}";
+        return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }
 
     // Returns null unless all texts are records, or JSON objects, with the same fields.

@@ -19,17 +19,15 @@ internal static partial class ShortText
         if (text.Length <= LengthMax + SavingMin)
             return text;
 
-        text = EmptyMember().Replace(text, KeepQuoted);
-        if (text.Length > LengthMax)
-            text = MemberType().Replace(text, KeepQuoted);
-        var fields = RecordText.Fields(text);
+        text = MemberType().Replace(text, KeepQuoted);
         string name = text.Split('(')[0];
-        for (int length = LengthMax; text.Length > LengthMax && fields.Count > 0 && length >= ValueMin; length--)
-            text = $"{name}({CutAll(fields, length)})";
+        var parts = text[name.Length..] is ['(', .. var inner, ')'] ? PartsOf(inner) : [];
+        for (int length = LengthMax; text.Length > LengthMax && parts.Count > 0 && length >= ValueMin; length--)
+            text = $"{name}({CutAll(parts, length)})";
 
         // A record keeps the names of all its fields, unless there are very many.
-        int limit = fields.Count > 0 ? 2 * LengthMax : LengthMax;
-        return text.Length <= limit ? text : $"{text[..(limit - TailLength)]}...{text[^TailLength..]}";
+        const int Limit = 2 * LengthMax;
+        return text.Length <= Limit ? text : $"{text[..(Limit - TailLength)]}...{text[^TailLength..]}";
     }
 
     /// <summary>Gives a record, and any JSON in it, the notation of reports. No field is left out.</summary>
@@ -63,8 +61,16 @@ internal static partial class ShortText
         return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
     }
 
-    private static string CutAll(IEnumerable<(string Name, string Value)> fields, int length) =>
-        string.Join(", ", fields.Select(field => $"{field.Name}={Cut(field.Value, length)}"));
+    // Splits the inside of brackets into fields or arguments. A label is a name with its '=' or colon, and may be empty.
+    private static List<(string Label, string Value)> PartsOf(string inner) =>
+    [
+        .. from part in RecordText.Items($"[{inner}]")
+           let label = Label().Match(part).Value
+           select (label, part[label.Length..]),
+    ];
+
+    private static string CutAll(List<(string Label, string Value)> parts, int length) =>
+        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, length)));
 
     private static string Cut(string value, int length)
     {
@@ -77,7 +83,7 @@ internal static partial class ShortText
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
             return value[..Math.Min(quote, length / 2)].TrimEnd('\\') + value[quote..];
         // An inner record keeps the names of its fields, too.
-        if (value is ['(' or '{', .. var inner, ')' or '}'] && RecordText.Fields($"({inner})") is [_, ..] fields)
+        if (value is ['(' or '{', .. var inner, ')' or '}'] && PartsOf(inner) is [{ Label.Length: > 0 }, ..] fields)
             return $"{value[0]}{CutAll(fields, length)}{value[^1]}";
         int tail = length / 3;
         return $"{value[..(length - tail - 3)]}...{value[^tail..]}";
@@ -116,10 +122,8 @@ internal static partial class ShortText
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex InnerType();
 
-    [GeneratedRegex("""
-        , \w+=(?:null|""|\{\})(?=[,)}])|(?<quoted>"(?:[^"\\]|\\.)*")
-        """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex EmptyMember();
+    [GeneratedRegex(@"\A[$\w]+(?:=|: )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Label();
 
     [GeneratedRegex(@"\A\.\.\. (?<count>[0-9]{1,8}) more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Gap();

@@ -24,7 +24,7 @@ internal sealed class Folding
 
     /// <summary>Returns a value that is equal for steps that end alike. Their replies have one line and one form.</summary>
     public object FateOf(OperationStep step) =>
-        (TypeOf(step), step.Fate, step.Result?.Text, step.Reply?.Source, step.Reply?.Caller, FormOf(step.Reply?.Value));
+        (TypeOf(step), step.Fate, step.Result?.Type, step.Reply?.Source, step.Reply?.Caller, FormOf((step.Result ?? step.Reply)?.Value));
 
     private static List<Fold> Of(IEnumerable<OperationStep> steps, Func<OperationStep, object> shapeOf)
     {

@@ -94,7 +94,7 @@ internal sealed class OperationSteps(RunIndex index)
         foreach (var happened in events)
         {
             if (steps is [.., var last] && IsResultOf(last, happened))
-                steps[^1] = last with { Result = happened };
+                EndSuiteCall(steps, happened);
             bool isFirstHalf = happened is { Event: EventKind.Write, Variant: EventVariant.Incomplete } && happened != lastWrite;
             if (IsStep(happened) && !isFirstHalf)
                 steps.Add(StepOf(happened, end));
@@ -108,6 +108,16 @@ internal sealed class OperationSteps(RunIndex index)
     private static bool IsResultOf(OperationStep step, TraceEvent exit) =>
         exit is { Event: EventKind.Exit, Variant: EventVariant.FromSuite }
         && step is { Fate: CallFate.Answered, Result: null, Reply.Source: null } && step.Event.At >= exit.At - exit.Wait?.Lasted;
+
+    // The suite's method resends its request until it gets a reply, but the student has called it only once.
+    private static void EndSuiteCall(List<OperationStep> steps, TraceEvent exit)
+    {
+        var last = steps[^1];
+        string? call = last.Event.Value;
+        int first = 1 + steps.FindLastIndex(step => step != last && (step.Fate == CallFate.Answered || step.Event.Value != call));
+        steps[first] = last with { Event = steps[first].Event, Result = exit };
+        steps.RemoveRange(first + 1, steps.Count - first - 1);
+    }
 
     private OperationStep StepOf(TraceEvent happened, TraceEvent? end)
     {

@@ -139,7 +139,7 @@ internal sealed class StepText(Wording words, Folding folding)
     private static string Fate(List<OperationStep> steps)
     {
         if (steps[0].Result is { } result)
-            return $"{result.Type} returns {ShortText.Of(result.Value ?? "")}".TrimEnd();
+            return $"{result.Type} returns {MessageSeries.Text(steps.Select(step => step.Result!))}".TrimEnd();
         if (steps[0].Fate == CallFate.NotAwaited)
             return "goes on before a reply comes";
         if (steps[0].Fate != CallFate.Answered)

@@ -29,6 +29,16 @@ public sealed class ReportTextTests
     }
 
     [Test]
+    public void A_long_argument_in_JSON_keeps_all_its_fields()
+    {
+        string groups = string.Join(',', Enumerable.Repeat("""{"Id":1,"Servers":["a/0","a/1","a/2"]}""", 20));
+        string call = $$"""PutAsync("a \"plan\"", {"Now":{"Number":2,"Groups":[{{groups}}]},"Next":null}, 4)""";
+
+        Assert.That(ShortText.Of(call), Is.EqualTo(
+            """PutAsync("a \"plan\"", {Now={Number=2, Groups=[{Id=1, Servers=["a/0","a/1","a/2"]}, ... 19 more]}, Next=null}, 4)"""));
+    }
+
+    [Test]
     public void Any_text_becomes_short()
     {
         foreach (string text in RandomTexts())

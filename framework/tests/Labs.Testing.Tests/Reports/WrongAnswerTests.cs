@@ -44,6 +44,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         public sealed record Result(int Code);
         public sealed class Inner(INode node)
         {
+            public Task RefuseAsync() => throw new TimeoutException();
             public async Task<Got> AskAsync()
             {
                 await node.Delay(1.Milliseconds());
@@ -88,10 +89,14 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
                     return await ((IStore)new Store(_node)).PutAsync(); // stored
                 if (way == "outer")
                     await new Inner(_node).AskAsync(); // outer
+                if (way == "thrown")
+                    try { await new Inner(_node).RefuseAsync(); } catch (TimeoutException) { }
                 if (way == "private")
                     return await ((IStore)new Store(_node)).ReadAsync("k", 3); // private
                 if (way == "text")
                     return new Entry("put k"u8.ToArray()); // text
+                if (way == "json")
+                    return ("a\"b", JsonSerializer.Serialize(new Result(3))); // json
                 if (way == "lazy")
                     return Enumerable.Range(0, 1).Select(zero => 1 / zero); // lazy
                 var server = _node.Connect("toy/0");
@@ -122,6 +127,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     [TestCase("stored", "its call of PutAsync returns \"Maybe\" after 5 ms")]
     [TestCase("outer", "called from")]
     [TestCase("text", "returns (Command=\"put k\")")]
+    [TestCase("json", """returns ("a\"b", {Code=3})""")]
     [TestCase("lazy", "returns ... after")]
     [TestCase("retried", "server 0  answers Get with Got(Value=\"old\")")]
     [TestCase("retried", "sends Get(Way=\"retried\", Number=1) to server 0; no reply")]
@@ -163,7 +169,11 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     [Test]
     public void A_call_of_the_suite_is_shown_as_it_was_written() => Assert.That(
         AnswerOf(Run(client => GetAsync(client, "private"))),
-        Does.Contain("calls ReadAsync(\"k\", 3) on server 0; no reply").And.Contain("ReadAsync returns 0").And.Not.Contain("Private"));
+        Does.Contain("calls ReadAsync(\"k\", 3) on server 0; ReadAsync returns 0").And.Not.Contain("no reply").And.Not.Contain("Private"));
+
+    [Test]
+    public void A_call_that_has_thrown_is_not_the_caller_of_later_requests() =>
+        Assert.That(AnswerOf(Run(client => GetAsync(client, "thrown"))), Does.Contain("sends Get").And.Not.Contain("called from"));
 
     [Test]
     public void A_return_is_quoted_with_its_condition() => Assert.That(
