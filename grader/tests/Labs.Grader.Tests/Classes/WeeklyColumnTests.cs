@@ -49,6 +49,18 @@ public sealed class WeeklyColumnTests
         Assert.That(outcome.Output + outcome.Error, Does.Match(pattern));
     }
 
+    [Test]
+    public void A_whole_lab_goes_into_the_column_of_a_part_only_with_a_warning()
+    {
+        using var echo = new EchoClass();
+        echo.Add("ana", "return text;");
+        File.WriteAllText(echo.PathOf("export.csv"), "Student,ID,SIS Login ID,Echo part B (7)\nAna,1,ana,\n");
+
+        var outcome = echo.Grade("out", "--grade-file", "export.csv", "--dry-run");
+
+        Assert.That(outcome.Output + outcome.Error, Does.Contain("Warning: the scores for echo go into the column 'Echo part B"));
+    }
+
     [TestCase("Extension (raft B)", "Extension (raft D)")]
     [TestCase("Extension (raft part B)", "Extension (raft part A)")]
     [TestCase("Extension raft (d)", "Extension (raft D)")]
