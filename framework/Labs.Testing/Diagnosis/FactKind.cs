@@ -15,14 +15,14 @@ internal enum FactKind
     /// <summary>The turn that has set what the failing turn only passes on.</summary>
     LastSetter,
 
+    /// <summary>The turn that has set a value from which a wrong answer was made.</summary>
+    AnswerSetter,
+
     /// <summary>A late or repeated message that has set back a value which the failing turn has read.</summary>
     Undoing,
 
     /// <summary>A link of a stall's chain: something that the late work waits for.</summary>
     Wait,
-
-    /// <summary>The candidacy or the step-down that has ended a leadership.</summary>
-    Election,
 
     /// <summary>Something that happens near a stall. The trace doesn't show that the late work waits for it.</summary>
     Circumstance,

@@ -8,10 +8,11 @@ namespace Labs.Testing;
 internal static class Ranking
 {
     // In each list, an earlier kind is nearer to the bug.
-    private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Election, Divergence, Loss, Delivery, LostRequest];
+    private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Divergence, Loss, Delivery, LostRequest];
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
     private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
-    private static readonly FactKind[] OfWrongResult = [Divergence, Loss, LostRequest, LastWrite, Undoing, LastSetter, Result];
+    private static readonly FactKind[] OfWrongResult =
+        [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
     private static readonly FactKind[] OfWrongState =
         [Divergence, Loss, Revival, Delivery, Reset, Consent, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
@@ -40,9 +41,11 @@ internal static class Ranking
     {
         // The run doesn't show whether the class that sends is wrong, or the one that calls it.
         _ when cause.Outer is not null => Trust.None,
+        // No code can keep a value on an empty disk.
+        Loss when cause.Input?.Variant == EventVariant.WithEmptyDisk => Trust.None,
         Loss or LastTimer => Trust.Line,
-        // Correct code usually makes this change, with data that is already wrong.
-        LastWrite => Trust.None,
+        // The run doesn't show whether this change is wrong, or its data, or the code that reads it.
+        LastWrite or AnswerSetter => Trust.None,
         Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
         // Code that waits for a reply or a task is usually right. The bug is in the code that should end the wait.
         Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,

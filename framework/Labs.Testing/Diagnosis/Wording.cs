@@ -70,16 +70,10 @@ internal sealed class Wording(RunIndex index)
     {
         var alike = index.Events.Where(other => (other.At, other.Event, other.Variant) == (happened.At, happened.Event, happened.Variant));
         var inGroup = alike.Select(other => other.Node).Where(node => TracedEvents.GroupOf(node) == TracedEvents.GroupOf(happened.Node));
-        return SoDo([.. inGroup.Except([happened.Node])]);
+        List<string> others = [.. inGroup.Except([happened.Node])];
+        string verb = others.Count == 1 ? "does" : "do";
+        return others.Count == 0 ? "" : $"; so {verb} {Names(others)}";
     }
-
-    /// <summary>Returns a clause such as <c>; so do servers 1 and 2</c>; empty without any node.</summary>
-    public string SoDo(IReadOnlyList<string> nodes) => nodes.Count switch
-    {
-        0 => "",
-        1 => $"; so does {Names(nodes)}",
-        _ => $"; so do {Names(nodes)}",
-    };
 
     /// <summary>Names several nodes, such as <c>servers 0 and 2</c>.</summary>
     public string Names(IEnumerable<string> nodes) => NamesInOrder(nodes.Order(ByNumber));

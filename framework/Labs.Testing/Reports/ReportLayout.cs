@@ -65,6 +65,8 @@ internal sealed class ReportLayout(FailureReport report)
             yield return Labelled("note", note);
         if (report.Diagnosis?.Scene.Fields.Log.FullAt is { } time)
             yield return Labelled("note", $"your fields are left out after {Wording.When(time)}: reading them took too long");
+        if (report.Diagnosis?.Scene.Words.HasGaps == true)
+            yield return Labelled("note", "the run has too many events, so some of its earlier calls are missing");
         if (report.Diagnosis?.Scene.Run is { Search.IsLarge: true, Failure.Kind: FailureKind.Liveness })
             yield return Labelled("note", "this trial is large, so its waits may get more time than the rule states");
     }

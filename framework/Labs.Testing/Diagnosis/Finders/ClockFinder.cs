@@ -17,7 +17,7 @@ internal static class ClockFinder
         var jump = nodes.Select(node => jumps.FindLast(one => one.Node == node)).FirstOrDefault(one => one is not null);
         // Without a timeout, a jump can only explain what has followed it at once.
         if (jump is not null && (chain.Run.Expected is not null || scene.End.At - jump.At < TimeSpan.FromSeconds(1)))
-            yield return Describe(scene, jump, jumps);
+            yield return new Evidence($"its time of day {jump.Text}", jump);
 
         var sleeps = scene.Index.Events
             .Where(wait => wait is { Event: EventKind.Waits, Variant: EventVariant.ForDelay, Wait.Lasted: null });
@@ -26,12 +26,5 @@ internal static class ClockFinder
         bool isKnown = chain.Links.Any(link => link.Event == longest) || longest?.Node == chain.Operation?.Begin.Node;
         if (longest is not null && !isKnown && chain.Run.Expected is not null && !chain.Run.IsRecent(longest))
             yield return new Evidence(scene.Words.Waits(longest), longest);
-    }
-
-    private static Evidence Describe(FailureScene scene, TraceEvent jump, List<TraceEvent> jumps)
-    {
-        var others = jumps.FindAll(other => other.At == jump.At && other.Node != jump.Node).ConvertAll(other => other.Node);
-        string sequel = others.Count == 0 ? "" : $"; it also jumps on {scene.Words.Names(others)}";
-        return new Evidence($"its time of day {jump.Text}{sequel}", jump);
     }
 }

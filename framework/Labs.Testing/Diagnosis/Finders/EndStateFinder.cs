@@ -19,8 +19,9 @@ internal sealed class EndStateFinder(FailureScene scene)
             yield return difference with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
         if (isAboutServers && Situation(scene.Chain!.Run, notes.FindLast(note => note.Wait is not null)?.Wait?.Nodes) is { } situation)
             yield return situation;
+        var relevance = isAboutServers ? Relevance.Supporting : Relevance.Background;
         if (summary is not null)
-            yield return new Evidence(scene.Words.In(summary.Text), summary) { Relevance = RelevanceOfSummary(isAboutServers) };
+            yield return new Evidence(scene.Words.In(summary.Text), summary) { Relevance = relevance };
         if (shown.Count == 0)
             yield break;
         yield return new Evidence(shown[0], scene.End)
@@ -28,13 +29,6 @@ internal sealed class EndStateFinder(FailureScene scene)
             Details = [.. shown.Skip(1)],
             Relevance = summary is null ? Relevance.Supporting : Relevance.Aside,
         };
-    }
-
-    private Relevance RelevanceOfSummary(bool isAboutServers)
-    {
-        if (isAboutServers)
-            return Relevance.Supporting;
-        return scene.Chain is { Links.Count: > 0 } ? Relevance.Aside : Relevance.Background;
     }
 
     // Tells who has reached what the scenario waits for, and which servers of the group can't help the late ones.

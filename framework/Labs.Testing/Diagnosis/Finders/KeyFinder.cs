@@ -176,15 +176,19 @@ internal sealed class KeyFinder
         return later <= (loss.Node == _scene.Reply?.Node ? LaterChangesMax : 0);
     }
 
-    // Whether the lost value has come back, or had moved to the server that answered.
+    // Whether the value is still there, has come back, or had moved to the server that answered.
     private bool IsUndone(EntryChange loss, List<EntryChange> changes)
     {
         var lost = _fields.Before(loss.Moment);
+        var left = _fields.After(loss.Moment);
+        // A key may leave one table, such as that of the locks, and keep its value in another.
+        if (!left.Has(loss.Entry) && _entries.Exists(left.Has))
+            return true;
         string answerer = _scene.Reply?.Node ?? loss.Node;
         var now = _scene.StateOf(answerer);
         // A shard that has moved away and back has removed its keys in between.
         bool hasReturned = IsInSameGroup(answerer, loss.Node) && _fields.Steps[loss.Moment].Applied > 0
-            && !_fields.After(loss.Moment).Has(loss.Entry) && now.Has(loss.Entry);
+            && !left.Has(loss.Entry) && now.Has(loss.Entry);
         if (hasReturned || !lost.Differences(loss.Entry, now).Any())
             return true;
         return changes.Exists(other => other.Node == answerer && (other.Moment > loss.Moment || !IsInSameGroup(answerer, loss.Node))
@@ -210,21 +214,10 @@ internal sealed class KeyFinder
         var holders = settled.OrderBy(node => node != first).GroupBy(node => Values(node, entries)).Take(HoldersMax).ToList();
         if (holders.Count < 2)
             return null;
-        var clauses = holders.Select(equal => $"{equal.Key} on {Names([.. equal])}");
+        var clauses = holders.Select(equal => $"{equal.Key} on {_scene.Words.Names(equal)}");
         string names = $"{string.Join(" and ", entries.Select(_fields.NameOf))} {(entries.Count == 1 ? "is" : "are")}";
         string text = $"{names} {string.Join("; ", clauses)}";
         return new Evidence(text, _scene.Moment) { Node = "", Source = null, Paths = _entries, Origin = EvidenceOrigin.TestedLab };
-    }
-
-    private string Names(List<string> nodes)
-    {
-        if (_scene.Key?.Shard is null)
-            return _scene.Words.Names(nodes);
-        var names = nodes.Select(node => StandsForGroup(node) ? TracedEvents.GroupOf(node) : _scene.Words.Name(node));
-        return TraceText.List([.. names.Distinct()]);
-
-        bool StandsForGroup(string node) =>
-            _fields.Nodes.Where(other => IsInSameGroup(node, other) && _scene.IsUp(other)).All(nodes.Contains);
     }
 
     private string Values(string node, List<int> entries)

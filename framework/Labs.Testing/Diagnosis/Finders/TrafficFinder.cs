@@ -26,7 +26,8 @@ internal static class TrafficFinder
             // The rows of an operation have the example already.
             if (row != largest || example.Peer is null || scene.Followed is not null)
             {
-                yield return fact with { At = traffic.To, Relevance = isSmall ? Relevance.Aside : Relevance.Supporting };
+                var relevance = row == largest ? Relevance.Supporting : Relevance.Background;
+                yield return fact with { At = traffic.To, Relevance = isSmall ? Relevance.Aside : relevance };
                 continue;
             }
 

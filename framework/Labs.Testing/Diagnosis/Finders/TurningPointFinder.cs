@@ -6,7 +6,6 @@ namespace Labs.Testing;
 internal static class TurningPointFinder
 {
     private const int NodesMax = 2;
-    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(2);
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
@@ -25,8 +24,7 @@ internal static class TurningPointFinder
             var points = conditions.Zip(conditions.Skip(1), (before, after) => Describe(scene, before, after));
             if (points.OfType<Evidence>().LastOrDefault() is not { } last || IsInChain(scene, last))
                 continue;
-            bool isClose = node == scene.Nodes[0] && (scene.IsStall || scene.Moment.At - last.At <= Recent);
-            var relevance = isClose ? Relevance.Supporting : Relevance.Background;
+            var relevance = node == scene.Nodes[0] ? Relevance.Supporting : Relevance.Background;
             yield return last with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
         }
     }

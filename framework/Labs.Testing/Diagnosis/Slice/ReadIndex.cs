@@ -19,7 +19,7 @@ internal sealed class ReadIndex(FailureScene scene)
     public List<FieldRead> Before(TraceEvent action, Turn turn)
     {
         // A change of state is noted at the turn's input, or before its other events. So it doesn't tell where in the turn it happened.
-        bool hasPlace = action.Is(EventRoles.Output) || action.Event == EventKind.Throw;
+        bool hasPlace = action.Is(EventRoles.Output) || action.Event is EventKind.Throw or EventKind.Exit;
         if (hasPlace)
             return Of(turn, reads => reads.AfterEvent < action.Id);
         return turn.Moments is [.., int last] ? UpTo(last, turn) : Of(turn, _ => true);

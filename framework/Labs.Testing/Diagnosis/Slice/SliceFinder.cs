@@ -107,8 +107,8 @@ internal sealed class SliceFinder(FailureScene scene)
             row = row with { Source = null };
         if (start.Goal != SliceGoal.Guess)
             row = row with { Kind = FactKind.FailingTurn };
-        // An answer and an operation's calls have their own rows.
-        if (start.Goal == SliceGoal.Answer || scene is { Run.Traffic: not null, Followed: not null })
+        // The answer has its own row.
+        if (start.Goal == SliceGoal.Answer)
             return row.Lines.Count > 0 ? [row] : [];
 
         var outputs = start.Actions.Select(TurnFinder.OutputOf).OfType<Evidence>();
@@ -152,7 +152,7 @@ internal sealed class SliceFinder(FailureScene scene)
         {
             var row = step == best ? WithReads(Row(step), step) : Row(step);
             if (step == nearest && OnlyPassesOn(start))
-                yield return row with { Kind = FactKind.LastSetter };
+                yield return row with { Kind = start.Goal == SliceGoal.Answer ? FactKind.AnswerSetter : FactKind.LastSetter };
             else
                 yield return step == best ? row : row with { Relevance = Relevance.Background };
         }

@@ -20,7 +20,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Guess, [task.End]);
         if (scene.Breach is { } breach)
             return From(GoalFor(breach, scene), [breach, .. scene.Citations.Select(citation => citation.Event)]);
-        if (scene.Run.Failure?.Kind == FailureKind.Budget)
+        if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
             return From(SliceGoal.Action, [TrafficFinder.Example(scene)]);
 
         // The check has named no event, so the last thing that a node has told the suite is all that is known.

@@ -51,7 +51,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         var batch = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
         var missing = Array.FindAll(batch, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
         if (wait.Variant != EventVariant.ForDelay && missing.Length > 0)
-            return CallClues.Batch(missing).Prepend(new Evidence($"{waited}: {Missing(batch, missing)}", wait));
+            return [new(waited, wait), .. CallClues.Batch(batch, missing)];
 
         var earlier = Array.FindAll(calls, call => call.Send.Id < wait.Id);
         if (wait.Variant == EventVariant.ForDelay)
@@ -65,7 +65,7 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         var during = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < wait.At + run.LengthOf(wait));
         if (during.Length > 0)
             return [clue, .. CallClues.Calls("", during)];
-        return [clue, .. batch.Length > 0 ? CallClues.Batch(batch) : Handed(begin, wait)];
+        return [clue, .. batch.Length > 0 ? CallClues.Batch(batch, batch) : Handed(begin, wait)];
     }
 
     private TraceEvent[] EventsOf(TraceEvent begin, TraceEvent? until) =>
@@ -86,14 +86,6 @@ internal sealed class ActivityClues(StalledRun run, Wording words)
         EventVariant.ForChannel or EventVariant.ForRoom => "",
         _ => ", which no code completes in time",
     };
-
-    private string Missing(TracedCall[] batch, TracedCall[] missing)
-    {
-        string[] replied = [.. batch.Except(missing).Select(call => call.Target)];
-        return $"it lacks the {(missing.Length == 1 ? "reply" : "replies")} to {missing[0].Send.Type} from "
-            + words.Names(missing.Select(call => call.Target))
-            + (replied.Length == 0 ? "" : $", but has {(replied.Length == 1 ? "that" : "those")} from {words.Names(replied)}");
-    }
 
     private IEnumerable<Evidence> Holder(TraceEvent wait)
     {

@@ -28,19 +28,16 @@ internal sealed class CallClues(StalledRun run, Wording words, ActivityClues act
         TracedCall[][] types = [.. all.Where(type => type.Length >= RoundsMin && type[^1].Send.At > half).TakeLast(TypesMax)];
         if (types.Length == 0)
             types = [all.MaxBy(type => type[^1].Send.Id)!];
-        // The suite's own servers are right, so calls of them come last.
-        types = [.. types.OrderBy(IsToSuite)];
         var rows = types.Select(type => Series(prefix, type));
-        var telling = types.Where(type => IsToSuite(type) == IsToSuite(types[0]));
-        Evidence[][] outcomes = [.. telling.Select(type => Outcome(type).ToArray())];
+        Evidence[][] outcomes = [.. types.Select(type => Outcome(type).ToArray())];
         // A handler that holds up its reply is what the caller waits for, whatever the other calls return.
         var heldUp = outcomes.FirstOrDefault(outcome => outcome is [_, _, ..] or [{ Event.Event: EventKind.Waits }]);
         return rows.Concat(heldUp ?? outcomes.SelectMany(outcome => outcome));
     }
 
-    /// <summary>Tells exactly these calls of a node, and follows them.</summary>
-    public IEnumerable<Evidence> Batch(TracedCall[] calls) =>
-        calls.GroupBy(call => call.Send.Type).Select(type => _tree.Row(type) with { Kind = KindOf(type.Last()) }).Concat(Outcome(calls));
+    /// <summary>Tells exactly these calls of a node, and follows the slow ones.</summary>
+    public IEnumerable<Evidence> Batch(TracedCall[] calls, TracedCall[] slow) =>
+        calls.GroupBy(call => call.Send.Type).Select(type => _tree.Row(type) with { Kind = KindOf(slow[^1]) }).Concat(Outcome(slow));
 
     /// <summary>Names the servers that an operation should have asked; empty if there are none.</summary>
     public IEnumerable<Evidence> NeverAsked(TracedCall[] calls) =>

@@ -7,7 +7,6 @@ namespace Labs.Testing;
 internal sealed class LeaderClues(StalledRun run, Wording words)
 {
     private const int UpsetsMin = 3;
-    private const int PausesMax = 3;
 
     private static readonly TimeSpan SilenceMin = TimeSpan.FromMilliseconds(100);
 
@@ -36,7 +35,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
     {
         var (change, leader, _) = upset;
         string does = change.Node == leader ? "stops leading" : $"begins an election while {words.Name(leader)} leads";
-        var fact = new Evidence(does + remark, change) { Source = LineOf(change), Kind = FactKind.Election };
+        var fact = new Evidence(does + remark, change) { Source = LineOf(change), Kind = FactKind.Circumstance };
         if (Upset.InputOf(run, change) is { Peer: not null } news && run.Index.CauseOf(news) is { } sent)
         {
             var message = new Evidence($"sends {Message(news)} to {words.Name(change.Node)}", sent) { Kind = FactKind.Circumstance };
@@ -68,7 +67,7 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
             yield return new Evidence(text, arrival) { Source = heard.Reply?.Source, Input = arrival, Kind = FactKind.Circumstance };
         }
 
-        if (last.Receive is null || last.Receive.Id > change.Id)
+        if (last.Answer is null || last.Answer.Id > change.Id)
         {
             var row = new CallTree(run.Index, words).Row([last]) with { Kind = FactKind.Circumstance };
             yield return row.And($"that is its last request to {follower} before the election");
@@ -77,26 +76,12 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
         var silence = change.At - last.Send.At;
         var waits = run.ActivityOf(last.Send).Where(one => one.Event == EventKind.Waits && run.LengthOf(one) * 2 >= silence);
         var wait = waits.FirstOrDefault(one => one.Variant == EventVariant.ForDelay ? one.At == last.End?.At : IsInSilence(one));
-        // A leader that has only just sent its request is not waiting too long.
-        if (wait is null || silence < SilenceMin)
-            yield break;
-        if (wait.Variant != EventVariant.ForReply)
+        // A leader that has only just sent its request is not waiting too long. A wait for the reply is told with its call.
+        if (wait is { Variant: not EventVariant.ForReply } && silence >= SilenceMin)
             yield return new Evidence(words.Waits(wait), wait) { Kind = FactKind.Wait };
-        // Some code waits for each reply, but the next request need not. So that wait matters only if the next request is overdue.
-        else if (silence > LongestPause(sent))
-            yield return new Evidence(words.Waits(wait), wait) { Kind = FactKind.Circumstance };
 
         bool IsInSilence(TraceEvent one) => one.Id > last.Send.Id && one.At < change.At;
     }
-
-    // Only the last few pauses count, and none between two leaderships.
-    private TimeSpan LongestPause(List<TracedCall> sent)
-    {
-        var pairs = sent.Zip(sent.Skip(1)).Where(pair => EpochOf(pair.First) == EpochOf(pair.Second));
-        return pairs.TakeLast(PausesMax).Select(pair => pair.Second.Send.At - pair.First.Send.At).DefaultIfEmpty().Max();
-    }
-
-    private StateValue? EpochOf(TracedCall call) => run.Index.ConditionAfter(call.Send)?.Epoch;
 
     // A change has no line itself, but the save or the reply that follows it is usually in the same method.
     private SourceLine? LineOf(TraceEvent change) => change.Source ?? run.EffectsAtNode(change).TakeWhile(effect => effect.At == change.At)

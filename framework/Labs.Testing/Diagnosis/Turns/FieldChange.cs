@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <summary>The change of one value between two states of a node.</summary>
 internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
 {
-    private const int ListLength = 160;
+    private const int ShownMax = 5;
     private const int NamesMax = 2;
 
     private FieldHistory Fields => Before.History;
@@ -42,27 +42,14 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         return [.. changes.OrderBy(change => change.IsFlag).ThenBy(change => change.IsInItem()).ThenBy(change => !change.GoesBack)];
     }
 
-    /// <summary>Writes as many changes as fit into three rows.</summary>
+    /// <summary>Writes the first changes.</summary>
     /// <remarks>Others are named, but not counted, because a finder may have passed only some of a turn's changes.</remarks>
     public static string Describe(IReadOnlyList<FieldChange> changes)
     {
         // Of the same member of many items, the first one is enough.
-        var kinds = changes.DistinctBy(change => change.Fields.ShapeOf(change.Path));
-        List<string> shown = [];
-        List<FieldChange> left = [.. changes];
-        foreach (var together in kinds.GroupBy(change => change.Transition()))
-        {
-            var names = together.SkipLast(1).Select(change => change.Fields.NameOf(change.Path));
-            string text = string.Join(", ", names.Append(together.Last().ToString()));
-            if (shown.Count > 0 && shown.Sum(other => other.Length + 2) + text.Length > ListLength)
-                continue;
-            shown.Add(text);
-            left.RemoveAll(together.Contains);
-        }
-
-        if (left.Count > 0)
-            shown.Add($"also {Names(left)}");
-        return string.Join("; ", shown);
+        var shown = changes.DistinctBy(change => change.Fields.ShapeOf(change.Path)).Take(ShownMax).ToList();
+        string others = shown.Count == changes.Count ? "" : $"; also {Names([.. changes.Except(shown)])}";
+        return string.Join("; ", shown) + others;
     }
 
     /// <summary>Writes the change, such as <c>_term: 2 -> 3</c>.</summary>
@@ -97,7 +84,4 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
     }
 
     private bool IsInItem() => Fields.AncestryOf(Path).Any(Fields.IsItem);
-
-    // Numbers that move together, such as two indexes, share one text.
-    private string Transition() => NumberIn(Before, Path) is { } from && NumberIn(After, Path) is { } to ? $"{from} to {to}" : $"{Path}";
 }

@@ -185,7 +185,7 @@ public sealed class StallTests
 
         var diagnosis = Diagnosis.Of(run)!;
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(diagnosis.Lead, Has.Property("Node").EqualTo("toy/2").And.Property("Text").StartsWith("begins an election"));
+        Assert.That(diagnosis.Shown.Select(row => $"{row.Node} {row.Text}"), Has.Some.StartsWith("toy/2 begins an election"));
         Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.EndsWith("after its crash at 1.000 s"));
     }
 

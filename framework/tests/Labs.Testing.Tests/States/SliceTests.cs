@@ -71,7 +71,7 @@ public sealed class SliceTests
             await group.FailAsync(0, "marks 2");
         });
 
-        Assert.That(report, Does.Match(@"runs Ask\(.*marks 2.*\n +reads _marks\[0, 2\] = 0, 1; _limit = 2\n"));
+        Assert.That(report, Does.Match(@"runs Ask\(.*marks 2.*\n +reads _marks\[0\] = 0; _marks\[2\] = 1; _limit = 2\n"));
         Assert.That(report, Does.Match(@"mark 2.*\n +_marks\[2\]: 0 -> 1\n"));
         Assert.That(report, Does.Not.Contain("mark 1").And.Not.Contain("other 7"));
     }

@@ -87,6 +87,22 @@ public sealed class TimelineTruthTests
         Is.Not.AnyOf(FactKind.Result, FactKind.Loss));
 
     [Test]
+    [Category("Long")]
+    public void A_put_among_transactions_has_its_calls_and_a_released_lock_is_no_loss()
+    {
+        var run = FailureOf("shard-kv", "locked-key-refuses-a-put");
+
+        Assert.That(TextOf(run), Does.Match(@"sends Request\(Command=\{\$type=""put""").And.Not.Contain("for its result"));
+        Assert.That(Diagnosis.Of(run)!.Lead?.Kind, Is.Not.EqualTo(FactKind.Loss));
+    }
+
+    [TestCase("target-needs-only-committed-entries")]
+    [TestCase("lease-before-the-first-commit")]
+    [Category("Long")]
+    public void Neither_an_election_nor_the_change_behind_an_answer_has_the_mark(string name) =>
+        Assert.That(Diagnosis.Of(FailureOf("raft", name))!.Lead, Is.Null);
+
+    [Test]
     public void A_worker_that_reduces_wrongly_is_not_blamed_on_the_coordinator() =>
         Assert.That(Diagnosis.Of(FailureOf("map-reduce", "value-ends-at-its-first-space"))!.Cause, Is.Null);
 
