@@ -14,7 +14,7 @@ internal sealed class FailureScene
     {
         Run = run;
         Index = RunIndex.Of(run);
-        Words = new Wording(Index);
+        Words = new Wording(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
         End = Index.Last(EventKind.Failure) ?? Index.Events[^1];

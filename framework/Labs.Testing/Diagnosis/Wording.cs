@@ -11,6 +11,9 @@ internal sealed class Wording(RunIndex index)
     /// <summary>Whether the trace has dropped some events.</summary>
     public bool HasGaps { get; } = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
+    /// <summary>Whether other rows have the exact totals, so that the counts of a trace with gaps would only confuse.</summary>
+    public bool HasTotals { get; init; }
+
     /// <summary>The words that limit a claim that something never happens; empty if the trace is whole.</summary>
     public string AsFarAsKept => HasGaps ? " in the events that were kept" : "";
 
@@ -102,7 +105,9 @@ internal sealed class Wording(RunIndex index)
     }
 
     /// <summary>Formats a number of rounds.</summary>
-    public string Times(int rounds) => (HasGaps ? "at least " : "") + rounds switch
+    public string Times(int rounds) => HasGaps && HasTotals && rounds > 2 ? "again and again" : Count(rounds);
+
+    private string Count(int rounds) => (HasGaps ? "at least " : "") + rounds switch
     {
         1 => "once",
         2 => "twice",

@@ -18,7 +18,9 @@ public sealed record AmountRule : Rule
     internal long Stated { get; init; }
 
     private protected override string LimitRemark =>
-        Limit == Stated ? "" : $" Here the limit is {Write(Limit)}, because it depends on this test's length, size or settings.";
+        Limit == Stated ? "" : $" Here the limit is {Write(Limit)}{Factor}, because it depends on this test's length, size or settings.";
+
+    private string Factor => Stated > 1 && Limit > Stated && Limit % Stated == 0 ? $" ({Write(Limit / Stated)} times {Write(Stated)})" : "";
 
     /// <summary>Returns the same rule for several units, if the handout states its limit for each operation, server or second.</summary>
     public AmountRule Times(long units) => this with { Limit = Limit * units };

@@ -163,6 +163,7 @@ public sealed class CallTreeTests
         using var scope = Assert.EnterMultipleScope();
         Assert.That(run.Trace, Has.Count.LessThan(40_000));
         Assert.That(Diagnosis.Of(run)!.Shown.Select(row => row.Text), Has.Some.Match("^sends Ask.*at least").And.None.Contains("pauses"));
+        Assert.That(new Wording(RunIndex.Of(run)) { HasTotals = true }.Times(500), Is.EqualTo("again and again"));
     }
 
     [Test]
