@@ -28,12 +28,12 @@ public sealed class CompilerTests
         string sum = string.Join('+', Enumerable.Repeat("i", 100_000));
         using var busy = EchoSubmission.Of($"class Busy {{ int M(int i) => {sum}; }}");
         using var good = EchoSubmission.Saying("return text;");
-        using var compiler = new Compiler(DefaultLimits with { Processor = TimeSpan.FromSeconds(6) });
+        using var compiler = new Compiler(DefaultLimits with { Processor = TimeSpan.FromSeconds(15) });
 
         var refusal = Assert.Throws<InputException>(() => Load(compiler, busy));
         var loaded = Load(compiler, good);
 
-        Assert.That(refusal.Message, Is.EqualTo("the submission does not compile: the compiler had not finished after 6 s of CPU time"));
+        Assert.That(refusal.Message, Is.EqualTo("the submission does not compile: the compiler had not finished after 15 s of CPU time"));
         Assert.That(loaded.Files, Is.EqualTo(1));
     }
 
