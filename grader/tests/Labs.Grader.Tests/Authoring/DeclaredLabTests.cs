@@ -62,13 +62,7 @@ internal sealed class DeclaredLabTests(string lab, string parts, string easyMuta
     public void A_short_declaration_passes_the_correct_solutions()
     {
         var variants = LongSeed is null ? [] : _bank.CorrectVariants();
-        var failures =
-            from solution in variants.Prepend(new Mutant("reference", "", "", [], _bank.Reference))
-            let subject = Load(solution)
-            from scenario in _declared.Scenarios
-            let trials = LongSeed is null ? 2 : scenario == _declared.Scenarios[^1] ? TrialsOfVariant : scenario.Trials
-            from result in Unpassed(scenario, subject, trials).Take(1)
-            select $"{solution.Name}, {scenario.Name}, {Seeds.Format(result.Seed)}: {result.Run.Failure?.Reason}{result.Run.Inconclusive}";
+        var failures = variants.Prepend(new Mutant("reference", "", "", [], _bank.Reference)).SelectMany(FailuresOf);
 
         Assert.That(Source.Count(letter => letter == '\n'), Is.AtMost(LinesMax));
         Assert.That(string.Join('\n', failures), Is.Empty);
@@ -79,8 +73,7 @@ internal sealed class DeclaredLabTests(string lab, string parts, string easyMuta
     {
         var mutants = _bank.All().Where(mutant => LongSeed is null ? mutant.Name == easyMutant : IsOfService(mutant)).ToList();
 
-        var survivors = mutants.FindAll(mutant =>
-            !Unpassed(_declared.Scenarios[^1], Load(mutant), TrialsOfMutant).Any(result => result.Verdict == Verdict.Failed));
+        var survivors = mutants.FindAll(Survives);
 
         int dead = mutants.Count - survivors.Count;
         TestContext.Out.WriteLine(
@@ -92,6 +85,40 @@ internal sealed class DeclaredLabTests(string lab, string parts, string easyMuta
         .Select(trial => Seeds.Derive(LongSeed ?? 1, scenario.Name, trial))
         .Select(seed => TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never }))
         .Where(result => result.Verdict != Verdict.Passed);
+
+    private static void ShowProgress(string line)
+    {
+        if (LongSeed is not null)
+            TestContext.Progress.WriteLine(line);
+    }
+
+    private int TrialsOf(Scenario scenario)
+    {
+        if (LongSeed is null)
+            return 2;
+        return scenario == _declared.Scenarios[^1] ? TrialsOfVariant : scenario.Trials;
+    }
+
+    private List<string> FailuresOf(Mutant solution)
+    {
+        var subject = Load(solution);
+        List<string> failures =
+        [
+            .. from scenario in _declared.Scenarios
+               from result in Unpassed(scenario, subject, TrialsOf(scenario)).Take(1)
+               let reason = $"{result.Run.Failure?.Reason}{result.Run.Inconclusive}"
+               select $"{solution.Name}, {scenario.Name}, {Seeds.Format(result.Seed)}: {reason}",
+        ];
+        ShowProgress(failures.Count == 0 ? $"{lab}: {solution.Name} passes." : string.Join('\n', failures));
+        return failures;
+    }
+
+    private bool Survives(Mutant mutant)
+    {
+        bool dies = Unpassed(_declared.Scenarios[^1], Load(mutant), TrialsOfMutant).Any(result => result.Verdict == Verdict.Failed);
+        ShowProgress($"{lab}: {mutant.Name} {(dies ? "dies" : "survives")}.");
+        return !dies;
+    }
 
     private bool IsOfService(Mutant mutant) =>
         mutant.Expect.Contains("safety") && _own.Suite.Find(mutant.ShownIn ?? "") is { } shown
