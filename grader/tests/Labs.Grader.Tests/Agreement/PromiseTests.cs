@@ -69,6 +69,23 @@ public sealed class PromiseTests
     public void No_activity_runs_between_commands_that_arrive_together() =>
         Assert.That(FailuresOfRaft(WatchesTheBurst, "Agreement_costs_few_messages"), Is.Empty);
 
+    // In these trials, a server stops acknowledging at a view that it never gets.
+    [Test]
+    public void A_server_that_stops_acknowledging_pings_with_a_view_that_it_got()
+    {
+        ulong[] seeds = [0x36826ef77366d00b, 0xdc0390e277d73e54];
+        var suite = Catalog.Open("primary-backup");
+        var search = suite.Suite.Find("Search_in_views")!;
+        var subject = new MutantCompiler(suite, Catalog, hasRules: false).Load(FillIn(VariantOf(suite, Checker), search));
+
+        var verdicts = seeds.Select(seed => TrialRunner.Run(search, subject, seed).Verdict);
+
+        Assert.That(verdicts, Is.All.EqualTo(Verdict.Passed));
+    }
+
+    private static Mutant VariantOf(BuiltSuite suite, string name) =>
+        MutantBank.Open(Catalog, suite.Suite.Lab).CorrectVariants().Single(one => one.Name == name);
+
     private static List<string> FailuresOfRaft(string edits, string scenario)
     {
         var suite = Catalog.Open("raft");
@@ -80,19 +97,21 @@ public sealed class PromiseTests
     private static List<string> Failures(string lab, string name, Func<Scenario, int> trialsOf)
     {
         var suite = Catalog.Open(lab);
-        var variant = MutantBank.Open(Catalog, suite.Suite.Lab).CorrectVariants().Single(one => one.Name == name);
+        var variant = VariantOf(suite, name);
         var compiler = new MutantCompiler(suite, Catalog, hasRules: false, suite.Suite.Lab.Models);
         string source = string.Concat(variant.Files.Select(file => file.Text()));
         List<string> failures = [];
         foreach (var alike in suite.Suite.Scenarios.GroupBy(scenario => FillIn(source, scenario), StringComparer.Ordinal))
         {
-            var files = variant.Files.Select(file => SourceFile.OfText(file.Path, FillIn(file.Text(), alike.First())));
-            var subject = compiler.Load(variant with { Files = [.. files] });
+            var subject = compiler.Load(FillIn(variant, alike.First()));
             failures.AddRange(alike.SelectMany(scenario => Failures(lab, scenario, subject, trialsOf(scenario))));
         }
 
         return failures;
     }
+
+    private static Mutant FillIn(Mutant variant, Scenario scenario) =>
+        variant with { Files = [.. variant.Files.Select(file => SourceFile.OfText(file.Path, FillIn(file.Text(), scenario)))] };
 
     // Some promises hold only in one part, or only in a search. A solution can't see that at run time.
     private static string FillIn(string source, Scenario scenario) => source

@@ -7,6 +7,9 @@ internal sealed class PingProgram
     private readonly IPeer _viewService;
     private readonly Pinger _pinger;
 
+    // The numbers that Known has had, in order. A server can miss a view, and must not name that one in a ping.
+    private readonly List<long> _knownNumbers = [View.None.Number];
+
     public PingProgram(INode node, string viewService, Pinger pinger)
     {
         (_node, _pinger) = (node, pinger);
@@ -27,14 +30,17 @@ internal sealed class PingProgram
     {
         if (!_pinger.IsPinging)
             return;
-        var ping = new Ping(Id, _pinger.IsAcknowledging ? Known.Number : Math.Min(_pinger.Frozen, Known.Number));
+        var ping = new Ping(Id, _pinger.IsAcknowledging ? Known.Number : _knownNumbers.FindLast(number => number <= _pinger.Frozen));
         var (floor, asked) = (_pinger.Watch.Pings(ping), _pinger.Node.World.Now);
         if (await _viewService.CallAsync(ping, 1.Seconds()) is { } view)
         {
             _pinger.Watch.Lives.Answered(ping, asked);
             _pinger.Watch.Told(view, floor, asked, _pinger.Node.Address);
             if (view.Number > Known.Number)
+            {
                 Known = view;
+                _knownNumbers.Add(view.Number);
+            }
         }
     }
 }
