@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StopPoint(long Iteration, string? Node, TimeSpan At)
 {
-    /// <summary>Is called once, right before the code runs, with its node and time, such as <c>raft/1 at 0.250 000 s</c>.</summary>
+    /// <summary>Is called once, right before the code runs, with its node and time, such as <c>raft/1 at 0.250000 s</c>.</summary>
     public Action<string>? Reached { get; init; }
 
     internal bool IsDue(long iteration, string node, long now) =>

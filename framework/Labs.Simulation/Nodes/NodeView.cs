@@ -18,10 +18,10 @@ internal sealed class NodeView(Incarnation node)
 
     public IReadOnlyList<IPeer> Others => node.Others;
 
-    /// <summary>Returns the address and the time, such as <c>client/0 at 96.335 120 s</c>.</summary>
+    /// <summary>Returns the address and the time, such as <c>client/0 at 96.335120 s</c>.</summary>
     public override string ToString()
     {
         long micro = VirtualTime.Ticks / TimeSpan.TicksPerMicrosecond;
-        return $"{Address} at {micro / 1_000_000}.{micro / 1000 % 1000:000} {micro % 1000:000} s{(HasCrashed ? ", crashed" : "")}";
+        return $"{Address} at {micro / 1_000_000}.{micro % 1_000_000:000000} s{(HasCrashed ? ", crashed" : "")}";
     }
 }

@@ -8,13 +8,13 @@ public static class TraceText
 {
     private const int ExcerptMax = 60;
 
-    /// <summary>Formats an event, such as <c>     1.234 567 s  raft/2    send      RequestVote { Term = 3 } to raft/0</c>.</summary>
+    /// <summary>Formats an event, such as <c>     1.234567 s  raft/2    send      RequestVote { Term = 3 } to raft/0</c>.</summary>
     public static string Line(TraceEvent happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
         string state = happened.State is null ? "" : $" [{State(happened.State)}]";
         string text = happened.Text.Length == 0 ? state.TrimStart() : Plain(happened.Text) + state;
-        return $"{Time(happened.At),15}  {happened.Node,-8}  {happened.Kind,-8}  {text}".TrimEnd();
+        return $"{Time(happened.At),14}  {happened.Node,-8}  {happened.Kind,-8}  {text}".TrimEnd();
     }
 
     /// <summary>Formats parts of a node's state, such as <c>role leader, term 2</c>.</summary>
@@ -29,13 +29,11 @@ public static class TraceText
         }));
     }
 
-    /// <summary>Formats a virtual time to the microsecond, such as <c>1.234 567 s</c>.</summary>
+    /// <summary>Formats a virtual time to the microsecond, such as <c>1.234567 s</c>.</summary>
     public static string Time(TimeSpan time)
     {
         long microseconds = time.Ticks / TimeSpan.TicksPerMicrosecond;
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{microseconds / 1_000_000}.{microseconds / 1000 % 1000:000} {microseconds % 1000:000} s");
+        return Invariant($"{microseconds / 1_000_000}.{microseconds % 1_000_000:000000} s");
     }
 
     /// <summary>Formats a duration without losing precision, such as <c>5 s</c>, <c>1.5 s</c> or <c>150 ms</c>.</summary>

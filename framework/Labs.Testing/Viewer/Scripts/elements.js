@@ -123,6 +123,5 @@ function changeText(value) {
 function timeText(seconds) {
   // The terminal drops the last digit of a tick, and both must show the same time.
   const microseconds = Math.floor(Math.round(seconds * 1e7) / 10);
-  const [whole, fraction] = [Math.floor(microseconds / 1e6), String(microseconds % 1e6).padStart(6, '0')];
-  return `${whole}.${fraction.slice(0, 3)} ${fraction.slice(3)}`;
+  return (microseconds / 1e6).toFixed(6);
 }

@@ -98,7 +98,7 @@ public sealed class DebugTests
 
         Debug();
 
-        Assert.That(_seen.Skip(2), Is.EqualTo([$"event {logged.Id}: {logged.Node} at 0.000 000 s", $"start {logged.Node[^1]}"]));
+        Assert.That(_seen.Skip(2), Is.EqualTo([$"event {logged.Id}: {logged.Node} at 0.000000 s", $"start {logged.Node[^1]}"]));
     }
 
     [Test]

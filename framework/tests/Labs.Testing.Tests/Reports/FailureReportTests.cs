@@ -168,10 +168,10 @@ public sealed class FailureReportTests
     [TestCase(FailureKind.Nondeterministic, "nondeterministic")]
     public void The_kind_of_a_failure_is_one_word(FailureKind kind, string word) => Assert.That(FailureReport.Word(kind), Is.EqualTo(word));
 
-    [TestCase(0, "0.000 000 s")]
-    [TestCase(19, "0.000 001 s")]
-    [TestCase(10_000_000, "1.000 000 s")]
-    [TestCase(6_001_234_567_8, "6001.234 567 s")]
+    [TestCase(0, "0.000000 s")]
+    [TestCase(19, "0.000001 s")]
+    [TestCase(10_000_000, "1.000000 s")]
+    [TestCase(6_001_234_567_8, "6001.234567 s")]
     public void A_time_is_shown_to_the_microsecond(long ticks, string text) =>
         Assert.That(TraceText.Time(TimeSpan.FromTicks(ticks)), Is.EqualTo(text));
 

@@ -20,7 +20,7 @@ public sealed class StoryTests
             // Three unanswered requests need at most three losses or cuts, and sometimes the order in which they arrive.
             Assert.That(shrinker.Best.Keys.Count, Is.InRange(1, 5));
             Assert.That(Story.Of(replayed.Run), Has.Count.GreaterThan(1));
-            Assert.That(Story.Of(replayed.Run)[^1], Does.Match(@"^ +\d+\. \d\.\d{3} \d{3} s  server \d gave up$"));
+            Assert.That(Story.Of(replayed.Run)[^1], Does.Match(@"^ +\d+\. \d\.\d{6} s  server \d gave up$"));
         }
     }
 
@@ -47,13 +47,13 @@ public sealed class StoryTests
             Assert.That(Story.Lasting(run), Is.EqualTo(new[] { "what is ready in server 0 runs in an unusual order" }));
             Assert.That(Story.Of(run), Is.EqualTo(new[]
             {
-                "  1. 2.000 000 s  server 0 leads",
-                "  2. 3.000 000 s  server 1 is cut off from all others",
-                "  3. 3.000 000 s  server 2 will crash before its 1st save, counted from now",
-                "  4. 4.000 000 s  server 2 crashes before a save",
-                "  5. 5.000 000 s  all connections are restored",
-                "  6. 6.000 000 s  server 2 restarts with its saved state",
-                "  7. 9.000 000 s  two leaders",
+                "  1. 2.000000 s  server 0 leads",
+                "  2. 3.000000 s  server 1 is cut off from all others",
+                "  3. 3.000000 s  server 2 will crash before its 1st save, counted from now",
+                "  4. 4.000000 s  server 2 crashes before a save",
+                "  5. 5.000000 s  all connections are restored",
+                "  6. 6.000000 s  server 2 restarts with its saved state",
+                "  7. 9.000000 s  two leaders",
             }));
         }
     }
@@ -138,9 +138,9 @@ public sealed class StoryTests
 
         Assert.That(Story.Of(new RunResult(failure, null, default, 0, 0, 0, 0, [], [.. trace])), Is.EqualTo(new[]
         {
-            "  1. 0.000 000 s  before",
+            "  1. 0.000000 s  before",
             "     ... 2 more after the wrong answer; the scenario checks the answers only at its end",
-            "  4. 9.000 000 s  no order",
+            "  4. 9.000000 s  no order",
         }));
     }
 
@@ -148,7 +148,7 @@ public sealed class StoryTests
     public void Deviations_whose_events_were_dropped_come_first()
     {
         var run = Run([Event("tester", "story", "late", 5)], "end") with { Deviations = [new("pause n/0 #1", "n/0 stops", 1.Seconds())] };
-        Assert.That(Story.Of(run)[0], Is.EqualTo("  1. 1.000 000 s  n/0 stops"));
+        Assert.That(Story.Of(run)[0], Is.EqualTo("  1. 1.000000 s  n/0 stops"));
     }
 
     private static (TraceEvent Event, Deviation? Deviation) Event(

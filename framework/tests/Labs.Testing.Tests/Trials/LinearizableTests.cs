@@ -26,9 +26,9 @@ public sealed class LinearizableTests
         Assert.That(
             run.Failure?.Reason,
             Is.EqualTo(
-                "no order of the operations explains this: client 1 got \"b\" from \"k\", 0.003 000 s to 0.004 000 s; "
+                "no order of the operations explains this: client 1 got \"b\" from \"k\", 0.003000 s to 0.004000 s; "
                 + "after the longest legal order, of 1 operation, the key \"k\" holds \"a\"; see the handout"));
-        Assert.That(run.Failure?.Details, Does.Contain("\n  client 0 put \"a\" in \"k\", 0.001 000 s to 0.002 000 s\n"));
+        Assert.That(run.Failure?.Details, Does.Contain("\n  client 0 put \"a\" in \"k\", 0.001000 s to 0.002000 s\n"));
     }
 
     [Test]

@@ -25,7 +25,7 @@ public sealed class ReplayTests
         Assert.That(outcome.Output, Does.StartWith($"{Scenario}, seed {failure.GetProperty("seed").GetString()}\n"));
         Assert.That(outcome.Output, Does.Match(@" s  echo/0 +log +0 heard hello\n"));
         Assert.That(outcome.Output, Does.Match("echo/0 .*on the console\n"));
-        Assert.That(outcome.Output, Does.Match(@"Failed \(safety\) at \d\.\d{3} \d{3} s of virtual time: server 0 heard 'hello' and said 'no'\n"));
+        Assert.That(outcome.Output, Does.Match(@"Failed \(safety\) at \d\.\d{6} s of virtual time: server 0 heard 'hello' and said 'no'\n"));
         Assert.That(outcome.Output, Does.Contain($"Trace hash {failure.GetProperty("traceHash").GetString()}, "));
         string[] events = File.ReadAllLines(Path.Combine(submission.Folder, "events.jsonl"));
         Assert.That(events, Has.Some.Match(@"^\{""at"":0\.\d+,""node"":""echo/0"",""kind"":""log"",""text"":""0 heard hello"",""id"":\d+,""incarnation"":1,""source"":""theirs/echo/src/Theirs\.cs:\d+.*""\}$"));
@@ -94,7 +94,7 @@ public sealed class ReplayTests
         var outcome = LabsProcess.Run("replay", "echo", "--scenario", Scenario, "--seed", "0x5");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
-        Assert.That(outcome.Output, Does.Match(@"\nPassed after \d\.\d{3} \d{3} s of virtual time\.\nTrace hash 0x[0-9a-f]{16}, "));
+        Assert.That(outcome.Output, Does.Match(@"\nPassed after \d\.\d{6} s of virtual time\.\nTrace hash 0x[0-9a-f]{16}, "));
     }
 
     [Test]

@@ -15,7 +15,7 @@ public sealed class ShrinkTests
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(outcome.Output, Does.StartWith($"Shrinking {Scenario}, seed 0x0000000000000005.\n\n"));
         Assert.That(outcome.Output, Does.Match(@"\nSmaller run: no faults or delays\. Shrinking took \d+ runs and \d+\.\d s\.\n"));
-        Assert.That(outcome.Output, Does.Match(@"\n  1\. 0\.\d{3} \d{3} s  server 0 heard 'hello' and said 'no'\n"));
+        Assert.That(outcome.Output, Does.Match(@"\n  1\. 0\.\d{6} s  server 0 heard 'hello' and said 'no'\n"));
         string command = outcome.Output.Split('\n')[^2].Split("./lab ")[1];
         Assert.That(
             command, Is.EqualTo($"replay echo --scenario {Scenario} --seed 0x0000000000000005 --submission theirs --schedule small.json"));
