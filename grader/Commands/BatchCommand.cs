@@ -51,6 +51,9 @@ internal sealed partial class BatchCommand(CommandContext context)
     private readonly Option<bool> _requireIsolation = Inputs.RequireIsolation();
     private readonly Option<bool> _quiet = Inputs.Quiet();
 
+    /// <summary>Makes the grader of the versions; null to run real trials.</summary>
+    public Func<BatchRequest, IVersionGrader>? GraderFor { get; init; }
+
     protected override Symbol[] Symbols =>
     [
         LabArgument, _class, _out, _dryRun, _resume, _forget, _only, .. _classOptions.All, .. ResultOptions, _preview, _part, _trials,
@@ -110,7 +113,7 @@ internal sealed partial class BatchCommand(CommandContext context)
         if (File.Exists(results.Folder.Combine(ResultsLayout.GradebookName)))
             report.Print("The gradebook, the pages and the reports will show the previous run until the whole batch has finished.");
         report.Begin();
-        var run = new BatchRun(request, results);
+        var run = new BatchRun(request, results) { Grader = GraderFor?.Invoke(request) };
         if (PreviewTrials(parsed, request, results) is { } trials)
             report.WatchPreview(trials, finished => files.WritePreview(trials, run.Preview(trials, finished, Context.Cancel)));
         report.Watch(() => run.Run(report.Finished, Context.Cancel));

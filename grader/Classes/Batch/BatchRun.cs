@@ -14,6 +14,9 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <summary>The students for whom the grader itself failed, with the error; they have no result.</summary>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
 
+    /// <summary>The grader of the versions; null to run real trials.</summary>
+    public IVersionGrader? Grader { get; init; }
+
     /// <summary>Runs a few trials for each student to give early results.</summary>
     /// <remarks>The full grading reuses these trials.</remarks>
     /// <param name="trials">The number of trials of each scenario.</param>
@@ -77,7 +80,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     private void Each(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)
     {
         using var compiler = new Compiler(CompilerLimits.Default);
-        var grading = new SubmissionGrading(request, results, compiler);
+        var grading = new SubmissionGrading(request, results, Grader ?? new VersionGrader(request, results, compiler));
         Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }
 

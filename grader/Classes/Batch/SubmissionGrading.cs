@@ -1,13 +1,11 @@
 using Labs.Grader.Files;
 using Labs.Grader.Grading;
-using Labs.Grader.Submissions;
 using Labs.Reporting;
-using Labs.Simulation;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>Grades one submission of a class, and writes the files.</summary>
-internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, Compiler compiler)
+internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
     private readonly KeptResults _kept = new(request, results);
 
@@ -49,10 +47,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
         void Write(Graded one)
         {
-            var result = WithTime(one.Result, counted);
-            var grade = one.Request ?? (result.Refusal is null ? Load(submission, counted, cancel) : null);
-            if (grade is not null && _kept.IsCurrent(result)) result = Explain(result, grade, folder, cancel);
-            else folder.WritePictures(new Dictionary<string, byte[]>());
+            var timed = one with { Result = WithTime(one.Result, counted) };
+            var (result, grade) = grader.Explain(submission, counted, timed, cancel);
             folder.Write(result, request.Report(request.Rules.Apply(submission, result, folder.Find)), Log(counted, result, grade));
         }
     }
@@ -65,17 +61,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var candidate = request.Rules.Choose(submission, _ => null).Counted;
         return results.Of(submission).Find() is { } known && _kept.Keeps(known, candidate)
             ? known
-            : Grade(submission, candidate, trials, cancel).Result;
-    }
-
-    // Writes the pictures, and returns the result with the evidence of the same runs.
-    private static LabResult Explain(LabResult result, GradeRequest grade, SubmissionFolder folder, CancellationToken cancel)
-    {
-        using var pool = new WorkerPool(size: 1, grade.Limits);
-        var runs = new ShownRuns(pool, grade.Submission.Job with { RequiredSandbox = grade.RequiredSandbox });
-        var failures = new StoredFailures(grade, order => runs.Of(order, cancel));
-        folder.WritePictures(FailurePictures.Make(result, failures));
-        return FailureEvidence.Add(result, failures);
+            : grader.Grade(submission, candidate, trials, cancel).Result;
     }
 
     // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
@@ -94,47 +80,12 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     private Graded KeepOrGrade(ClassSubmission submission, Candidate candidate, LabResult? kept, CancellationToken cancel)
     {
         if (kept is not null && (kept.Refusal is null || !request.Regrade)) return new Graded(kept);
-        var graded = Grade(submission, candidate, previewTrials: null, cancel);
+        var graded = grader.Grade(submission, candidate, previewTrials: null, cancel);
         return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;
     }
 
     private bool IsKept(LabResult? result, Candidate candidate) =>
         request.Only is null && result is not null && _kept.Keeps(result, candidate);
-
-    private Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
-    {
-        if (candidate.Git?.Value == CloneState.Changed)
-            throw new GraderException("the clone changed while it was read, so it has no score yet; continue with --resume");
-
-        // No source is read here, so a refusal is about the bytes that were hashed, or about why there are none.
-        try
-        {
-            if (candidate.Refusal is { } refusal) throw new InputException(refusal);
-            var grade = Load(submission, candidate, cancel);
-            using var journal = Open(results.Of(submission).Journal(), grade.Identity);
-            journal.IsForPreview = previewTrials is not null;
-            // Trials that hang in a preview get their full time limit in the full grading.
-            var limits = grade.Limits with { Time = new[] { grade.Limits.Time, TimeLimits.TrialInPreview }.Min() };
-            var planned = previewTrials is null ? grade : grade with { Trials = previewTrials, Limits = limits };
-            using var run = new GradingRun(planned with { Journal = journal }, (_, _) => { });
-            run.Run(cancel);
-            return new Graded(run.Result, grade);
-        }
-        catch (InputException error)
-        {
-            string reason =
-                PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
-            var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
-            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Course.ModelsOf(request.Suite.Suite.Lab) });
-        }
-    }
-
-    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel)
-    {
-        var choice = request.Course with { Given = candidate.Path, Recorded = request.CourseSources.With(candidate) };
-        var loaded = LoadedSubmission.Load(compiler, request.Suite, choice, cancel);
-        return new GradeRequest(request, loaded with { Name = submission.Name });
-    }
 
     private IEnumerable<string> Log(Candidate candidate, LabResult result, GradeRequest? grade)
     {
@@ -145,22 +96,4 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             yield return $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
         yield return result.Refusal is { } reason ? $"not run: {reason}" : $"trials: {result.Tests.Sum(test => test.Trials)}";
     }
-
-    // If the submission has changed, its journal starts again. Problems with a journal are never the student's fault.
-    private static TrialJournal Open(string path, string identity, bool resume = true)
-    {
-        try
-        {
-            return new TrialJournal(path, identity, resume);
-        }
-        catch (InputException error)
-        {
-            return resume
-                ? Open(path, identity, resume: false)
-                : throw new GraderException($"{error.Message}; is the disk full, or does another batch write to the same folder?");
-        }
-    }
-
-    // The request is null if the result was kept, or if nothing ran.
-    private sealed record Graded(LabResult Result, GradeRequest? Request = null);
 }

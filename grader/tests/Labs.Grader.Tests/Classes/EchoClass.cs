@@ -71,7 +71,7 @@ internal sealed partial class EchoClass : IDisposable
             Jobs = 1,
             Limits = WorkerLimits.Default,
         };
-        var grading = new SubmissionGrading(request, folder, compiler);
+        var grading = new SubmissionGrading(request, folder, new VersionGrader(request, folder, compiler));
         return grading.Run(listing.Submissions.Single(one => one.Name == name), out _, CancellationToken.None);
     }
 

@@ -1,0 +1,81 @@
+using Labs.Grader.Grading;
+using Labs.Grader.Submissions;
+using Labs.Reporting;
+using Labs.Simulation;
+
+namespace Labs.Grader.Classes;
+
+/// <summary>Compiles a version of a submission, and runs its trials.</summary>
+internal sealed class VersionGrader(BatchRequest request, ResultsFolder results, Compiler compiler) : IVersionGrader
+{
+    private readonly KeptResults _kept = new(request, results);
+
+    /// <inheritdoc/>
+    public Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
+    {
+        if (candidate.Git?.Value == CloneState.Changed)
+            throw new GraderException("the clone changed while it was read, so it has no score yet; continue with --resume");
+
+        // No source is read here, so a refusal is about the bytes that were hashed, or about why there are none.
+        try
+        {
+            if (candidate.Refusal is { } refusal) throw new InputException(refusal);
+            var grade = Load(submission, candidate, cancel);
+            using var journal = Open(results.Of(submission).Journal(), grade.Identity);
+            journal.IsForPreview = previewTrials is not null;
+            // Trials that hang in a preview get their full time limit in the full grading.
+            var limits = grade.Limits with { Time = new[] { grade.Limits.Time, TimeLimits.TrialInPreview }.Min() };
+            var planned = previewTrials is null ? grade : grade with { Trials = previewTrials, Limits = limits };
+            using var run = new GradingRun(planned with { Journal = journal }, (_, _) => { });
+            run.Run(cancel);
+            return new Graded(run.Result, grade);
+        }
+        catch (InputException error)
+        {
+            string reason =
+                PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
+            var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
+            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Course.ModelsOf(request.Suite.Suite.Lab) });
+        }
+    }
+
+    /// <inheritdoc/>
+    public Graded Explain(ClassSubmission submission, Candidate candidate, Graded graded, CancellationToken cancel)
+    {
+        var folder = results.Of(submission);
+        var grade = graded.Request ?? (graded.Result.Refusal is null ? Load(submission, candidate, cancel) : null);
+        if (grade is null || !_kept.IsCurrent(graded.Result))
+        {
+            folder.WritePictures(new Dictionary<string, byte[]>());
+            return graded with { Request = grade };
+        }
+
+        using var pool = new WorkerPool(size: 1, grade.Limits);
+        var runs = new ShownRuns(pool, grade.Submission.Job with { RequiredSandbox = grade.RequiredSandbox });
+        var failures = new StoredFailures(grade, order => runs.Of(order, cancel));
+        folder.WritePictures(FailurePictures.Make(graded.Result, failures));
+        return new Graded(FailureEvidence.Add(graded.Result, failures), grade);
+    }
+
+    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel)
+    {
+        var choice = request.Course with { Given = candidate.Path, Recorded = request.CourseSources.With(candidate) };
+        var loaded = LoadedSubmission.Load(compiler, request.Suite, choice, cancel);
+        return new GradeRequest(request, loaded with { Name = submission.Name });
+    }
+
+    // If the submission has changed, its journal starts again. Problems with a journal are never the student's fault.
+    private static TrialJournal Open(string path, string identity, bool resume = true)
+    {
+        try
+        {
+            return new TrialJournal(path, identity, resume);
+        }
+        catch (InputException error)
+        {
+            return resume
+                ? Open(path, identity, resume: false)
+                : throw new GraderException($"{error.Message}; is the disk full, or does another batch write to the same folder?");
+        }
+    }
+}
