@@ -63,6 +63,14 @@ public sealed class CutPagesTests
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     [Test]
+    public void A_page_for_release_1_10_loses_the_members_of_a_dropped_part()
+    {
+        var pages = Cut(hasHints: true, ("README.md", File.ReadAllText(Releases.PathOf("1.10.0", "page.txt"))));
+
+        Assert.That(pages.Single().Text(), Does.Contain("Get();").And.Not.Contain("Wait();"));
+    }
+
+    [Test]
     public void A_dropped_part_leaves_no_section_table_command_or_link()
     {
         var pages = Cut(hasHints: true, ("README.md", PageWithPartC), ("MORE.md", "# More\n\nText.\n\n## Part C: more\n\nText."));

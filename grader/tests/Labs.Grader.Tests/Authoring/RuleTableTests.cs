@@ -68,6 +68,16 @@ public sealed class RuleTableTests
         Assert.That(Tables().Problems(), Is.Empty);
     }
 
+    [Test]
+    public void A_page_for_release_1_10_keeps_its_table_of_limits()
+    {
+        File.Copy(Releases.PathOf("1.10.0", "page.txt"), Readme);
+
+        Tables().Write();
+
+        Assert.That(File.ReadAllText(Readme), Does.Match(@"(?s)\[kept.*\[answer.*The limits:.*\[calls"));
+    }
+
     [TestCase("rules: A", "limits: A", "no page of labs/toy states the rules of 'A'")]
     [TestCase("More text.", "<!-- limits: A except answer, cals -->", "the table 'A' has no rule 'cals'")]
     [TestCase("1.5 s", "2 s", "labs/toy/README.md differs from the suite's rules")]
