@@ -98,9 +98,11 @@ internal sealed partial class BatchCommand(CommandContext context)
     // Applies all rules that need no trials. Reading a clone takes several processes, so that is done for many at once.
     private GradedSubmission[] Plan(IReadOnlyList<ClassSubmission> submissions, BatchRequest request, ResultsFolder results)
     {
-        var clones = submissions.SelectMany(submission => submission.Candidates, (_, version) => version.Git).OfType<Lazy<CloneState>>();
-        Threads.ForEach(clones, request.Jobs, (clone, _, _) => _ = clone.Value, Context.Cancel);
-        return [.. submissions.Select(submission => request.Rules.Apply(submission, stored: null, results.Of(submission).Find))];
+        var rows = new GradedSubmission[submissions.Count];
+        Threads.ForEach(Enumerable.Range(0, rows.Length), request.Jobs, (index, _, _) => Apply(index), Context.Cancel);
+        return rows;
+
+        void Apply(int index) => rows[index] = request.Rules.Apply(submissions[index], stored: null, results.Of(submissions[index]).Find);
     }
 
     private int Grade(

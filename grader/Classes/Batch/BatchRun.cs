@@ -9,8 +9,6 @@ namespace Labs.Grader.Classes;
 /// <remarks>A submission that fails doesn't affect the others.</remarks>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
-    private readonly KeptResults _kept = new(request, results);
-
     /// <summary>The students for whom the grader itself failed, with the error; they have no result.</summary>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
 
@@ -72,7 +70,8 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         if (Failed.ContainsKey(submission.Name)) return request.Rules.Apply(submission, null, absence: GradeState.Failed);
         var folder = results.Of(submission);
         var row = request.Rules.Apply(submission, folder.Find(), folder.Find, GradeState.NotGraded);
-        bool isOutdated = request.Only?.Contains(submission) == false && row.Result is { } old && !_kept.HasSources(old, row.Counted);
+        bool needsTrials = row.Result is { } old && (row.IsWaiting || !row.Counted.IsSourceOf(old));
+        bool isOutdated = request.Only?.Contains(submission) == false && needsTrials;
         return isOutdated ? request.Rules.Apply(submission, null, folder.Find, GradeState.NotGraded) : row;
     }
 

@@ -8,6 +8,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
 {
     private const int CasesMax = 20;
 
+    private const string OneAttempt = "Gradescope exports only each student's active attempt, so --attempts best can't see the others. "
+        + "To count another one, activate it in Gradescope, and export again.";
+
     /// <summary>The table of all entries and rows.</summary>
     public MatchingTable Table => field ??= new(import, rows);
 
@@ -23,6 +26,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     public IEnumerable<string> Warnings() =>
     [
         .. import.Warnings(),
+        .. rules.Attempts == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform ? (string[])[OneAttempt] : [],
         .. rows.Where(row => row.Counted.Git?.Value.Note is not null)
             .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name)
             .Select(same => $"{NameList.Of(same)}: {same.Key}"),
@@ -59,19 +63,28 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         results.Write(MatchingTable.FileName, Table.Write(Facts));
         if (rules.KnownTimes.With(rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (!File.Exists(results.Folder.Combine(ResultsLayout.Adjustments))) results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
+        var aboutLateDays = rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
+        var open = Questions.Concat(aboutLateDays);
         // The instructor may have edited the file during the grading.
-        if (Decisions.Read(results.Folder).With(Questions.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
+        if (Decisions.Read(results.Folder).With(open.SelectMany(one => one.Rows, (one, row) => (row, one.Problem))) is { } decisions)
             results.Write(Decisions.FileName, decisions);
     }
 
     private static string ZoneOf(Deadline deadline) => $"{deadline.Zone.Id}, from "
         + (deadline.Due.Zone is null ? "this machine; a zone in --deadline gives the same points on all machines" : "the deadline");
 
+    private bool IsAboutCommit(Decision decision) => import.Submissions
+        .Where(submission => decision.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal))
+        .SelectMany(submission => submission.Candidates)
+        .Any(version => version.Git?.Value.Commits?.Has(decision) == true);
+
     // Null if the decision does what it says.
     private string? FaultOf(Decision decision)
     {
         string name = decision.Submission, shown = PlainText.Line(name);
         if (Questions.FirstOrDefault(question => question.Rows.Any(Is)) is { } open) return $"doesn't answer the question about {shown}; {open.Fix}";
+        if (IsAboutCommit(decision))
+            return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
         if (rows.FirstOrDefault(one => one.Submission.Names.Any(Is)) is not { } row)
         {
             // Another share may grade it.
@@ -82,7 +95,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         }
 
         if (decision.Ignores) return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {row.Submission.Name}";
-        bool isOverruled = (decision.At is not null && decision.At != row.Counted.DecidedAt)
+        bool isOverruled = (decision.At is not null && row.Submission.Candidates.All(version => decision.At != version.DecidedAt))
             || (decision.NamesStudents && import.Settings.Decisions.Of(row.Submission)?.Students != decision.Students);
         return isOverruled ? "has no effect: another line or another version counts" : null;
 

@@ -45,14 +45,10 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
     /// <summary>Whether a version of a submission needs no new trials, because a stored result is for it.</summary>
     /// <remarks>This release tries again to read a submission that it couldn't read.</remarks>
     public bool Keeps(LabResult result, Candidate candidate) =>
-        (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && HasSources(result, candidate) && (IsCurrent(result)
+        (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && candidate.IsSourceOf(result) && (IsCurrent(result)
             ? candidate.Hash.Length > 0 && result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(one => one.Name))
                 && (result.Refusal is not null || result.Tests.Zip(request.Scenarios).All(pair => IsComplete(pair.First, pair.Second)))
             : !request.Regrade && results.Batches.Any(batch => IsOf(result, batch)));
-
-    /// <summary>Whether a result is for the sources of a version. Older releases had other hashes for the same sources.</summary>
-    public bool HasSources(LabResult result, Candidate candidate) => result.SubmissionHash == candidate.Hash || HasUnknownSources(result)
-        || (candidate.Refusal is null && !IsCurrent(result) && SourceHash.Former(candidate.Files).Contains(result.SubmissionHash));
 
     /// <summary>Whether a result was graded by this release, with this suite.</summary>
     public bool IsCurrent(LabResult result) => results.Batches.Append(_now).Any(batch => IsOf(result, batch) && batch.HasSameGrader(_now));
@@ -84,11 +80,8 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
                 + $". --regrade grades all of them with release {Release.Current}.";
         return NameList.Note(
             "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have resubmitted, add --only NAME",
-            graded.Where(row => HasUnknownSources(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
+            graded.Where(row => Candidate.LacksHash(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
     }
-
-    // Release 1.0.0 recorded no hash if a submission could not be run.
-    private static bool HasUnknownSources(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 
     private static bool IsOf(LabResult result, BatchSettings batch) => (result.Framework, result.SuiteHash) == (batch.Release, batch.Suite);
 

@@ -17,32 +17,35 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         string journal = folder.Journal();
         var known = folder.Find();
         var graded = new Dictionary<string, Graded>();
-        bool hasSeveral = request.Rules.VersionsOf(submission).Count > 1;
-        var (counted, _) = request.Rules.Choose(submission, candidate => Of(candidate).Result);
+        var unsaved = new List<Candidate>();
+        var counted = request.Rules.Choose(submission, candidate => Of(candidate).Result, known).Counted;
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
-        if (counted.EarlierCommit is not null)
-        {
-            WriteCopy(counted);
-            // Even if the latest work is too late for any points, the term's late days may let it win.
-            Of(submission.First);
-        }
-
+        if (counted.IsOtherCommit) WriteCopy(counted);
         if (!existed) Write(own);
         File.Delete(journal);
         return own.Result;
 
         Graded Of(Candidate candidate)
         {
-            string key = candidate.Hash.Length > 0 ? candidate.Hash : candidate.Label;
-            if (graded.TryGetValue(key, out var done)) return done;
-            var other = hasSeveral ? folder.Find(candidate) : null;
+            if (graded.TryGetValue(candidate.Key, out var done)) return done;
+            // The next version takes over the journal, so an interruption would lose the last one.
+            Save();
+            var other = folder.Find(candidate);
             var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, candidate));
             done = KeepOrGrade(submission, candidate, kept, cancel);
+            graded[candidate.Key] = done;
             bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, candidate);
-            if (hasSeveral && candidate.Hash.Length > 0 && !isStored)
-                folder.Write(candidate, done.Result);
-            return graded[key] = done;
+            if (candidate.Hash.Length > 0 && !isStored) unsaved.Add(candidate);
+            bool hasSeveral = graded.Count > 1 || submission.Candidates.Count > 1 || candidate.IsOtherCommit;
+            if (hasSeveral) Save();
+            return done;
+        }
+
+        void Save()
+        {
+            foreach (var candidate in unsaved) folder.Write(candidate, graded[candidate.Key].Result);
+            unsaved.Clear();
         }
 
         void Write(Graded one)

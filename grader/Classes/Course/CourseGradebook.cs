@@ -40,6 +40,7 @@ internal sealed class CourseGradebook
             NameList.Note($"Not in the gradebook of {lab.Item.Name}", NamesOf(line => line.Labs[lab.Index].Note == LabScore.Absent))),
         .. NameList.Note("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
         .. NameList.Note("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
+        .. _labs.SelectMany(QuestionsIn),
     ];
 
     /// <summary>Writes the table, with one line for each student.</summary>
@@ -52,6 +53,14 @@ internal sealed class CourseGradebook
         ];
         return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.Plain)));
     }
+
+    private IEnumerable<string> QuestionsIn(CourseLab lab) => lab.Scores.Where(IsOpen)
+        .Select(score => $"In {lab.Name}, {score.OpenQuestion} Then resume the batch in {lab.Results?.Folder}.")
+        .Distinct();
+
+    private bool IsOpen(LabScore score) => score.OpenLateDays <= _lateDays;
+
+    private LabScore HoldIfOpen(LabScore score) => IsOpen(score) ? score with { Scores = [], Note = "unresolved with late days" } : score;
 
     private string[] Cells(Line line) =>
     [
@@ -112,7 +121,7 @@ internal sealed class CourseGradebook
     private Line Add(LabScore?[] found)
     {
         var member = found.OfType<LabScore>().Select(score => score.Member).Reverse().MaxBy(one => one.Person.Ids.Count)!;
-        LabScore[] labs = [.. found.Zip(_labs, (own, lab) => own ?? Absent(member, lab))];
+        LabScore[] labs = [.. found.Zip(_labs, (own, lab) => own ?? Absent(member, lab)).Select(HoldIfOpen)];
         IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, Weighted)];
         var days = LateDays.Spend(values, _lateDays);
         decimal total = values.Zip(days, (lab, spent) => lab[spent]).Sum();

@@ -18,6 +18,15 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
+    /// <summary>Whether the instructor has set the score.</summary>
+    public bool IsSet { get; init; }
+
+    /// <summary>The fewest shared late days with which the score is not settled; null for most.</summary>
+    public decimal? OpenLateDays { get; init; }
+
+    /// <summary>What the instructor must decide before that many days can be spent.</summary>
+    public string OpenQuestion { get; init; } = "";
+
     /// <summary>Returns the final score with some shared late days; null if it is not settled.</summary>
     public decimal? With(int lateDays) => Scores.Count > 0 ? Scores[lateDays] : null;
 
@@ -43,7 +52,12 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
         }
 
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
-        return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")));
+        return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")))
+        {
+            IsSet = HasSetScore(columns, row),
+            OpenLateDays = Cell("open_late_days").Length > 0 ? Number(Cell("open_late_days")) : null,
+            OpenQuestion = PlainText.Line(columns.Text(row, "open_question"), most: 2000),
+        };
 
         string Cell(string name) => PlainText.Line(columns.Text(row, name));
 
@@ -51,6 +65,11 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             ? number
             : throw new InputException($"{path}, line {row.Line}: '{text}' is not a number of points; 'labs batch --resume' writes the file again");
     }
+
+    // Releases up to 1.10.0 had no column for this. These are their words, so they must not follow changes of today's.
+    private static bool HasSetScore(NamedColumns columns, TableRow row) => columns.IndexOf("set_score") is null
+        ? columns.Cell(row, "adjustments").StartsWith("set to ", StringComparison.Ordinal)
+        : columns.Cell(row, "set_score").Length > 0;
 
     // Release 1.2.0 had no column for the state. These are its words, so they must not follow changes of today's notes.
     private static string StateOf(NamedColumns columns, TableRow row)

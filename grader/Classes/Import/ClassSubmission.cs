@@ -1,5 +1,7 @@
 using System.Collections.Frozen;
 using Labs.Grader.Submissions;
+using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -67,14 +69,25 @@ internal sealed record Candidate : Inspection
     /// <summary>The state of the clone, which is read when it is first needed; null if the sources are not in a clone.</summary>
     public Lazy<CloneState>? Git { get; init; }
 
-    /// <summary>Returns the same folder in an earlier commit of the clone; null if that has no work on the lab.</summary>
-    public Func<GitCommit, Candidate?> InCommit { get; init; } = _ => null;
+    /// <summary>Whether the sources are from a commit that is not checked out.</summary>
+    public bool IsOtherCommit { get; init; }
 
-    /// <summary>The commit that the sources were read from; null unless they are older than the checked-out ones.</summary>
-    public GitCommit? EarlierCommit { get; init; }
+    /// <summary>The key of its result, which versions with the same sources share.</summary>
+    public string Key => Hash.Length > 0 ? Hash : Label;
 
     /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
     public Func<bool> HasChanged { get; init; } = () => false;
+
+    /// <summary>Whether a result is for these sources. Older releases had other hashes for them, and 1.0.0 sometimes had none.</summary>
+    public bool IsSourceOf(LabResult result)
+    {
+        if (result.SubmissionHash == Hash) return true;
+        if (IsOtherCommit || result.Framework == Release.Current) return false;
+        return LacksHash(result) || (Refusal is null && SourceHash.Former(Files).Contains(result.SubmissionHash));
+    }
+
+    /// <summary>Whether a result is from release 1.0.0, which recorded no hash if a submission could not be run.</summary>
+    public static bool LacksHash(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 }
 
 /// <summary>The facts about a version of a submission that are known without compiling it.</summary>
@@ -103,6 +116,9 @@ internal record Inspection
 
     /// <summary>Whether all files are those of the skeleton.</summary>
     public bool IsUnchanged { get; init; }
+
+    /// <summary>Whether there may be any sources beside the skeleton.</summary>
+    public bool MayHaveWork => !IsUnchanged && !IsEmpty;
 
     /// <summary>Whether another folder of the attempt has the same right to count.</summary>
     public bool IsTied { get; init; }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
@@ -6,48 +5,47 @@ namespace Labs.Grader.Classes;
 /// <summary>Answers later questions about sources that were read from a student's own folder or archive.</summary>
 /// <param name="entry">The folder or archive.</param>
 /// <param name="version">The sources that it had.</param>
-/// <param name="inspector">Reads sources; null if the class is known only by its names.</param>
+/// <param name="settings">The decisions, and the inspector.</param>
 /// <param name="copies">The beginning of the paths for copies of earlier commits.</param>
-internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, SourceInspector? inspector, UserPath copies)
+internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, ImportSettings settings, UserPath copies)
 {
-    private readonly ConcurrentDictionary<string, Candidate?> _commits = new();
+    // The clone's path within the entry; null if there is none. Some tools put each clone into a folder with the student's name.
+    private readonly string? _root = entry is { IsFolder: true, IsLink: false }
+        ? version.Paths.CommonFolders().FirstOrDefault(folder => Path.Exists(Path.Join(entry.Path.Full, folder, ".git")))
+        : null;
 
-    /// <summary>Whether the entry is a clone.</summary>
-    public bool IsClone => entry is { IsFolder: true, IsLink: false } && Path.Exists(Path.Combine(entry.Path, ".git"));
+    /// <summary>Whether the sources are in a clone.</summary>
+    public bool IsClone => _root is not null;
+
+    private string Folder => Path.Join(entry.Path.Full, _root);
+
+    private GradedPaths Paths => version.Paths.Within(_root ?? "");
 
     /// <inheritdoc cref="Candidate.HasChanged"/>
-    public bool HasChanged() => inspector is not null && version.Hash.Length > 0
+    public bool HasChanged() => settings.Inspector is { } inspector && version.Hash.Length > 0
         && !inspector.Inspect(entry.Name, entry.OpenOnDisk).Any(now => now.Hash == version.Hash);
 
-    /// <summary>Reads the commit and the time of the sources.</summary>
+    /// <summary>Reads the commit and the time of the sources, and the clone's history.</summary>
     public CloneState ReadClone()
     {
-        var state = Clone.HeadOf(entry.Path, version.Paths, version.Files);
-        return HasChanged() ? CloneState.Changed : state;
+        var state = Clone.HeadOf(Folder, Paths, version.Files);
+        if (HasChanged()) return CloneState.Changed;
+        if (state.History is null || settings.Inspector is not { } inspector) return state;
+
+        var commits = new CloneCommits(state.History, copies, settings.Decisions, commit => Read(commit, inspector));
+        return commits.Named(state) with { Commits = commits };
     }
 
-    /// <inheritdoc cref="Candidate.InCommit"/>
-    public Candidate? InCommit(GitCommit commit) => _commits.GetOrAdd(commit.Id, (_, wanted) => Read(wanted), commit);
-
-    private Candidate? Read(GitCommit commit)
+    private Inspection Read(GitCommit commit, SourceInspector inspector)
     {
-        if (inspector is null) return null;
-        var unread = CandidateOf(commit, new Inspection { Refusal = "Git can't read it" }, new CloneState(commit.Id, commit.At));
-        return Clone.Read(entry.Path, unread, git =>
+        settings.Cancel.ThrowIfCancellationRequested();
+        return Clone.Read(Folder, unread: new Inspection { Refusal = "Git can't read it" }, git =>
         {
-            var files = git.SourcesIn(commit);
+            SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).In(commit).Select(InEntry)];
             var all = inspector.Inspect(entry.Name, () => HandedInFiles.Of(entry.Name, files));
-            var same = all.FirstOrDefault(one => one.Place == version.Place) ?? all[0];
-            if (same.IsEmpty || same.IsUnchanged) return null;
-            var history = new CloneHistory(git, commit.Id, branches: [], same.Paths.Pathspecs());
-            return CandidateOf(commit, same, CloneState.Of(commit.Id, history));
+            return all.FirstOrDefault(one => one.Place == version.Place) ?? all[0];
         });
     }
 
-    private Candidate CandidateOf(GitCommit commit, Inspection found, CloneState state) =>
-        new($"commit {commit.ShortId}", copies.Change(path => $"{path}~{commit.ShortId}"), found)
-        {
-            EarlierCommit = commit,
-            Git = new(state),
-        };
+    private SourceEntry InEntry(SourceEntry file) => new($"{_root}/{file.Path}".TrimStart('/'), file.Length, file.IsLink, file.Open);
 }

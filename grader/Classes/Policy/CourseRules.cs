@@ -6,11 +6,6 @@ namespace Labs.Grader.Classes;
 /// the instructor's adjustments, in this order.</summary>
 internal sealed class CourseRules
 {
-    private const string Replace = "put its sources into a folder that is named after the student's login, in place of that file "
-        + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
-
-    private const string CheckOut = $"check out the branch that counts, or set its score in {ResultsLayout.Adjustments}";
-
     private readonly bool _haveTimes;
     private readonly ILookup<string?, Recipient> _recipients;
 
@@ -43,21 +38,21 @@ internal sealed class CourseRules
     /// <summary>The rule for a student with several attempts.</summary>
     public AttemptPolicy Attempts { get; init; }
 
-    /// <summary>Lists the versions of a submission that may count: those of the download, and then earlier commits.</summary>
-    public IReadOnlyList<Candidate> VersionsOf(ClassSubmission submission) => Attempts == AttemptPolicy.Best
-        ? [.. submission.Candidates, .. submission.Candidates.SelectMany(version => CommitsBefore(submission, version).Rivals)]
-        : submission.Candidates;
-
     /// <summary>Chooses the version of a submission that counts.</summary>
     /// <param name="submission">The submission.</param>
-    /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change the choice.</param>
-    public (Candidate Counted, OpenQuestion? Question) Choose(ClassSubmission submission, Func<Candidate, LabResult?> resultOf) =>
-        new VersionChoice(
-            Attempts,
-            MaxScore,
-            candidate => LatenessOf(submission, candidate),
-            candidate => resultOf(candidate) is { } stored ? Rubric.Apply(stored) : null)
-        .Of(submission with { Candidates = VersionsOf(submission) });
+    /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change a score.</param>
+    /// <param name="last">The result that counted in the last run, which has the time that its sources had then; or null.</param>
+    public CountedWork Choose(ClassSubmission submission, Func<Candidate, LabResult?> resultOf, LabResult? last = null)
+    {
+        ClassSubmission[] team = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
+        var results = new VersionResults(MaxScore, version => resultOf(version) is { } stored ? Rubric.Apply(stored) : null);
+        var versions = VersionList.Of(submission, team, version => LatenessOf(submission, team, version, GradedAt(version)), results);
+        return new CountedWork(submission.Name, versions, results, Attempts, _haveTimes);
+
+        // A stored time may be that of another attempt with the same sources.
+        DateTimeOffset? GradedAt(Candidate version) =>
+            submission.Labels.Count < 2 && !version.IsOtherCommit && IsFor(last, version) ? last?.HandedInAt : null;
+    }
 
     /// <summary>Applies the rules to a submission.</summary>
     /// <param name="submission">The submission.</param>
@@ -67,18 +62,15 @@ internal sealed class CourseRules
     public GradedSubmission Apply(
         ClassSubmission submission, LabResult? stored, Func<Candidate, LabResult?>? resultOf = null, string? absence = null)
     {
-        var (counted, versionQuestion) = Choose(submission, StoredFor);
+        var work = Choose(submission, version => IsFor(stored, version) ? stored : resultOf?.Invoke(version), stored);
+        var counted = work.Counted;
         var result = stored is null ? null : Rubric.Apply(stored);
-        // A stored time may be that of another version.
-        var gradedAt = submission.Labels.Count < 2 ? result?.HandedInAt : null;
-        var lateness = LatenessOf(submission, counted, gradedAt);
 
         // Until there is a result, the questions are asked as if the work got all points.
         int expected = counted.IsUnchanged ? 0 : MaxScore;
         int score = result?.Score ?? expected;
-        var latest = counted.EarlierCommit is null ? null : LatestWork(submission, StoredFor(submission.First));
-        var question = versionQuestion ?? QuestionAbout(submission, counted, lateness, score)
-            ?? latest?.Question(lateness.ScoreOf(score), MaxScore);
+        bool getsNothing = score == 0 || counted.IsUnchanged;
+        var question = work.Question ?? (getsNothing ? WorkElsewhere(submission) : null);
         var authorQuestion = Authorship.CaseOf(submission.Name);
         var recipients = _recipients[submission.Name].ToList();
         bool areAllScoresSet = recipients.Count > 0 && recipients.TrueForAll(recipient => recipient.IsSet);
@@ -87,23 +79,18 @@ internal sealed class CourseRules
         {
             Counted = counted,
             Authors = Authorship.Of(submission),
-            Lateness = lateness,
+            Lateness = work.Version.Lateness,
+            IsWaiting = work.IsWaiting,
             Absence = result is null ? absence : null,
-            Facts = isClear ? [.. FactsOf(submission, counted, lateness, score)] : [],
+            Facts = isClear ? [.. FactsOf(submission, work, score)] : [],
             Hold = authorQuestion ?? (areAllScoresSet ? null : question),
         };
 
         string state = row.Absence ?? (question is null ? GradeState.NotGraded : GradeState.Unresolved);
         int? points = question is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        var grades = recipients.Select(one => Grade.Of(one, points, maxScore, lateness, FactsOf(row, one), state, latest));
+        var grades = recipients.Select(one => Grade.Of(one, points, maxScore, work, FactsOf(row, one), state));
         return row with { Grades = [.. grades] };
-
-        LabResult? StoredFor(Candidate version)
-        {
-            var ofSameSources = version.Hash == stored?.SubmissionHash ? stored : null;
-            return resultOf?.Invoke(version) ?? ofSameSources;
-        }
     }
 
     /// <summary>Lists the students for whom no submission counts. They get points only by an adjustment.</summary>
@@ -124,49 +111,24 @@ internal sealed class CourseRules
         if (recipient.Case is not null || Authorship.MayHaveWork)
         {
             string text = recipient.Case is null ? "unresolved: a submission whose author is unknown may be theirs" : GradeState.Unresolved;
-            return Grade.Of(recipient, points: null, maxScore, lateness: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
+            return Grade.Of(recipient, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
         }
 
         // An adjustment adds to no points.
         int? points = recipient.Adjustments.Count > 0 ? 0 : null;
         var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
-        return Grade.Of(recipient, points, maxScore, lateness: null, [fact], GradeState.NoSubmission);
+        return Grade.Of(recipient, points, maxScore, work: null, [fact], GradeState.NoSubmission);
     }
 
-    private OpenQuestion? QuestionAbout(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
-    {
-        if (counted.Refusal is { } refusal)
-            return new OpenQuestion(QuestionKind.Content, $"{submission.Name} can't be opened: {refusal}", Replace, []);
-
-        var commits = CommitsBefore(submission, counted);
-        if (commits.Unread(submission.Name) is { } unread)
-            return unread;
-
-        // The time of work without points doesn't matter.
-        if (score == 0 || counted.IsUnchanged)
-            return WorkElsewhere(submission, counted);
-
-        return lateness.Question(score, _haveTimes) ?? commits.TooLate(submission.Name, score);
-    }
-
-    // A clone's commits are its attempts. A team's clones share them, because the team has one score.
-    private EarlierCommits CommitsBefore(ClassSubmission submission, Candidate version)
-    {
-        var latest = version.EarlierCommit is null ? version : submission.First;
-        var clones = Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)
-            .Select(copy => copy.Name == submission.Name ? latest : copy.First);
-        return new EarlierCommits(latest, clones, LatenessOf(submission, latest), Attempts, MaxScore);
-    }
-
-    private BeatenWork LatestWork(ClassSubmission submission, LabResult? stored) =>
-        new(stored is null ? null : Rubric.Apply(stored).Score, LatenessOf(submission, submission.First));
+    // A class that is known only by its names has no hashes to compare.
+    private static bool IsFor(LabResult? result, Candidate version) =>
+        result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
     // A team has one score. If several members hand in its sources, they count from the earliest time, and with all extensions.
-    private Lateness LatenessOf(ClassSubmission submission, Candidate candidate, DateTimeOffset? gradedAt = null)
+    private Lateness LatenessOf(ClassSubmission submission, ClassSubmission[] copies, Candidate candidate, DateTimeOffset? gradedAt)
     {
-        ClassSubmission[] copies = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
-        if (copies.Length == 1 || candidate.EarlierCommit is not null)
+        if (copies.Length == 1 || candidate.IsOtherCommit)
             return new Lateness(submission.Name, candidate, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
 
         var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
@@ -183,10 +145,11 @@ internal sealed class CourseRules
         static DateTimeOffset AssumedTime(Candidate version) => version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
     }
 
-    private IEnumerable<Fact> FactsOf(ClassSubmission submission, Candidate counted, Lateness lateness, int score)
+    private static IEnumerable<Fact> FactsOf(ClassSubmission submission, CountedWork work, int score)
     {
-        if (score > 0 && lateness.Describe(score) is { } time) yield return time;
-        if (CommitsBefore(submission, counted).Describe(counted) is { } earlier) yield return earlier;
+        var counted = work.Counted;
+        if (score > 0 && work.Version.Lateness.Describe(score) is { } time) yield return time;
+        if (work.DescribeCommits() is { } earlier) yield return earlier;
         if (submission.Labels.Count > 1)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
         if (counted.Ignored.Count > 0) yield return new($"not graded: {NameList.Of(counted.Ignored, ", ")}", Reasons.Version);
@@ -227,13 +190,10 @@ internal sealed class CourseRules
         && _recipients[null].All(recipient => !ReferenceEquals(recipient.Case, open) || recipient.IsSet);
 
     // No points is a final score only if the student's work can't be anywhere else.
-    private OpenQuestion? WorkElsewhere(ClassSubmission submission, Candidate counted)
+    private OpenQuestion? WorkElsewhere(ClassSubmission submission)
     {
-        string zero = $"{submission.Name} gets no points, but";
-        if (counted.Git?.Value.LaterBranch is { } branch)
-            return new(QuestionKind.Score, $"{zero} its branch {branch} has later work", CheckOut, []);
         if (Authorship.OtherWorkOf(submission) is not { } other) return null;
-        string problem = $"{zero} {other.Name} may be from the same student";
+        string problem = $"{submission.Name} gets no points, but {other.Name} may be from the same student";
         return Authorship.CaseOf(other.Name) is { } open
             ? new(QuestionKind.Author, problem, open.Fix, [])
             : new(QuestionKind.Score, problem, Authorship.Choose, [submission.Name, other.Name]);

@@ -40,6 +40,12 @@ internal sealed partial record Deadline(Moment Due)
     /// <summary>Returns the deadline of students with extensions, of which the longest counts.</summary>
     public Deadline With(IEnumerable<Extension> extensions) => extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;
 
+    /// <summary>Returns the deadline of a student who spends some shared late days.</summary>
+    public Deadline WithLateDays(int days) => this with { FreeDays = FreeDays + days };
+
+    /// <summary>Returns the late day of a time, and its hour if the penalty is by the hour.</summary>
+    public LatePeriod LatePeriodOf(DateTimeOffset at) => new(DaysLate(at), Period == PenaltyPeriod.Hour ? HoursLate(at) : 0);
+
     /// <summary>Counts the late days of a submission, including the day that has begun.</summary>
     public int DaysLate(DateTimeOffset handedIn)
     {
@@ -57,7 +63,7 @@ internal sealed partial record Deadline(Moment Due)
         if (days <= FreeDays) return score;
         decimal periods = Period switch
         {
-            PenaltyPeriod.Hour => (decimal)Math.Ceiling((Counted(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours),
+            PenaltyPeriod.Hour => HoursLate(handedIn),
             PenaltyPeriod.Day => days - FreeDays,
             _ => 1,
         };
@@ -89,6 +95,9 @@ internal sealed partial record Deadline(Moment Due)
         return this with { Due = Moment.Of(Due.In(Zone) + extension.Duration, Zone) };
     }
 
+    private int HoursLate(DateTimeOffset handedIn) =>
+        Math.Max(0, (int)Math.Ceiling((Counted(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours));
+
     // Reports show no seconds, so 23:59:30 must not be late if the lab was due at 23:59.
     private DateTimeOffset Counted(DateTimeOffset handedIn) =>
         new(Math.Max(0, (handedIn.UtcTicks / TimeSpan.TicksPerMinute) - GraceMinutes) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
@@ -101,6 +110,9 @@ internal sealed partial record Deadline(Moment Due)
         return byClock > byHours ? byClock : byHours;
     }
 }
+
+/// <summary>A span of time in which all work gets the same penalty.</summary>
+internal readonly record struct LatePeriod(int Day, int Hour);
 
 /// <summary>An amount that a late submission loses.</summary>
 /// <param name="Amount">The points, or the share of the score.</param>

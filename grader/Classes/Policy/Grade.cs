@@ -7,10 +7,11 @@ namespace Labs.Grader.Classes;
 /// <param name="State">Why there is a score or none; one of <see cref="GradeState"/>.</param>
 internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, string State)
 {
-    private const int LateDaysMax = 60;
-
     /// <summary>The scores that the student would have with one more free late day, with two, and so on while they help.</summary>
     public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
+
+    /// <summary>The fewest shared late days with which the score is not settled, and the question; null for most.</summary>
+    public (int Days, OpenQuestion Question)? OpenLateDays { get; init; }
 
     /// <summary>The score with its terms, as in "24 = 30 - 6"; empty if there is no score.</summary>
     public string Sum { get; init; } = "";
@@ -31,13 +32,10 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
     /// <param name="recipient">The student, with the adjustments.</param>
     /// <param name="points">The points of the scenarios; null if there are none that count.</param>
     /// <param name="maxScore">The maximum points.</param>
-    /// <param name="lateness">The time of the work; null if there is no work.</param>
+    /// <param name="work">The work that counts; null if there is none.</param>
     /// <param name="facts">What else is known about the work.</param>
     /// <param name="state">The state if there is no score.</param>
-    /// <param name="latest">The later work that an earlier commit has beaten; null for most.</param>
-    public static Grade Of(
-        Recipient recipient, int? points, int maxScore, Lateness? lateness, IEnumerable<Fact> facts, string state,
-        BeatenWork? latest = null)
+    public static Grade Of(Recipient recipient, int? points, int maxScore, CountedWork? work, IEnumerable<Fact> facts, string state)
     {
         if (recipient.Excuse is { } excuse)
             return new Grade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
@@ -50,9 +48,13 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
         if (points is not { } earned)
             return new Grade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
-        var sum = new ScoreSum(earned, AfterPenalty: lateness?.ScoreOf(earned) ?? earned, added);
-        var grade = Graded(recipient, sum, maxScore, facts);
-        return lateness is null ? grade : grade with { WithLateDays = ScoresWithLateDays(sum, earned, lateness, latest) };
+        var sum = new ScoreSum(earned, AfterPenalty: work?.Version.Lateness.ScoreOf(earned) ?? earned, added);
+        var later = work?.WithLateDays ?? LateDayScores.None;
+        return Graded(recipient, sum, maxScore, facts) with
+        {
+            WithLateDays = ScoresWithLateDays(sum, later),
+            OpenLateDays = later.Question is { } question ? (later.Points.Count + 1, question) : null,
+        };
     }
 
     private static Grade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
@@ -65,16 +67,11 @@ internal sealed record Grade(Recipient Recipient, decimal? Score, int MaxScore, 
         return [.. facts.Concat(adjustments).OrderBy(fact => fact.Reason is null)];
     }
 
-    private static List<decimal> ScoresWithLateDays(ScoreSum sum, int earned, Lateness lateness, BeatenWork? latest)
+    private static List<decimal> ScoresWithLateDays(ScoreSum sum, LateDayScores later)
     {
-        decimal TotalWith(int freeDays) =>
-            (sum with { AfterPenalty = Math.Max(lateness.ScoreOf(earned, freeDays), latest?.ScoreWith(freeDays) ?? 0) }).Total;
-
-        decimal best = TotalWith(Math.Min((latest?.Lateness ?? lateness).Days, LateDaysMax));
-        List<decimal> scores = [];
-        for (int days = 0; TotalWith(days) != best; days++)
-            scores.Add(TotalWith(days + 1));
-        return scores;
+        List<decimal> scores = [sum.Total, .. later.Points.Select(points => (sum with { AfterPenalty = points }).Total)];
+        int useful = scores.IndexOf(scores.Max());
+        return scores.GetRange(1, useful);
     }
 }
 

@@ -16,6 +16,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The time of that version.</summary>
     public required Lateness Lateness { get; init; }
 
+    /// <summary>Whether a version that could change a score has no result yet.</summary>
+    public bool IsWaiting { get; init; }
+
     /// <summary>Why there is no result, as one of <see cref="GradeState"/>; null if there is one, or if no grading has begun.</summary>
     public string? Absence { get; init; }
 

@@ -32,8 +32,8 @@ internal sealed class Lateness(
     /// <inheritdoc cref="SubmissionTimes.Written"/>
     public IEnumerable<WrittenTime> Written => Times.Written;
 
-    /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
-    public bool IsOfCommit => Times.Commit() is not null && !Written.Any();
+    /// <inheritdoc cref="SubmissionTimes.IsOfCommit"/>
+    public bool IsOfCommit => Times.IsOfCommit;
 
     private SubmissionTimes Times => field ??= new SubmissionTimes(name, candidate, authors, Zone, known) { GradedAt = GradedAt };
 
@@ -47,12 +47,23 @@ internal sealed class Lateness(
         if (At is not { } at || _deadline is null)
             return score;
 
-        var deadline = _deadline with { FreeDays = _deadline.FreeDays + freeDays };
-        return deadline.ScoreOf(score, at);
+        return _deadline.WithLateDays(freeDays).ScoreOf(score, at);
     }
 
-    /// <summary>Returns what work of another time would keep of a score.</summary>
-    public decimal ScoreAt(int score, DateTimeOffset at) => _deadline?.ScoreOf(score, at) ?? score;
+    /// <summary>Returns the most that a score could keep, however the instructor answers the question about the time.</summary>
+    /// <inheritdoc cref="ScoreOf"/>
+    public decimal HighestScoreOf(int score, int freeDays)
+    {
+        decimal kept = ScoreOf(score, freeDays);
+        if (kept == score || At is not { } at || DoubtsAbout(score, freeDays) is not { } doubts)
+            return kept;
+
+        return doubts.Highest(at, _teamRows);
+    }
+
+    /// <summary>Tells apart the times that can have different penalties.</summary>
+    /// <remarks>The class's deadline counts, too, so that an extension takes no commit out of the choice.</remarks>
+    public (LatePeriod? OfClass, LatePeriod? Own) PeriodOf(DateTimeOffset at) => (ofClass?.LatePeriodOf(at), _deadline?.LatePeriodOf(at));
 
     /// <summary>Counts the late days of work of another time, after any extension.</summary>
     public int DaysAt(DateTimeOffset at) => _deadline?.DaysLate(at) ?? 0;
@@ -63,12 +74,12 @@ internal sealed class Lateness(
     /// <summary>Returns the question if some evidence leads to another score; null if none does.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
     /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    public OpenQuestion? Question(int score, bool othersHaveTimes)
+    /// <param name="freeDays">More days without a penalty.</param>
+    public OpenQuestion? Question(int score, bool othersHaveTimes, int freeDays = 0)
     {
-        if (ofClass is null || _deadline is not { HasPenalty: true })
+        if (DoubtsAbout(score, freeDays) is not { } doubts)
             return null;
 
-        var doubts = new TimeDoubts(name, candidate, Times, ofClass, _deadline) { Score = score, Kept = ScoreOf(score) };
         if (At is not { } at)
             return doubts.WithoutTime(othersHaveTimes);
 
@@ -93,6 +104,18 @@ internal sealed class Lateness(
             : new Fact("the time is unknown, so it counts as on time", Reasons.NoTime);
     }
 
+    private TimeDoubts? DoubtsAbout(int score, int freeDays)
+    {
+        if (ofClass is null || _deadline is not { HasPenalty: true })
+            return null;
+
+        return new TimeDoubts(name, candidate, Times, ofClass.WithLateDays(freeDays), _deadline.WithLateDays(freeDays))
+        {
+            Score = score,
+            Kept = ScoreOf(score, freeDays),
+        };
+    }
+
     private string? ReasonToCheck(int score, DateTimeOffset at, Deadline common)
     {
         if (ScoreOf(score) < score)
@@ -102,7 +125,7 @@ internal sealed class Lateness(
         if (isAfterDeadline)
             return Reasons.Waived;
 
-        return candidate.DecidedAt is null ? null : Reasons.DecidedTime;
+        return Times.Decided is null ? null : Reasons.DecidedTime;
     }
 
     private static string Verdict(int days) => days == 0 ? "on time" : $"{Count(days, "day")} late";

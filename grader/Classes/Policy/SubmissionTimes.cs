@@ -21,9 +21,31 @@ internal sealed class SubmissionTimes(
     public IReadOnlyList<SourcedTime> All => field ??= Find();
 
     /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
-    public IEnumerable<WrittenTime> Written => candidate.DecidedAt is { } decided
-        ? [new WrittenTime(name, decided, "decision")]
-        : Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster"));
+    public IEnumerable<WrittenTime> Written => candidate switch
+    {
+        { IsOtherCommit: true } => [],
+        { DecidedAt: { } decided } => [new WrittenTime(name, decided, "decision")],
+        _ => Listed().Select(time => new WrittenTime(authors[0].Login, time.At, "roster")),
+    };
+
+    /// <summary>The time that the instructor has given to the submission, or else to this commit; null for most.</summary>
+    public Moment? Decided => candidate.DecidedAt ?? Commit()?.Decisions.Select(one => one.At).FirstOrDefault(at => at is not null);
+
+    /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
+    public bool IsOfCommit => Commit() is not null && !Written.Any();
+
+    /// <summary>Another time that the history suggests; null if there is none, or if the commit's time is not the only one.</summary>
+    public OtherTime? Doubt => All.Count == 1 && Decided is null ? Commit()?.Snapshot?.Doubt : null;
+
+    /// <summary>The name beside which the instructor writes the time of this version, and of no other.</summary>
+    public string Row
+    {
+        get
+        {
+            if (IsOfCommit) return Commit()?.Name ?? name;
+            return candidate is { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? candidate.Label : name;
+        }
+    }
 
     private bool DownloadSaysNothing => candidate.At is null && candidate.IsLate is null;
 
@@ -53,7 +75,7 @@ internal sealed class SubmissionTimes(
 
     private List<SourcedTime> Find()
     {
-        if (candidate.DecidedAt is { } decided)
+        if (Decided is { } decided)
             return [new SourcedTime(decided, Decisions.FileName)];
 
         var times = Listed();
@@ -72,8 +94,8 @@ internal sealed class SubmissionTimes(
             times.Add(new SourcedTime(receipt, "its receipt"));
 
         var clone = Commit();
-        if (clone is { At: { } committed })
-            times.Add(new SourcedTime(Moment.Of(committed), $"commit {clone.FirstCommit}"));
+        if (clone?.Snapshot?.First is { } commit)
+            times.Add(new SourcedTime(Moment.Of(commit.At), $"commit {commit.ShortId}"));
 
         // The same sources were handed in again, or the history was rewritten.
         var current = candidate.At?.In(zone) ?? clone?.At;
@@ -88,7 +110,7 @@ internal sealed class SubmissionTimes(
     {
         // A roster has only the time of the latest attempt.
         bool isLatestAttempt = candidate.Age == 0;
-        if (!isLatestAttempt && !DownloadSaysNothing)
+        if (candidate.IsOtherCommit || (!isLatestAttempt && !DownloadSaysNothing))
             return [];
 
         List<SourcedTime> times = [];

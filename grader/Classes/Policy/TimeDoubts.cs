@@ -86,7 +86,20 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
         return null;
     }
 
-    private OpenQuestion Ask(string problem, string fix) => new(QuestionKind.Score, $"{name} {problem}", fix, [name]);
+    /// <summary>Returns the most points that any answer to these questions could leave.</summary>
+    /// <inheritdoc cref="AboutExtensions"/>
+    public decimal Highest(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
+    {
+        if (AboutExtensions(at, team) is not null)
+            return Score;
+
+        if (times.Doubt is { } doubt)
+            return Math.Max(Kept, own.ScoreOf(Score, doubt.At));
+
+        return AboutTime(at) is null ? Kept : Score;
+    }
+
+    private OpenQuestion Ask(string problem, string fix) => new(QuestionKind.Score, $"{name} {problem}", fix, [times.Row]);
 
     private bool ChangesScore(DateTimeOffset other) => own.ScoreOf(Score, other) != Kept;
 
@@ -105,7 +118,7 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
         if (times.Written.Any() && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
-        if (times.All.Count == 1 && times.Commit()?.Doubt is { } doubt && ChangesScore(doubt.At))
+        if (times.Doubt is { } doubt && ChangesScore(doubt.At))
             return $"has the time {first}, but {doubt.Reason}";
 
         return null;
@@ -114,14 +127,14 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
     // A platform may have another due date than the grader. It knows no grace, and counts the seconds of the deadline's minute.
     private string? PlatformsMark(DateTimeOffset at)
     {
-        if (candidate.DecidedAt is not null)
+        if (times.Decided is not null)
             return null;
 
         if (candidate.IsLate == false && CostsPoints)
             return "Canvas doesn't mark it as late";
 
         // The other marks are about the latest attempt.
-        if (candidate.Age > 0)
+        if (candidate.Age > 0 || candidate.IsOtherCommit)
             return null;
 
         bool isEarly = (ofClass with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;

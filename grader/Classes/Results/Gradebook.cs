@@ -42,6 +42,9 @@ internal static class Gradebook
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
             ("arithmetic", line => line.Grade?.Arithmetic),
             ("missing_points", line => line.Result?.HiddenPoints),
+            ("set_score", line => line.Grade?.Recipient.Override is { Excuses: false } set ? PointsText.Write(set.Points) : null),
+            ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
+            ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));

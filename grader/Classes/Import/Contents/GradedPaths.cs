@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>The paths in a clone at which a change of a C# file changes the graded sources.</summary>
 /// <remarks>A list of the graded files would miss a file that was deleted after the deadline.</remarks>
-/// <param name="Folders">The folders of the sources, with their subfolders; an empty path stands for the whole clone.</param>
+/// <param name="Folders">The folders of the sources with their subfolders, the lab's own first; an empty path is the whole clone.</param>
 /// <param name="Excluded">The files and folders in them that are not graded, such as the course's tests.</param>
 internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<string> Excluded)
 {
@@ -21,6 +21,17 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
         var used = graded.SelectMany(file => WayTo(file.Path)).ToHashSet();
         var others = sources.Where(path => !used.Contains(path) && WayTo(path).Intersect(folders).Any());
         return new(folders, [.. others.Select(path => WayTo(path).First(step => !used.Contains(step))).Distinct()]);
+    }
+
+    /// <summary>Lists the folders that contain all graded files, the top first.</summary>
+    public IEnumerable<string> CommonFolders() => Folders.Select(WayTo).Aggregate(Enumerable.Intersect);
+
+    /// <summary>Returns the paths as seen from one of the <see cref="CommonFolders"/>.</summary>
+    public GradedPaths Within(string folder)
+    {
+        return new([.. Folders.Select(Relative)], [.. Excluded.Select(Relative)]);
+
+        string Relative(string path) => path[folder.Length..].TrimStart('/');
     }
 
     /// <summary>Returns the paths as Git's pathspecs.</summary>

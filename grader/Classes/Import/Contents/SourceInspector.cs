@@ -14,8 +14,11 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
 
     private readonly IReadOnlyList<string> _labs = catalog.Labs();
     private readonly Lab[] _below = [.. catalog.LabsBelow(lab, except: withReference)];
-    private readonly ILookup<string, string> _skeleton =
-        SubmissionLocator.ReadSkeleton(catalog, lab).ToLookup(KeyOf, file => Path.GetFileName(file.Path));
+
+    /// <summary>The files of the lab's skeleton.</summary>
+    public IReadOnlyList<SourceFile> Skeleton { get; } = SubmissionLocator.ReadSkeleton(catalog, lab);
+
+    private ILookup<string, string> SkeletonKeys => field ??= Skeleton.ToLookup(KeyOf, file => Path.GetFileName(file.Path));
 
     /// <summary>Lists the different sets of sources, with the one that the usual rules choose first.</summary>
     /// <param name="name">The submission's name, for messages.</param>
@@ -55,7 +58,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
         // Most submissions have one folder with sources, and perhaps the course's other folders.
         if (alone is not null && all.Count == alone.Own.Count && all.DistinctBy(file => Path.GetDirectoryName(file.Path)).Count() == 1)
             return [alone];
-        var folders = new SourceFolders(lab.Name, _labs, [.. _skeleton.SelectMany(names => names)]).Among(all);
+        var folders = new SourceFolders(lab.Name, _labs, [.. SkeletonKeys.SelectMany(names => names)]).Among(all);
         if (alone is not null && folders is [var own] && own.Files.Count == alone.Own.Count) return [alone];
         if (found.Count == 0 && folders.Count == 0) return [new("") { Refusal = locator.NotFound(name), IsEmpty = !locator.HasUnread }];
 
@@ -84,7 +87,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
     // A copy of a file that is graded, or of one of the skeleton, loses nothing.
     private string[] Ignored(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keys)
     {
-        var known = version.Own.Select(KeyOf).Concat(_skeleton.Select(same => same.Key)).ToHashSet();
+        var known = version.Own.Select(KeyOf).Concat(SkeletonKeys.Select(same => same.Key)).ToHashSet();
         return [.. folders.SelectMany(folder => folder.Files).Select(file => file.Path)
             .Where(path => !known.Contains(keys.GetValueOrDefault(path, "")))];
     }
@@ -131,7 +134,7 @@ internal sealed class SourceInspector(LabCatalog catalog, Lab lab, IReadOnlyList
             Own = sources.Files,
             Origins = sources.Origins,
             FileNames = sources.Files.Select(file => Path.GetFileName(file.Path)).ToHashSet(),
-            IsUnchanged = sources.Files.All(file => _skeleton.Contains(KeyOf(file))),
+            IsUnchanged = sources.Files.All(file => SkeletonKeys.Contains(KeyOf(file))),
         };
         var labs = new Dictionary<string, SubmissionSources> { [lab.Name] = sources };
         foreach (var below in _below)

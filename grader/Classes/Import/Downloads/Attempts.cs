@@ -104,11 +104,10 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
                 .FirstOrDefault(decided => decided is not null),
         };
         if (!IsOnDisk(uploads)) return candidate;
-        var onDisk = new VersionOnDisk(uploads[0].Entry, version, settings.Inspector, unpacker.PathOf(version.IsUsual ? copy : ofFolder));
+        var onDisk = new VersionOnDisk(uploads[0].Entry, version, settings, unpacker.PathOf(version.IsUsual ? copy : ofFolder));
         return candidate with
         {
             Git = onDisk.IsClone ? new(onDisk.ReadClone) : null,
-            InCommit = onDisk.InCommit,
             HasChanged = onDisk.HasChanged,
         };
     }

@@ -36,7 +36,7 @@ internal static class ClassFolder
         ClassSubmission[] submissions = [.. named[false].Select(one => Open(one.Name, one.Attempts))];
         string names = download.NamesEncoding is { } encoding ? $", with names in {encoding}" : "";
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
-        return new ClassListing(submissions, leftOut, [.. named[true].Select(one => one.Name)], fact, unpacker);
+        return new ClassListing(submissions, leftOut, [.. named[true].Select(one => one.Name)], fact, unpacker) { Platform = platform };
 
         ClassSubmission Open(string name, IReadOnlyList<Upload[]> own)
         {
@@ -74,4 +74,8 @@ internal static class ClassFolder
 /// <param name="Fact">A sentence that says how the download was read.</param>
 /// <param name="Unpacker">The files that must be copied before the submissions can be read.</param>
 internal sealed record ClassListing(
-    IReadOnlyList<ClassSubmission> Submissions, IReadOnlyList<LeftOut> LeftOut, string[] IgnoredNames, string Fact, Unpacker Unpacker);
+    IReadOnlyList<ClassSubmission> Submissions, IReadOnlyList<LeftOut> LeftOut, string[] IgnoredNames, string Fact, Unpacker Unpacker)
+{
+    /// <summary>The platform that the download was read as.</summary>
+    public required Platform Platform { get; init; }
+}

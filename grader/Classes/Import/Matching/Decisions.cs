@@ -50,7 +50,7 @@ internal sealed class Decisions
         Chooses(submission.Name) || (submission.Labels.Count < 2 && submission.Names.Any(Chooses));
 
     /// <summary>Whether a decision says that a submission, an entry or a folder counts.</summary>
-    public bool Chooses(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false, Students.Length: > 0 };
+    public bool Chooses(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Chooses: true };
 
     /// <summary>Returns the time that a decision gives a submission, an entry or a folder; null if there is none.</summary>
     public Moment? TimeOf(string name) => _decisions.GetValueOrDefault(name.Trim()) is { Ignores: false } decision ? decision.At : null;
@@ -99,6 +99,9 @@ internal sealed record Decision(string Place, string Submission, string Students
 {
     /// <summary>Whether the submission or the entry is not graded.</summary>
     public bool Ignores => Students.ToLowerInvariant() is "ignore" or "ignored";
+
+    /// <summary>Whether the decision says that the submission or the version counts.</summary>
+    public bool Chooses => !Ignores && Students.Length > 0;
 
     /// <summary>Whether the decision says whose submission it is, and not only which of its versions counts.</summary>
     public bool NamesStudents => !Ignores && Students.ToLowerInvariant() is not ("" or "counts");

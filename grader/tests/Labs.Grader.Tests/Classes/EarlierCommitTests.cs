@@ -16,6 +16,11 @@ public sealed class EarlierCommitTests
     [TestCase("broken 15; right 18", "best", "2", "counts only if it gets more points")]
     [TestCase("right 17; right 15; right 18", "best", "", "unresolved")]
     [TestCase("right 15; lose; right 18", "best", "", "unresolved")]
+    [TestCase("skeleton 01; lose; right 18", "best", "2", @"no extension\)$")]
+    [TestCase("right 14; right 15; git mv ../src ../../../src; broken 18", "best", "5", @"commit \w{7} counts")]
+    [TestCase("right 14; broken 15; git rev-parse HEAD > ../../../.git/shallow", "best", "", "unresolved")]
+    [TestCase("right 14; echo { >> Theirs.cs", "best", "", "unresolved")]
+    [TestCase("right 14; echo { >> Theirs.cs", "latest", "0", "doesn't compile")]
     public void An_earlier_commit_with_work_is_named_and_can_be_the_best(string commits, string policy, string score, string line)
     {
         using var echo = ClassOf(commits);
@@ -53,6 +58,19 @@ public sealed class EarlierCommitTests
         Assert.That((echo.Column("final_score")[0], echo.Column("with_late_days")[0]), Is.EqualTo(("3", "3 | 3 | 5")));
     }
 
+    [Test]
+    public void A_decision_can_name_any_commit_and_a_wrong_name_gets_a_warning()
+    {
+        using var echo = ClassOf("half 14; git rev-parse HEAD > ../../../../../id; right 15");
+        Directory.CreateDirectory(echo.PathOf("out"));
+        File.WriteAllText(echo.PathOf("out/decisions.csv"), $"submission,student\nana~{echo.Read("id").Trim()},counts\nana~main,counts");
+
+        var outcome = echo.Grade("out", "--deadline", Due);
+
+        Assert.That(echo.Column("final_score"), Is.EqualTo(new[] { "3" }));
+        Assert.That(outcome.Output, Does.Contain("line 3 has no effect").And.Not.Contain("line 2 has no effect"));
+    }
+
     private static EchoClass ClassOf(string commits)
     {
         var echo = new EchoClass();
@@ -65,7 +83,7 @@ public sealed class EarlierCommitTests
             half() { work $1 'return $"{node.Id}".EndsWith("0", StringComparison.Ordinal) ? text : "no";'; }
             broken() { work $1 'return'; }
             skeleton() { rm ./*.cs && cp '{{LabsProcess.Root}}'/labs/echo/src/*.cs . && save $1; }
-            lose() { id=$(git hash-object Theirs.cs) && rm -f "../../../.git/objects/${id:0:2}/${id:2}"; }
+            lose() { for id in $(git hash-object ./*.cs); do rm -f "../../../.git/objects/${id:0:2}/${id:2}"; done; }
             {{commits}}
             """);
         return echo;

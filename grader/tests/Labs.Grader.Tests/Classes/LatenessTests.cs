@@ -21,10 +21,10 @@ public sealed class LatenessTests
     {
         var late = Attempt(day: 18);
         var punctual = Attempt(day: 15) with { Age = 1 };
-        var choice = new VersionChoice(
-            AttemptPolicy.Best, maxScore: 100, LatenessOf, one => SampleResult.Of("a", one.Age == 0 ? 60 : punctualScore));
+        var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.Age == 0 ? 60 : punctualScore));
+        var versions = VersionList.Of(new ClassSubmission("ana", [late, punctual]), team: [], LatenessOf, results);
 
-        var (counted, _) = choice.Of(new ClassSubmission("ana", [late, punctual]));
+        var counted = VersionChoice.Of(versions, AttemptPolicy.Best, lateDays: 0).Counted.Sources;
 
         Assert.That(counted.Label, Is.EqualTo(lateCounts ? late.Label : punctual.Label));
     }

@@ -76,8 +76,8 @@ public sealed class UnresolvedTests
         Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
     }
 
-    [TestCase("commit 15 && commit 25", "ana is too late for any points, but its commit [0-9a-f]{7} of 2026-10-15 08:00 .02:00 is early enough")]
-    [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "ana gets no points, but its branch work has later work")]
+    [TestCase("commit 15 && commit 25", "10 days late. gets 0 points; ana~[0-9a-f]{7} .15 Oct 08:00, on time. may get points")]
+    [TestCase("save 01 && git checkout -qb work && commit 15 && git checkout -q main", "skeleton; .* on the branch work. may get points")]
     [TestCase("mv labs/echo/src . && commit 15 && echo notes > README && save 25", "^graded .* 2026-10-15 08:00")]
     [TestCase("commit 15 && echo notes > labs/echo/src/README && save 25", "^graded .* 2026-10-15 08:00")]
     [TestCase("commit 15 && commit 16 && git checkout -q HEAD~ -- . && save 17", "^graded .* 2026-10-15 08:00")]

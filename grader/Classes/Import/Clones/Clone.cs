@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using System.Security.Cryptography;
-using System.Text;
 
 namespace Labs.Grader.Classes;
 
@@ -17,7 +15,7 @@ internal static class Clone
     public static CloneState HeadOf(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
         var unread = new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
-        return Read(folder, unread, git => StateOf(git, paths.Pathspecs(), files));
+        return Read(folder, unread, git => StateOf(git, paths, files));
     }
 
     /// <summary>Reads something from a clone.</summary>
@@ -50,57 +48,43 @@ internal static class Clone
         return true;
     });
 
-    private static CloneState StateOf(CloneGit git, string[] paths, IReadOnlyList<SourceFile> files)
+    private static CloneState StateOf(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
         string[][] references = git.Run(["show-ref", "--head"], mayFail: true);
         if (references is not [[var head, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
 
-        if (!IsCommitted(git, head, paths, files))
-            return new CloneState(head, null) { Note = "The clone has changes that are not committed, so its time is unknown." };
-
         var branches = references.Where(line => line.Length == 2).Select(line => new Branch(Tip: line[0], Reference: line[1]));
-        var history = new CloneHistory(git, head, branches, paths);
-        var state = CloneState.Of(head, history);
+        var history = new CloneHistory(CommitGraph.Read(git, head, branches, paths));
+        var state = new CloneState(head, null) { History = history };
+        if (!IsCommitted(git, head, paths.Pathspecs(), files))
+            return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
+
+        state = state with { At = history.Head.First.At, Snapshot = history.Head };
         if (history.LaterWork() is not { } later)
             return state;
 
-        string branch = history.BranchOf(later);
         return state with
         {
-            LaterBranch = branch,
-            Note = $"The branch {branch} has later work on this lab, from {Moment.Write(later.At)}, which is not graded.",
+            LaterBranch = later.Branch,
+            Note = $"The branch {later.Branch} has later work on this lab, from {Moment.Write(later.At)}, which is not graded.",
         };
     }
 
     private static bool IsCommitted(CloneGit git, string head, string[] paths, IReadOnlyList<SourceFile> files)
     {
         var blobs = git.Run(["ls-tree", "-r", head]).Select(entry => entry.ElementAtOrDefault(2) ?? "").ToHashSet();
-        var hash = head.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1;
         // Git finds deleted files by its index, which this fills.
         git.Run(["read-tree", head]);
-        if (!files.All(file => IsAmong(file, blobs, hash)))
+        if (!files.All(file => blobs.Overlaps(GitObject.IdsOf(file, like: head))))
             return false;
 
         string[][] deleted = git.Run(["ls-files", "--deleted", "--", .. paths]);
         return deleted.Length == 0;
     }
-
-    // Git may change the line ends when it stores a file.
-    private static bool IsAmong(SourceFile file, HashSet<string> blobs, HashAlgorithmName hash)
-    {
-        byte[] withLineFeeds = [.. file.Content.Where((one, i) => one != '\r' || file.Content.ElementAtOrDefault(i + 1) != '\n')];
-        return blobs.Contains(BlobId(file.Content, hash)) || blobs.Contains(BlobId(withLineFeeds, hash));
-    }
-
-    private static string BlobId(byte[] content, HashAlgorithmName hash)
-    {
-        byte[] header = Encoding.ASCII.GetBytes($"blob {content.Length}\0");
-        return Convert.ToHexStringLower(CryptographicOperations.HashData(hash, [.. header, .. content]));
-    }
 }
 
-/// <summary>The commit that a clone has checked out.</summary>
+/// <summary>The commit of some sources, usually of those that a clone has checked out.</summary>
 /// <param name="Commit">The commit; null if it is unknown.</param>
 /// <param name="At">The date of the first commit that has the graded sources; null if it is unknown.</param>
 internal sealed record CloneState(string? Commit, DateTimeOffset? At)
@@ -108,22 +92,24 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
     /// <summary>The state of a clone that changed after its sources were read, so that its commit may not be theirs.</summary>
     public static readonly CloneState Changed = new(null, null) { Note = "The clone changed while it was read, so its time is unknown." };
 
-    /// <summary>The start of that commit's id.</summary>
-    public string FirstCommit { get; init; } = "";
+    /// <summary>The place of the sources in the history; null if they are not committed.</summary>
+    public Snapshot? Snapshot { get; init; }
 
-    /// <summary>Another time that the sources may have, with the reason; null if the history leaves no doubt.</summary>
-    public OtherTime? Doubt { get; init; }
+    /// <summary>The name of the sources in decisions, such as <c>ana~3f2a91c</c>; null if the clone can't be read.</summary>
+    public string? Name { get; init; }
 
-    /// <summary>The commits that have other sources, the latest first.</summary>
-    public IReadOnlyList<GitCommit> Earlier { get; init; } = [];
+    /// <summary>The instructor's decisions about the commits that have these sources.</summary>
+    public IReadOnlyList<Decision> Decisions { get; init; } = [];
+
+    /// <summary>The clone's history; null unless these are the checked-out sources of a clone that Git can read.</summary>
+    public CloneHistory? History { get; init; }
+
+    /// <summary>The commits of that history, as versions.</summary>
+    public CloneCommits? Commits { get; init; }
 
     /// <summary>The branch that has later work on the labs; null for most clones.</summary>
     public string? LaterBranch { get; init; }
 
     /// <summary>A sentence about work that is not graded, or about why the time is unknown; null for most clones.</summary>
     public string? Note { get; init; }
-
-    /// <summary>Makes the state of a commit from its history.</summary>
-    public static CloneState Of(string commit, CloneHistory history) =>
-        new(commit, history.First.At) { FirstCommit = history.First.ShortId, Doubt = history.Doubt(), Earlier = history.Earlier };
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using Labs.Grader.Submissions;
 using Labs.Simulation;
 
 namespace Labs.Grader.Classes;
@@ -12,7 +11,6 @@ internal sealed class CloneGit
 {
     private const int FilesMax = 10_000;
     private const int BytesMax = 16 * 1024 * 1024;
-    private const string LinkMode = "120000";
 
     private readonly string _folder;
     private readonly string _scratch;
@@ -41,39 +39,25 @@ internal sealed class CloneGit
         return [.. lines.Select(line => line.Split(' ', '\t'))];
     }
 
-    /// <summary>Lists the C# files of a commit. Each is read when it is first opened.</summary>
-    /// <inheritdoc cref="Run"/>
-    public IReadOnlyList<SourceEntry> SourcesIn(GitCommit commit)
-    {
-        List<SourceEntry> files = [];
-        foreach (string line in Encoding.UTF8.GetString(OutputOf(["ls-tree", "-r", "-l", "-z", commit.Id])).Split('\0'))
-        {
-            if (line.Split('\t', 2) is not [var facts, var path] || !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) continue;
-            if (facts.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var mode, "blob", var id, var size]) continue;
-            if (!long.TryParse(size, CultureInfo.InvariantCulture, out long length)) throw new IOException($"the clone lacks {path}");
-            var content = new Lazy<byte[]>(() => OutputOf(["cat-file", "blob", id]));
-            files.Add(new SourceEntry(path, length, IsLink: mode == LinkMode, () => new MemoryStream(content.Value)));
-        }
-
-        return files;
-    }
-
     /// <summary>Lists commits, the latest first. The list ends at the first one without a readable date.</summary>
     public List<GitCommit> Log(int count, string[] arguments)
     {
         List<GitCommit> commits = [];
-        string[] log = ["log", $"-{count}", "--no-show-signature", "--format=%S %H %cI %aI %P", .. arguments];
+        string[] log = ["log", $"-{count}", "--date-order", "--no-show-signature", "--format=%S %H %T %cI %aI %P", .. arguments, "--"];
         foreach (string[] line in Run(log, mayFail: true))
         {
-            if (line is not [var tip, var id, var committed, var written, .. var parents]) break;
+            if (line is not [var tip, var id, var tree, var committed, var written, .. var parents]) break;
             if (TimeOf(committed) is not { } at) break;
-            commits.Add(new GitCommit(tip, id, at, TimeOf(written) ?? DateTimeOffset.MaxValue, HasParent: parents.Length > 0));
+            var writtenAt = TimeOf(written) ?? at;
+            commits.Add(new GitCommit(tip, id, tree, at, writtenAt < at ? writtenAt : at, parents));
         }
 
         return commits;
     }
 
-    private byte[] OutputOf(string[] arguments, string input = "", bool mayFail = false)
+    /// <summary>Runs a command, and returns what it prints.</summary>
+    /// <inheritdoc cref="Run"/>
+    public byte[] OutputOf(string[] arguments, string input = "", bool mayFail = false)
     {
         var start = new ProcessStartInfo("git", ["-C", _folder, "--work-tree=.", .. arguments])
         {
@@ -89,17 +73,25 @@ internal sealed class CloneGit
         using var printed = new MemoryStream();
         var output = process.StandardOutput.BaseStream.CopyToAsync(printed);
         var error = process.StandardError.ReadToEndAsync();
-        using (process.StandardInput) process.StandardInput.Write(input);
+        var written = WriteAsync(process.StandardInput, input);
         bool hasEnded = process.WaitForExit(TimeLimits.Git);
         if (!hasEnded) process.Kill();
         Task.WaitAll(output, error);
+        written.GetAwaiter().GetResult();
         // A comparison that failed would seem to have found no difference.
         if (!hasEnded || (!mayFail && process.ExitCode != 0)) throw new IOException($"git {arguments[0]} failed");
         return printed.ToArray();
     }
 
+    // A long input fills the pipe, and the time limit must apply while it waits.
+    private static async Task WriteAsync(StreamWriter pipe, string input)
+    {
+        await using (pipe) await pipe.WriteAsync(input).ConfigureAwait(false);
+    }
+
+    // Counting late days needs room after a date.
     private static DateTimeOffset? TimeOf(string text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var at) ? at : null;
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var at) && at.Year < DateTime.MaxValue.Year ? at : null;
 
     // Makes a repository with the clone's references and formats, but with no other setting. Returns the folder of the objects.
     private static string CopyReferences(string folder, string scratch)
@@ -139,16 +131,4 @@ internal sealed class CloneGit
         Directory.CreateDirectory(Path.GetDirectoryName(to)!);
         File.WriteAllBytes(to, File.ReadAllBytes(from));
     }
-}
-
-/// <summary>A commit of a clone.</summary>
-/// <param name="Tip">The argument of <c>git log</c> from which Git reached it.</param>
-/// <param name="Id">Its hash.</param>
-/// <param name="At">The committer's date.</param>
-/// <param name="WrittenAt">The author's date, which stays when a commit is amended or rebased.</param>
-/// <param name="HasParent">Whether the clone has a commit that it builds on.</param>
-internal sealed record GitCommit(string Tip, string Id, DateTimeOffset At, DateTimeOffset WrittenAt, bool HasParent)
-{
-    /// <summary>The start of its hash.</summary>
-    public string ShortId => Id[..7];
 }

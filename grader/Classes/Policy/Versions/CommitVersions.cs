@@ -1,0 +1,65 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>The commits of one clone, as versions of a submission.</summary>
+/// <param name="head">The clone's checked-out commit. The clone may be a teammate's, because a team has one score.</param>
+/// <param name="commits">The clone's commits.</param>
+/// <param name="checkedOut">The submission's version with the same sources as the clone.</param>
+/// <param name="latenessOf">Returns the time of a version.</param>
+/// <param name="results">The results of the submission's versions.</param>
+internal sealed class CommitVersions(
+    CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<Candidate, Lateness> latenessOf, VersionResults results)
+{
+    // A team that squashes its pull requests leaves many old branches behind.
+    private const int UnmergedMax = 3;
+
+    private readonly Dictionary<Snapshot, WorkVersion> _versions = [];
+
+    /// <summary>All commits, the latest first.</summary>
+    public IEnumerable<WorkVersion> All => VersionsOf(History.All);
+
+    /// <summary>The commits beside which the instructor has written 'counts'.</summary>
+    public IEnumerable<WorkVersion> Chosen => IsChosen(head)
+        ? [checkedOut]
+        : VersionsOf(commits.Decided).Where(version => IsChosen(version.Git));
+
+    /// <summary>The later work on another branch; none for most clones.</summary>
+    public IEnumerable<WorkVersion> Later => History.LaterWork() is { } later ? VersionsOf([History.SnapshotOf(later)]) : [];
+
+    private CloneHistory History => commits.History;
+
+    // Any other time applies to the whole clone, so then no commit counts unless the instructor chooses it.
+    private bool CommitsCompete => checkedOut.Lateness.IsOfCommit;
+
+    /// <summary>Lists the commits with which the work stood at the deadline and at the end of each late day.</summary>
+    public IEnumerable<WorkVersion> LastOfEachDay()
+    {
+        if (!CommitsCompete) return [];
+        var last = VersionsOf(History.LastOfEach(checkedOut.Lateness.PeriodOf)).Except([checkedOut]).ToList();
+        var unmerged = last.Where(version => version.Branch is not null && version.Lateness.Days < checkedOut.Lateness.Days)
+            .OrderBy(version => version.Lateness.Days).ThenByDescending(version => version.Lateness.At);
+        return last.Where(version => version.Branch is null).Concat(unmerged.Take(UnmergedMax));
+    }
+
+    /// <summary>Lists the commits that the checked-out one has replaced.</summary>
+    public IEnumerable<WorkVersion> BeforeHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
+
+    private static bool IsChosen(CloneState? commit) => commit?.Decisions.Any(decision => decision.Chooses) == true;
+
+    private IEnumerable<WorkVersion> VersionsOf(IEnumerable<Snapshot> snapshots) => snapshots.Select(VersionOf);
+
+    private WorkVersion VersionOf(Snapshot snapshot)
+    {
+        if (snapshot == head.Snapshot) return checkedOut;
+        if (_versions.GetValueOrDefault(snapshot) is { } known) return known;
+
+        var latest = checkedOut.Sources;
+        var unopened = commits.VersionOf(snapshot, latest);
+        var version = new WorkVersion(latenessOf(unopened), () => commits.VersionOf(snapshot, latest, commits.Open(snapshot)), results)
+        {
+            Git = unopened.Git?.Value,
+            Parents = () => VersionsOf(History.Before(snapshot)),
+        };
+        _versions[snapshot] = version;
+        return version;
+    }
+}
