@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Labs.Grader.Files;
+using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Classes;
@@ -25,10 +27,23 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
 
         var options = new RosterOptions { Labs = new(lab.Name, labs), GradeColumn = column.Heading, TakesScores = true };
         var roster = RosterFile.Read(gradeFile, options);
-        return lab with { Scores = [.. lab.Scores.Select(one => IsExcused(one) ? new(one.Member, [], 0, GradeState.Excused) : one)] };
+        var excused = lab.Scores.Where(IsExcused).ToLookup(score => score.IsSet, score => NameOf(score.Member));
+        string source = $"Excused from {lab.Name} by the column '{PlainText.Line(column.Heading)}'";
+        return lab with
+        {
+            Scores = [.. lab.Scores.Select(one => IsExcused(one) && !one.IsSet ? new(one.Member, [], 0, GradeState.Excused) : one)],
+            Notes =
+            [
+                .. lab.Notes,
+                .. NameList.Note(source, excused[false]),
+                .. NameList.Note($"{source}, but the score that you have set counts", excused[true]),
+            ],
+        };
 
         bool IsExcused(LabScore score) => roster.Index.Find(score.Member.Person) is { IsCertain: true, Rows: [{ IsExcused: true }] };
     }
+
+    private static string NameOf(RosterStudent member) => member.Name.Length > 0 ? member.Name : member.Login;
 
     private GradeColumn? ColumnOf(CourseLab lab)
     {
@@ -41,9 +56,27 @@ internal sealed class Excuses(UserPath gradeFile, IReadOnlyList<string> labs)
         var parts = lab.Parts is [_, ..] ? new GradedParts(PossibleParts, lab.Parts, lab.IsWhole) : GradedParts.Unknown;
         var ofLine = new LabNames(lab.Name, labs) { Parts = parts };
         var ofLab = new LabNames(lab.Results?.Batches[0].Lab ?? lab.Name, [.. labs.Except([lab.Name])]) { Parts = parts };
-        return Only(GradeColumn.Fitting(columns, ofLine, chosen: null).Where(column => ofLine.NamesOwn(column.Name)))
-            ?? Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lab.Name)))
-            ?? Only(columns.Where(column => column.IsForParts(ofLab)));
+        var plain = columns.Where(column => NamesNothingElse(column, lab.Name, ofLab.Own)).ToList();
+        var sameName = Only(columns.Where(column => Names.Letters(column.Name) == Names.Letters(lab.Name)));
+        var ofParts = Only(plain.Where(column => column.IsForParts(ofLab)));
+        var withName = Only(plain.Where(column => ofLine.NamesOwn(column.Name) && !parts.AreNotMeantBy(column.Name, ofLab.Own)));
+
+        // A line without a name is called like the lab, even if it has only some parts.
+        bool partsComeFirst = lab.Name == ofLab.Own && !lab.IsWhole;
+        return partsComeFirst ? ofParts ?? sameName ?? withName : sameName ?? ofParts ?? withName;
+    }
+
+    // Any other word, such as 'quiz', may mean other work.
+    private static bool NamesNothingElse(GradeColumn column, string line, string lab)
+    {
+        string rest = string.Join(' ', Names.Words(column.Name));
+        foreach (string name in (string[])[line, lab])
+        {
+            string spellings = string.Join(" ?", Names.Letters(name).ToCharArray());
+            rest = Regex.Replace(rest, spellings, " ", RegexOptions.None, TimeSpan.FromSeconds(1));
+        }
+
+        return Names.Words(rest).All(AssignmentWords.IsFiller);
     }
 
     private static GradeColumn? Only(IEnumerable<GradeColumn> columns) => columns.ToArray() is [var only] ? only : null;

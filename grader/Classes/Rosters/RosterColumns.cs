@@ -14,12 +14,11 @@ internal sealed partial class RosterColumns
     private readonly Dictionary<RosterField, int[]> _columns = [];
     private readonly string[] _headings;
     private readonly int[] _spare;
-    private readonly RosterOptions _options;
 
     private RosterColumns(TableRow header, TableRow? below, RosterOptions options, GradeSheet? sheet = null)
     {
         var named = options.Columns;
-        (Header, Sheet, _options) = (header, sheet, options);
+        (Header, Sheet, Options) = (header, sheet, options);
         _headings = [.. header.Cells.Select(Names.Letters)];
         int[] others = [.. Where(column => options.Labs.NamesOther(header[column]) || options.Labs.NamesOtherParts(header[column]))];
         var readings = Where(column => true).Except(others).Except(named.Values.SelectMany(Named))
@@ -33,6 +32,11 @@ internal sealed partial class RosterColumns
                 : [.. found?.Where(one => field <= RosterField.Id || one.Heading == found[0].Heading)
                     .Select(one => one.Column).Distinct() ?? []];
         }
+
+        var grants = RosterWords.Headings[RosterField.ExtraDays].SelectMany(heading => readings[heading])
+            .Where(one => one.Fits(RosterField.ExtraDays)).Select(one => (one.Heading, one.Column));
+        Extensions = new ExtensionColumns(header, options, this[RosterField.ExtraDays], [.. grants]);
+        _columns[RosterField.ExtraDays] = [.. Extensions.Levels.SelectMany(level => level)];
 
         // A platform's file has its columns in the same places in all languages.
         foreach (var (field, column) in sheet?.Fields ?? [])
@@ -50,9 +54,14 @@ internal sealed partial class RosterColumns
             (_columns[RosterField.LastName], _columns[RosterField.Name]) = (this[RosterField.Name], []);
         Used = UsedNow();
         _spare = [.. Where(column => true).Except(Used).Except(others).Except(sheet?.Assignments.Select(one => one.Index) ?? [])];
-        Assignment = GradeColumn.Fitting(sheet?.Assignments ?? [], options.Labs, options.GradeColumn) is [var only]
+        bool isChosen = options.TakesScores || options.GradeColumn is not null;
+        GradeColumn[] assignments = [.. sheet?.Assignments.Where(one => isChosen || !one.IsOtherWork(options.Labs)) ?? []];
+        Assignment = GradeColumn.Fitting(assignments, options.Labs, options.GradeColumn) is [var only]
             && (options.TakesScores || options.Labs.NamesOwn(only.Name)) ? only.Index : null;
     }
+
+    /// <summary>The instructor's options.</summary>
+    public RosterOptions Options { get; }
 
     /// <summary>The row with the headings.</summary>
     public TableRow Header { get; }
@@ -65,6 +74,9 @@ internal sealed partial class RosterColumns
 
     /// <summary>The column with the lab's scores in a platform's grade file; null if there is none.</summary>
     public int? Assignment { get; }
+
+    /// <summary>The columns with extensions.</summary>
+    public ExtensionColumns Extensions { get; }
 
     /// <summary>The columns of a field, the preferred one first.</summary>
     public int[] this[RosterField field] => _columns[field];
@@ -113,12 +125,12 @@ internal sealed partial class RosterColumns
     };
 
     /// <summary>Lists the columns without a meaning that may still have a field; none if the instructor has named its column.</summary>
-    public int[] Spare(RosterField field) => _options.Columns.ContainsKey(field) ? [] : _spare;
+    public int[] Spare(RosterField field) => Options.Columns.ContainsKey(field) ? [] : _spare;
 
     /// <summary>Lists the cells of a row that say that its extension is for another lab, as a column 'lab' may.</summary>
-    public int[] OtherLabsIn(TableRow row) => this[RosterField.ExtraDays].Any(column => _options.Labs.NamesOwn(Header[column]))
+    public int[] OtherLabsIn(TableRow row, int extension) => Options.Labs.NamesOwn(Header[extension])
         ? []
-        : Array.FindAll(Spare(RosterField.ExtraDays), column => _options.Labs.NamesOther(row[column]));
+        : Array.FindAll(Spare(RosterField.ExtraDays), column => Options.Labs.NamesOther(row[column]));
 
     /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
     public string ZoneOf(int column) => ZoneName().Matches(Header[column])
@@ -166,11 +178,19 @@ internal sealed partial class RosterColumns
             words = Array.FindAll(words, word => !labs.Parts.IsWordForThem(word));
         }
 
-        string withoutUnit = string.Concat(words.Where(word => !Extension.IsUnit(word) && word is not ("in" or "for")));
+        string withoutUnit = string.Concat(words.Where(word => !IsUnit(word, Header[column], labs.Parts) && word is not ("in" or "for")));
         yield return (_headings[column], column, 1, _ => true);
         yield return (string.Concat(words), column, rank, field => field >= RosterField.Group);
         yield return (withoutUnit, column, rank, field => field == RosterField.ExtraDays);
         yield return (Names.Letters(Header[column].Split('(', '（')[0]), column, rank, field => field < RosterField.ExtraDays);
+    }
+
+    // In a course that grades by the week, the D of 'Extension D' may be another week's part.
+    private static bool IsUnit(string word, string heading, GradedParts parts)
+    {
+        bool isPlainlyDays = ((string[])["(d)", "[d]", " in d"]).Any(form => heading.Contains(form, StringComparison.Ordinal));
+        bool mayBeOtherPart = word == "d" && !parts.IsWhole && !parts.IsWordForThem(word) && !isPlainlyDays;
+        return Extension.IsUnit(word) && !mayBeOtherPart;
     }
 
     // Whatever its heading, a column has the sections if nearly all teams lie within one of its values, and their names repeat.

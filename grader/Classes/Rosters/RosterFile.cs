@@ -1,6 +1,7 @@
 using System.Text;
 using Labs.Grader.Files;
 using Labs.Reporting;
+using Labs.Testing;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
@@ -31,7 +32,8 @@ internal static class RosterFile
         if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
         var order = Moment.OrderOf(rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]));
         int[] sparse = SparseColumns(columns, rows);
-        var students = rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.Read(login, order, sparse)))
+        int doubtful = rows.SelectMany(row => row.PossibleExtensions(sparse)).Distinct().Count();
+        var students = rows.Zip(LoginsOf(rows), (row, login) => (row.Line, Member: row.Read(login, order, sparse, doubtful)))
             .GroupBy(one => one.Member.Login, StringComparer.OrdinalIgnoreCase)
             .ToList();
         var merged = students.Select(same => (same.First().Line, Member: Merge(path, [.. same]))).ToList();
@@ -50,10 +52,30 @@ internal static class RosterFile
                 .. NameList.Note(
                     "These roles are unknown, so their rows count as students",
                     rows.Select(row => row[RosterField.Role]).Where(role => !RosterWords.IsStudent(role)).Distinct()),
+                .. NotesOnUnread(PlainText.Line(path), columns, rows),
             ],
         };
 
         bool HasIds(Table sheet) => sheet.Rows.Take(NamedColumns.TitleRowsMax).Any(row => RosterColumns.HasIds(row, options));
+    }
+
+    private static IEnumerable<string> NotesOnUnread(string path, RosterColumns columns, RosterRow[] rows)
+    {
+        var labs = columns.Options.Labs;
+        var extensions = columns.Extensions.SwitchedOff.Where(column => rows.Any(row => row.HasValue(column)));
+        var excuses =
+            from column in columns.Sheet?.Assignments ?? []
+            where columns.Assignment is null && labs.NamesOwn(column.Name) && !labs.NamesOtherParts(column.Name)
+            where rows.Any(row => row.IsExcusedIn(column.Index))
+            select column.Index;
+        string ofOtherWork = $"These columns of {path} may be for other work, so they excuse no student from {labs.Title}";
+        string switchedOff = $"The extensions in these columns of {path} don't count, because of --roster-column";
+        return
+        [
+            .. NameList.Note(switchedOff, extensions.Select(columns.Heading)),
+            .. NameList.Note(ofOtherWork, excuses.Select(columns.Heading))
+                .Select(note => $"{note} If one should, pass the file as --grade-file, and name it with --grade-column."),
+        ];
     }
 
     // Only a few students have an extension. A gradebook's other columns have points.
@@ -152,6 +174,20 @@ internal sealed record RosterOptions
 
     /// <summary>The name or number of the lab's assignment; null to look for the lab's name.</summary>
     public string? GradeColumn { get; init; }
+
+    /// <summary>Whether the file is a grade file beside a roster, so that the headings in the options are not for it.</summary>
+    public bool IsBesideRoster { get; init; }
+
+    /// <summary>Whether the file is a roster beside a grade file that may have extensions of its own.</summary>
+    public bool IsBesideExtensions { get; init; }
+
+    /// <summary>Writes the option that names a column. It repeats the other columns, because a new value replaces all old ones.</summary>
+    public string ArgumentsWith(RosterField field, string heading)
+    {
+        var columns = Columns.Where(column => column.Key != field).Append(KeyValuePair.Create(field, heading));
+        var values = columns.Select(column => ShellWord.Quote($"{RosterColumns.NameOf(column.Key)}={column.Value}"));
+        return string.Join(' ', values.Select(value => $"--roster-column {value}"));
+    }
 
     /// <summary>Parses assignments such as <c>login=Account</c>.</summary>
     /// <exception cref="InputException">One has another form, or names an unknown field.</exception>

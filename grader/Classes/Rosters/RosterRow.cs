@@ -30,6 +30,18 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     public bool HasValue(int column) =>
         Names.Letters(Text(row[column])).Trim('0') is not ("" or "n" or "no" or "none" or "false" or "nein" or "keine" or "non" or "无");
 
+    /// <summary>Whether the cell in an assignment's column excuses the student.</summary>
+    public bool IsExcusedIn(int column) => GradeSheet.IsExcused(row[column]);
+
+    /// <summary>Lists the unknown columns in which this row may have an extension.</summary>
+    /// <param name="sparse">The columns that most rows leave empty.</param>
+    public IEnumerable<int> PossibleExtensions(int[] sparse) =>
+        from column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? [])
+        where HasValue(column)
+        let isLoneNumber = sparse.Contains(column) && ReadAsExtension(column) is not null
+        where isLoneNumber || RosterWords.SuggestsExtension(columns.Header[column], row[column])
+        select column;
+
     /// <summary>Says why the row is not a student's; null if it is.</summary>
     public LeftOut? WhyNot()
     {
@@ -51,8 +63,9 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
     /// <param name="login">The login, which no other student has.</param>
     /// <param name="order">The order of day and month in the file's dates.</param>
     /// <param name="sparse">The unknown columns that are empty in most rows, and so may have extensions.</param>
+    /// <param name="doubtfulColumns">The number of unknown columns in which any row may have an extension.</param>
     /// <exception cref="InputException">A cell is wrong or ambiguous.</exception>
-    public RosterStudent Read(string login, DateOrder order, int[] sparse)
+    public RosterStudent Read(string login, DateOrder order, int[] sparse, int doubtfulColumns)
     {
         CheckShape();
         string name = FullName();
@@ -60,13 +73,15 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         string shown = name.Length > 0 ? name : Array.Find(All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
         var time = Time(login, order);
         bool isTest = columns.Sheet is CanvasSheet && Names.Letters(name) is "studenttest" or "teststudent";
-        var own = OwnExtension(login, order);
-        int[] otherLabs = own is null ? [] : columns.OtherLabsIn(row);
+        List<UnreadCell<Extension>> unread = [];
+        int? column = ExtensionColumn();
+        var own = column is null ? null : OwnExtension(column.Value, login, order, unread);
+        int[] otherLabs = column is null || own is null ? [] : columns.OtherLabsIn(row, column.Value);
         return new RosterStudent(login, shown, this[RosterField.Email], this[RosterField.Section], Group())
         {
             Numbers = [.. All(RosterField.Number), .. All(RosterField.Id)],
             Extensions = [.. GrantedExtensions().Append(otherLabs is [] ? own : null).OfType<Extension>()],
-            UnreadExtensions = [.. UnreadExtensions(sparse, otherLabs)],
+            UnreadExtensions = [.. unread, .. UnreadExtensions(sparse, doubtfulColumns, otherLabs)],
             HandedInAt = time,
             UnreadTimes = time is null ? [.. UnreadTimes()] : [],
             // In any language, a remark in Moodle's status with a number but no year says how late the work is.
@@ -74,7 +89,7 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
                 ? Statuses(skipped: 1).FirstOrDefault(part => !HasYear(part) && part.Any(char.IsAsciiDigit), "")
                 : null,
             IsUnsent = Statuses().Any(RosterWords.IsUnsent),
-            IsExcused = columns.Assignment is { } score && GradeSheet.IsExcused(row[score]),
+            IsExcused = columns.Assignment is { } score && IsExcusedIn(score),
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = Place,
@@ -110,7 +125,6 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
 
     private IEnumerable<UnreadCell<Moment>> UnreadTimes()
     {
-        const string Fix = "add --roster-column submitted=HEADING if that is the time, and --roster-column submitted= if it isn't";
         if (this[RosterField.Submitted].Length > 0)
             return [new(null, $"{Describe(columns[RosterField.Submitted][0])}, which can't be read", InEnglish)];
         if (columns.Sheet is MoodleSheet && columns.Has(RosterField.Submitted))
@@ -119,22 +133,18 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         return from column in columns.Sheet is null && !columns.Has(RosterField.Submitted) ? columns.Spare(RosterField.Submitted) : []
                where HasYear(row[column])
                where Moment.TryParse(row[column]) is not null || Clock().IsMatch(row[column])
-               select new UnreadCell<Moment>(Moment.TryParse($"{row[column]} {columns.ZoneOf(column)}"), Describe(column), Fix);
+               select new UnreadCell<Moment>(Moment.TryParse($"{row[column]} {columns.ZoneOf(column)}"), Describe(column), Fix());
+
+        string Fix() => $"add {columns.Options.ArgumentsWith(RosterField.Submitted, "HEADING")} if that is the time, "
+            + $"and {columns.Options.ArgumentsWith(RosterField.Submitted, "")} if it isn't";
     }
 
-    private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse, int[] otherLabs)
+    private IEnumerable<UnreadCell<Extension>> UnreadExtensions(int[] sparse, int doubtfulColumns, int[] otherLabs)
     {
-        const string Fix = "write the extension in a column 'extension' of the roster; or add --roster-column 'extra days=HEADING' "
-            + "to read the column, or --roster-column 'extra days=' to ignore it";
         foreach (int column in otherLabs)
             yield return new(null, $"{Describe(column)}, so the extension may be for that lab", "give each lab its own column, such as 'Extension (LAB)'");
-        foreach (int column in columns.Spare(RosterField.ExtraDays).Except(columns.Sheet?.StatusColumns ?? []))
-        {
-            if (!HasValue(column)) continue;
-            var read = Extension.TryParse(row[column], columns.Header[column]);
-            if (RosterWords.SuggestsExtension(columns.Header[column], row[column]) || (read is not null && sparse.Contains(column)))
-                yield return new(read, Describe(column), Fix);
-        }
+        foreach (int column in PossibleExtensions(sparse))
+            yield return new(ReadAsExtension(column), Describe(column), columns.Extensions.AdviceOn(column, doubtfulColumns == 1));
 
         foreach (string part in Statuses().Where(part => HasYear(part) && DateIn(part) is null))
             yield return new(Extension.TryParse(part), $"{Place} has '{part}', which can't be read", InEnglish);
@@ -199,10 +209,12 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         int width = columns.Header.Cells.Count;
         if (row.Cells.Skip(width).Any(cell => !string.IsNullOrWhiteSpace(cell)))
             throw Wrong($"it has {row.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
-        foreach (var field in (RosterField[])[RosterField.Section, RosterField.Group, RosterField.ExtraDays, RosterField.Submitted])
+        int[][] alike =
+            [columns[RosterField.Section], columns[RosterField.Group], .. columns.Extensions.Levels, columns[RosterField.Submitted]];
+        foreach (int[] same in alike.Where(same => same.Length > 1))
         {
-            if (columns[field].Length > 1 && All(field).Distinct().ToArray() is [var one, var other, ..])
-                throw Wrong($"the two columns {columns.Heading(columns[field][0])} have '{one}' and '{other}'; delete or rename one column");
+            if (same.Select(column => Text(row[column])).Except([""]).ToArray() is [var one, var other, ..])
+                throw Wrong($"the two columns {columns.Heading(same[0])} have '{one}' and '{other}'; delete or rename one column");
         }
     }
 
@@ -210,10 +222,19 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
         .Append(columns.Sheet is MoodleSheet { DueColumn: { } due } ? Moment.TryParse(row[due]) : null)
         .OfType<Moment>().Select(until => new Extension(TimeSpan.Zero, until));
 
-    private Extension? OwnExtension(string login, DateOrder order)
+    private Extension? ReadAsExtension(int column) => Extension.TryParse(row[column], columns.Header[column]);
+
+    // An empty cell falls back to the next column, but '0' or 'none' doesn't.
+    private int? ExtensionColumn()
     {
-        if (!columns[RosterField.ExtraDays].Any(HasValue)) return null;
-        var (text, column) = (this[RosterField.ExtraDays], columns[RosterField.ExtraDays].First(HasValue));
+        int[] filled = Array.FindAll(columns[RosterField.ExtraDays], column => Text(row[column]).Length > 0);
+        return filled is [var first, ..] && HasValue(first) ? first : null;
+    }
+
+    private Extension? OwnExtension(int column, string login, DateOrder order, List<UnreadCell<Extension>> unread)
+    {
+        const string Forms = "write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59";
+        string text = Text(row[column]);
         // An unknown column beside it may have the unit. A single letter there may be anything.
         string next = Names.Letters(row[column + 1]);
         string unit = next.Length > 1 && Extension.IsUnit(next) && !columns.Used.Contains(column + 1) ? next : "";
@@ -223,11 +244,16 @@ internal sealed partial class RosterRow(string path, TableRow row, RosterColumns
             if (own.Until is { } until) return own with { Until = columns.InZoneOf(column, until) };
             return own.Duration > TimeSpan.Zero ? own : null;
         }
+        catch (FormatException) when (columns.Extensions.Levels[0].Contains(column))
+        {
+            throw Wrong($"the extension of {login} can't be read: '{text}'; {Forms}; or rename the column if it has no extensions");
+        }
         catch (FormatException)
         {
-            throw Wrong(
-                $"the extension of {login} can't be read: '{text}'; write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59; "
-                + "or ignore the column with --roster-column 'extra days='");
+            // Beside a lab's own column, a general one may have remarks. They matter only for a late student.
+            string first = columns.Heading(columns[RosterField.ExtraDays][0]);
+            unread.Add(new(null, Describe(column), $"{Forms}; or write 0 in the column {first}"));
+            return null;
         }
     }
 

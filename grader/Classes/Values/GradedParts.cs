@@ -18,6 +18,8 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
     private static readonly string[] RangeWords = ["-", "–", "to"];
     private static readonly string[] Numerals = ["i", "ii", "iii", "iv", "v", "vi", "vii", "viii"];
 
+    private int FirstGraded => All.TakeWhile(part => !Graded.Contains(part.Name)).Count();
+
     /// <summary>Finds the parts for which some scenarios of a suite give points.</summary>
     public static GradedParts Of(Suite suite, IReadOnlyList<Scenario> scenarios)
     {
@@ -33,7 +35,15 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
     {
         string[] tokens = Tokens(name, lab);
         string[] named = [.. Lettered(tokens)];
-        if (named.Length == 0 && !IsWhole) named = [.. Implied(name, tokens)];
+        // One assignment for several parts shows that the letter of 'Project 2A' counts assignments.
+        bool mayCountAssignments = Graded.Count > 1 && AnnouncedIn(name, lab).Length == 0 && HasLetterAfterNumber(tokens);
+        if (named.Length == 0 && !IsWhole)
+        {
+            named = [.. Titled(name).Union(Numbered(tokens))];
+            mayCountAssignments = !Titled(name).Any();
+        }
+
+        if (mayCountAssignments && named is [var only] && MayBeAssignment(IndexOf(only))) return false;
         string? last = All.LastOrDefault(part => Graded.Contains(part.Name))?.Name;
         bool hasOthers = !IsWhole && named.Except(Graded).Any();
         return named.Length > 0 && (hasOthers || !named.Contains(last));
@@ -88,18 +98,24 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
         return IndexOf(tokens[place]) >= 0 && !GroupWords.Contains(before) && !endsCourseCode && !isArticle;
     }
 
-    // Without a letter, a part may have its title or its number. Weeks may be counted from the term's start, so only an early one tells.
-    private IEnumerable<string> Implied(string name, string[] tokens)
+    private bool HasLetterAfterNumber(string[] tokens) =>
+        tokens.Zip(tokens.Skip(1)).Any(pair => pair.First.All(char.IsAsciiDigit) && IndexOf(pair.Second) >= 0);
+
+    // A lab's first assignment begins with its first part, and each one has at least one part.
+    private bool MayBeAssignment(int index) => index == 0 ? FirstGraded == 0 : index <= FirstGraded;
+
+    private IEnumerable<string> Titled(string name) => All
+        .Where(part => $"-{Names.Slug(name)}-".Contains($"-{Names.Slug(part.Title)}-", StringComparison.Ordinal)).Select(part => part.Name);
+
+    // Without a letter, a part may have its number. Weeks may be counted from the term's start, so only an early one tells.
+    private IEnumerable<string> Numbered(string[] tokens)
     {
-        int firstGraded = All.TakeWhile(part => !Graded.Contains(part.Name)).Count();
         foreach (var (index, part) in All.Index())
         {
             var beforeNumber = tokens.Zip(tokens.Skip(1))
                 .Where(pair => pair.Second.TrimStart('0') == $"{index + 1}" || pair.Second == Numerals.ElementAtOrDefault(index));
-            bool hasNumber = beforeNumber.Any(
-                pair => PartWords.Contains(pair.First) || (index < firstGraded && WeekWords.Contains(pair.First)));
-            bool hasTitle = $"-{Names.Slug(name)}-".Contains($"-{Names.Slug(part.Title)}-", StringComparison.Ordinal);
-            if (hasNumber || hasTitle) yield return part.Name;
+            if (beforeNumber.Any(pair => PartWords.Contains(pair.First) || (index < FirstGraded && WeekWords.Contains(pair.First))))
+                yield return part.Name;
         }
     }
 

@@ -37,6 +37,9 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
     /// <summary>Whether the name has the lab, and exactly the parts that are graded.</summary>
     public bool IsForParts(LabNames labs) => labs.NamesOwn(Name) && labs.Parts.AreNamedBy(Name, labs.Own);
 
+    /// <summary>Whether the name is that of a quiz or the like, even if it is about the lab.</summary>
+    public bool IsOtherWork(LabNames labs) => labs.WordsBesideOwn(Name).Any(AssignmentWords.IsOfOtherWork);
+
     /// <summary>Chooses the column to fill, among those that <see cref="Fitting"/> lists.</summary>
     /// <exception cref="InputException">It is not clear which column to fill.</exception>
     public static GradeColumn Choose(string path, IReadOnlyList<GradeColumn> columns, LabNames labs, string? chosen)

@@ -98,7 +98,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     public override string? LockOf(TableRow row, GradeColumn assignment) =>
         (Columns.IndexOf(Locks) ?? _maximum + 1) is { } column && Noes.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
-            : null;
+            : base.LockOf(row, assignment);
 
     public override void Check(string path, GradeColumn assignment)
     {

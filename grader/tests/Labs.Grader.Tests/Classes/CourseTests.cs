@@ -100,6 +100,9 @@ public sealed class CourseTests
     [TestCase("", "KV Server (8)", true)]
     [TestCase("", "KV Server part B (8)", true)]
     [TestCase("", "kv-server part A (8)", false)]
+    [TestCase("", "Lab 2: KVServer (8)", true)]
+    [TestCase("", "kv-server reading quiz (8)", false)]
+    [TestCase("", "KV Server B design (8)", false)]
     public void An_excuse_is_read_from_the_column_of_the_batch_or_the_line_is_named(string filled, string heading, bool isFound)
     {
         AddLab("kv-server", new([Member("ana")], Submissions("ana")));

@@ -11,12 +11,17 @@ public sealed class WeeklyColumnTests
 
     [TestCase("B", "Raft A|Raft part A|raft-a|RaftA|Raft (part a)|Lab 3A|Part A|Raft A election|Raft C|Raft A+B|Raft AB|Raft A-C")]
     [TestCase("B", "Raft: Leader election|Raft part 1|Raft I|Raft, week 1|Raft: A|Raft Teil A|Raft A部分")]
+    [TestCase("BC", "Raft part 1|Project 2A: Raft|Raft part A|Raft B")]
+    [TestCase("AB", "Raft part A|Project 2C: Raft|Raft part 3")]
+    [TestCase("C", "Lab 3B|Raft part 1|Raft part 2: Log replication")]
     [TestCase("ABC", "Raft A|Raft, parts A and B")]
     public void Another_part_s_column_is_never_chosen(string graded, string names) =>
         Assert.That(names.Split('|').SelectMany(name => Fitting(graded, name).Concat(Fitting(graded, "Quiz 1", name))), Is.Empty);
 
     [TestCase("B", "Raft|Raft B|Lab 3B|Week 2|Week 5: Raft|Raft: a consensus library|Raft in C#|Raft (section A)|CS101A Raft|Raft part 2")]
-    [TestCase("AB", "Raft A and B|Raft AB|Raft B")]
+    [TestCase("AB", "Raft A and B|Raft AB|Raft B|Project 2A: Raft|Raft part 1")]
+    [TestCase("BC", "Raft part 2|Raft II|Project 2B: Raft")]
+    [TestCase("C", "Raft part 2")]
     [TestCase("ABC", "Lab 2A|Raft A-C|Raft 1|Build a Raft|Raft: Leader election and more")]
     public void The_only_column_may_have_any_other_name(string graded, string names) =>
         Assert.That(names.Split('|').SelectMany(name => Fitting(graded, name)), Is.EqualTo(names.Split('|')));
@@ -36,6 +41,8 @@ public sealed class WeeklyColumnTests
 
     [TestCase("--roster", "Echo A", "(?s)^(?!.*excused).*no trial was run")]
     [TestCase("--roster", "Echo B", "Ana: excused")]
+    [TestCase("--roster", "Echo reading quiz", "(?s)^(?!.*excused).*excuse no student from part B of echo: 'Echo reading quiz")]
+    [TestCase("--roster", "Echo part 1", "excuse no student from part B of echo: 'Echo part 1")]
     [TestCase("--grade-file", "Echo A", "has no assignment for part B of echo; choose one with --grade-column")]
     [TestCase("--grade-file", "Echo", "Warning: the scores for part B of echo go into the column 'Echo")]
     public void A_batch_takes_nothing_from_another_week(string option, string column, string pattern)
