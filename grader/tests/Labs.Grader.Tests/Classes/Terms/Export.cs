@@ -1,0 +1,98 @@
+using System.Globalization;
+using Labs.Reporting;
+
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>The platform's grade files of a term, and the cells that the files to upload must have.</summary>
+internal sealed class Export
+{
+    private readonly Term _term;
+    private readonly char _mark;
+    private readonly decimal _possible;
+    private readonly string _excused;
+    private readonly string _prefix;
+
+    public Export(Term term)
+    {
+        var random = new Random(~term.Seed);
+        _term = term;
+        Platform = random.OneOf("canvas", "blackboard", "brightspace", "moodle");
+        _mark = Platform is "canvas" or "moodle" ? random.OneOf('.', ',') : '.';
+        _possible = random.OneOf(7, 30, 100);
+        _excused = random.OneOf("EX", "N/A", "Excused", "exempt");
+        _prefix = random.OneOf("KV Server ", "kv-server part ", "Lab 1: kv-server ");
+    }
+
+    public string Platform { get; }
+
+    /// <summary>Returns the export that has the column of a week, or of the total.</summary>
+    public string Text(Week? wanted)
+    {
+        if (Platform == "moodle") return Worksheet(wanted);
+        Week?[] weeks = [.. _term.Weeks, null];
+        string[] names = [$"Week 1 {Term.Lab} quiz", .. _term.Weeks.Select(week => _prefix + week.Part), "Labs"];
+        List<string[]> rows = Platform switch
+        {
+            "canvas" =>
+            [
+                ["Student", "ID", "SIS Login ID", .. names.Select((name, i) => $"{name} ({i + 50})")],
+                ["Points Possible", "", "", .. names.Select(_ => Marked($"{_possible}.00"))],
+            ],
+            "blackboard" =>
+                [["Last Name", "First Name", "Username", .. names.Select((name, i) => $"{name} [Total Pts: {_possible} Score] |{i + 50}")]],
+            _ => [["Username", .. names.Select(name => $"{name} Points Grade <Numeric MaxPoints:{_possible}>"), "End-of-Line Indicator"]],
+        };
+        foreach (var one in _term.Students.Reverse())
+        {
+            string[] cells = [one.IsExcusedFromQuiz ? _excused : "1", .. weeks.Select(week => OldCell(one, week))];
+            rows.Add(Platform switch
+            {
+                "canvas" => [one.Name, $"{one.Id + 900}", one.Login, .. cells],
+                "blackboard" => [.. one.Name.Split(' ').Reverse(), one.Login, .. cells],
+                _ => [$"#{one.Login}", .. cells, "#"],
+            });
+        }
+
+        return Spelling.Table(rows);
+    }
+
+    /// <summary>Returns the right cell for a student's score, which is null if there is no final one.</summary>
+    public string RightCell(Student student, Week? week, decimal? score, decimal max)
+    {
+        if (score is null || OldCell(student, week) == _excused) return OldCell(student, week);
+        decimal scaled = Math.Round(score.Value * _possible / max, 2, MidpointRounding.AwayFromZero);
+        if (Platform == "moodle") scaled = Math.Min(scaled, _possible);
+        return Marked(scaled.ToString("0.##", CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Finds a student's cell in a file to upload, in the column of a week or of the total.</summary>
+    public string CellIn(string upload, Student student, Week? week)
+    {
+        var table = CsvTable.Read(upload);
+        string name = week is null ? "Labs" : _prefix + week.Part;
+        int column = table.Row(0).ToList().FindIndex(heading => heading == "Grade" || heading.StartsWith(name, StringComparison.Ordinal));
+        int row = Enumerable.Range(1, table.Count - 1)
+            .Single(line => table.Row(line).Any(cell => cell.Contains(student.Login, StringComparison.Ordinal)));
+        return table[row, column];
+    }
+
+    private string Worksheet(Week? week)
+    {
+        const string Header =
+            "Identifier,Full name,Email address,Status,Grade,Maximum Grade,Grade can be changed,Last modified (submission),Last modified (grade)";
+        var rows = _term.Students.Select(one => (string[])
+        [
+            $"Participant {one.Id + 500}", one.Name, $"{one.Login}@uni.example", "No submission", OldCell(one, week),
+            Marked($"{_possible}.00"), "Yes", "-", "-",
+        ]);
+        return Spelling.Table(rows.Prepend(Header.Split(',')));
+    }
+
+    private string OldCell(Student student, Week? week)
+    {
+        if (week is not null && student.Weeks[week.Index].IsExcusedOnPlatform) return _excused;
+        return (student.Id + _term.Seed) % 3 == 0 ? "4" : "";
+    }
+
+    private string Marked(string number) => number.Replace('.', _mark);
+}

@@ -1,0 +1,42 @@
+using System.Globalization;
+using System.Text;
+using Labs.Grader.Classes;
+using Labs.Grader.Grading;
+using Labs.Reporting;
+using Labs.Testing;
+
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Reads a result from the sources, and runs no trial.</summary>
+/// <param name="request">The batch.</param>
+/// <param name="graded">Gets the submission's name for each version that is graded.</param>
+internal sealed class MadeUpGrader(BatchRequest request, List<string> graded) : IVersionGrader
+{
+    public const string SourcePath = $"labs/{Term.Lab}/src/KeyValueServer.cs";
+
+    private static readonly string Skeleton = File.ReadAllText(Path.Combine(Releases.Root, SourcePath));
+
+    public static IEnumerable<Scenario> ScenariosOf(Week week) =>
+        BuiltLab.All.Single(lab => lab.Name == Term.Lab).Suite.Scenarios.Where(scenario => scenario.Part == week.Part);
+
+    public static string SourceOf(Work work) => work == Work.Skeleton ? Skeleton : $"// passes {work.Passes ?? -1} {work.Id}";
+
+    public Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
+    {
+        graded.Add(submission.Name);
+        string[] words = Encoding.UTF8.GetString(candidate.Files[0].Content).Split(' ');
+        int passes = words is ["//", "passes", var count, _] ? int.Parse(count, CultureInfo.InvariantCulture) : 0;
+        var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, "it doesn't compile") with
+        {
+            SubmissionHash = candidate.Hash,
+        };
+        if (passes < 0) return new Graded(result);
+
+        var tests = result.Tests.Select((test, index) => index < passes
+            ? test with { Verdict = TestVerdict.Passed, Score = test.Points, Passed = 1 }
+            : test with { Failed = 1 });
+        return new Graded(result with { Refusal = null, Tests = [.. tests] });
+    }
+
+    public Graded Explain(ClassSubmission submission, Candidate candidate, Graded graded, CancellationToken cancel) => graded;
+}

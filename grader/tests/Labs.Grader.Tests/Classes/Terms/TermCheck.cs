@@ -1,0 +1,66 @@
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Compares the files of a graded term with the truth.</summary>
+internal static class TermCheck
+{
+    public static void AssertTrue(TermRun run)
+    {
+        foreach (var student in run.Term.Students)
+        {
+            foreach (var week in run.Term.Weeks) AssertScore(run, student, week);
+            AssertTotal(run, student);
+        }
+    }
+
+    private static void AssertScore(TermRun run, Student student, Week week)
+    {
+        var term = run.IsUploaded(week) ? run.Term : run.Term.WithStudents(WithoutPlatform);
+        var truth = new TrueScore(term, term.Students.Single(one => one.Id == student.Id), week);
+        string where = Describe(run, student, week);
+        decimal? score = run.Score(student, week);
+        if (run.Cell(student, week, "state") == "unresolved")
+        {
+            Assert.That(truth.IsOrdinary, Is.False, $"a needless question about {where}");
+            Assert.That(score, Is.Null, where);
+        }
+        else
+        {
+            Assert.That(score, Is.EqualTo(truth.With(lateDays: 0)), $"the score of {where}");
+            Assert.That(truth.IsDoubtfulZero && !truth.IsSet, Is.False, $"a final 0 for {where}");
+        }
+
+        Assert.That(run.VersionsGraded(student, week), Is.AtMost(truth.IsPunctualWithPoints ? 1 : 9), $"the graded versions of {where}");
+        if (run.IsUploaded(week)) AssertUpload(run, student, week, score, truth.Max);
+    }
+
+    private static void AssertTotal(TermRun run, Student student)
+    {
+        var term = run.Term;
+        var (total, max) = TrueScore.TotalOf(term, student);
+        string where = string.Join('\n', term.Weeks.Select(week => Describe(run, student, week)));
+        bool isOrdinary = term.Weeks.All(week => new TrueScore(term, student, week).IsOrdinary);
+        bool isSettled = max > 0 && (isOrdinary || run.Score(student, null) is not null);
+        decimal? right = isSettled ? Math.Round(total, 2, MidpointRounding.AwayFromZero) : null;
+        Assert.That(run.Score(student, null), Is.EqualTo(right), $"the total with {term.LateDays} late days of {where}");
+        AssertUpload(run, student, null, isSettled ? total : null, max);
+    }
+
+    private static void AssertUpload(TermRun run, Student student, Week? week, decimal? score, decimal max)
+    {
+        var export = new Export(run.Term);
+        string upload = run.Folder.Read($"{week?.Part ?? "course"}/{export.Platform}.csv");
+        string right = export.RightCell(student, week, score, max);
+        Assert.That(export.CellIn(upload, student, week), Is.EqualTo(right), $"the cell of {student.Login} in\n{upload}");
+    }
+
+    private static Student WithoutPlatform(Student student) =>
+        student with { Weeks = [.. student.Weeks.Select(week => week with { IsExcusedOnPlatform = false })] };
+
+    private static string Describe(TermRun run, Student student, Week week) => string.Join("\n  ",
+    [
+        $"{student.Login} in week {week.Part} ({run.Term.Platform}, {run.Term.Attempts})", run.Folder.Read($"deadline-{week.Part}.txt"),
+        $"{student.Weeks[week.Index]}, lab {student.LabExtension}, general {student.GeneralExtension}",
+        .. new TrueScore(run.Term, student, week).Steps.Select((step, index) => $"{index}: {step}"),
+        .. ((string[])["arithmetic", "note", "with_late_days"]).Select(column => run.Cell(student, week, column)),
+    ]);
+}

@@ -1,0 +1,110 @@
+using System.CommandLine;
+using System.Globalization;
+using Labs.Grader.Commands;
+
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>An instructor's folder, in which the real commands grade a term with made-up results.</summary>
+internal sealed class TermRun : IDisposable
+{
+    private readonly Dictionary<string, List<string>> _graded = [];
+
+    public TermRun(Term term)
+    {
+        Term = term;
+        Write(term);
+        Grade();
+    }
+
+    public Term Term { get; private set; }
+
+    public ScratchFolder Folder { get; } = new();
+
+    /// <summary>Replaces the inputs, and keeps the results.</summary>
+    public void Write(Term term)
+    {
+        Term = term;
+        var export = new Export(term);
+        foreach (var week in term.Weeks)
+        {
+            new TermFiles(term, week, Folder).Write();
+            Folder.Write($"export-{week.Part}.csv", export.Text(week));
+        }
+
+        Folder.Write("export.csv", export.Text(null));
+        var lines = term.Weeks.Select(week => $"{week.Part},{week.Weight},Week {week.Index + 1}");
+        Folder.Write("course.csv", string.Join('\n', lines.Prepend("results,weight,name")));
+    }
+
+    /// <summary>Grades or resumes each week, and adds up the term.</summary>
+    public void Grade()
+    {
+        foreach (var week in Term.Weeks) Batch(week);
+        Course(Term.LateDays);
+    }
+
+    /// <summary>Whether a week's own scores go to the platform. If not, only the total sees who is excused there.</summary>
+    public bool IsUploaded(Week week) => (Term.Seed + week.Index) % 3 > 0 || new Export(Term).Platform == "moodle";
+
+    /// <summary>Runs the batch of a week, and returns what it prints.</summary>
+    public string Batch(Week week, params string[] options)
+    {
+        List<string> arguments =
+        [
+            "batch", Term.Lab, $"class-{week.Part}", "--out", week.Part, "--part", week.Part, "--resume", "--trials", "1", "--jobs", "1",
+            "--roster", $"roster-{week.Part}.csv", "--deadline", $"deadline-{week.Part}.txt", .. options,
+        ];
+        if (Term.Attempts is not null) arguments.AddRange(["--attempts", Term.Attempts]);
+        if (Term.Teams.Any(team => team.Members.Length > 1)) arguments.AddRange(["--teams", "yes"]);
+        if (IsUploaded(week)) arguments.AddRange(["--grade-file", $"export-{week.Part}.csv"]);
+
+        using var output = new StringWriter(CultureInfo.InvariantCulture);
+        var context = CommandHost.Silent() with
+        {
+            Output = output,
+            Error = output,
+            Folder = Folder.Path,
+            Variable = name => name == "LABS_ROOT" ? Releases.Root : null,
+        };
+        _graded[week.Part] = [];
+        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, _graded[week.Part]) };
+        var parsed = new RootCommand { batch.Make() }.Parse(arguments);
+        int status = parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+        Assert.That(status, Is.AtMost(1), $"{output}");
+        return $"{output}";
+    }
+
+    /// <summary>Adds up the term, and returns what the command prints.</summary>
+    public string Course(int lateDays)
+    {
+        Term = Term with { LateDays = lateDays };
+        string[] arguments = ["course", "course.csv", "--out", "course", "--late-days", $"{lateDays}", "--grade-file", "export.csv"];
+        var outcome = LabsProcess.RunWith([("LABS_ROOT", Releases.Root)], Folder.Path, arguments);
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
+        return outcome.Output;
+    }
+
+    /// <summary>Counts the versions of a student's submission that the last batch of a week has graded.</summary>
+    public int VersionsGraded(Student student, Week week) => _graded[week.Part].Count(Cell(student, week, "student").Equals);
+
+    /// <summary>Returns a student's cell in the gradebook of a week, or in the totals.</summary>
+    public string Cell(Student student, Week? week, string column)
+    {
+        string table = Folder.Read(week is null ? "course/totals.csv" : $"{week.Part}/gradebook.csv");
+        return SampleGradebook.Column(table, column)[Array.IndexOf(SampleGradebook.Column(table, "login"), student.Login)];
+    }
+
+    /// <summary>Returns a student's final score in a week, or the total; null if there is none.</summary>
+    public decimal? Score(Student student, Week? week)
+    {
+        string cell = Cell(student, week, week is null ? "total" : "final_score");
+        return cell == "" ? null : decimal.Parse(cell, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns all scores and totals, by the student's login and the week's part.</summary>
+    public Dictionary<string, decimal?> Scores() => Term.Students
+        .SelectMany(_ => Term.Weeks.Append(null), (one, week) => ($"{one.Login} {week?.Part ?? "total"}", Score(one, week)))
+        .ToDictionary();
+
+    public void Dispose() => Folder.Dispose();
+}

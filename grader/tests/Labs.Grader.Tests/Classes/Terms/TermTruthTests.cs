@@ -1,0 +1,193 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Labs.Grader.Tests.Terms;
+
+/// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
+/// <remarks>The variable <c>LABS_TERMS</c> has the first seed and the number of terms for each law, as in <c>5000,200</c>.</remarks>
+[Parallelizable(ParallelScope.Children)]
+[Platform(Exclude = "Win")]
+[Category("Thorough")]
+public sealed partial class TermTruthTests
+{
+    private static readonly string[] WithVersions = ["git", "blackboard", "git", "brightspace"];
+
+    [TestCaseSource(nameof(Seeds), new object[] { 0, 6 })]
+    public void Each_score_total_and_uploaded_cell_is_true(int seed)
+    {
+        using var run = new TermRun(new TermGenerator(seed).Draw([.. WithVersions, "git", "gradescope", "folders"]));
+
+        TermCheck.AssertTrue(run);
+    }
+
+    [Test]
+    public void Best_says_that_it_sees_only_one_attempt_of_Gradescope()
+    {
+        using var run = new TermRun(new TermGenerator(seed: 1).Draw("gradescope") with { Attempts = "best" });
+
+        Assert.That(run.Batch(run.Term.Weeks[0], "--dry-run"), Does.Contain("--attempts best can't see the others"));
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 6, 1 })]
+    public void Best_gives_no_less_than_latest(int seed)
+    {
+        var term = new TermGenerator(seed).Draw(WithVersions);
+
+        AssertNoLoss(term with { Attempts = "latest" }, term with { Attempts = "best" });
+    }
+
+    // Before the deadline, a commit replaces those that it builds on. Otherwise, each punctual history would have to be graded.
+    [TestCaseSource(nameof(Seeds), new object[] { 7, 1 })]
+    public void Under_best_work_on_a_later_late_day_costs_nothing(int seed)
+    {
+        var term = new TermGenerator(seed).Draw(WithVersions) with { Attempts = "best" };
+
+        AssertNoLoss(term, WithMoreWork(term));
+    }
+
+    // A week's cell overrides a longer general one. And more hours that are not whole days would need each commit of a day graded.
+    [TestCaseSource(nameof(Seeds), new object[] { 8, 1 })]
+    public void A_first_extension_or_one_more_day_of_it_costs_nothing(int seed)
+    {
+        var term = new TermGenerator(seed).Draw(WithVersions) with { Attempts = seed % 3 == 0 ? null : "best" };
+        var (before, after) = new Random(seed).OneOf((0, 12), (0, 36), (0, 48), (24, 48), (24, 96));
+
+        AssertNoLoss(Extended(before), Extended(after));
+
+        Term Extended(int hours) =>
+            term.WithStudents(one => one with { Weeks = [.. one.Weeks.Select(own => own with { Extension = hours })] });
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 9, 1 })]
+    public void One_more_late_day_costs_nothing(int seed)
+    {
+        using var run = new TermRun(new TermGenerator(seed).Draw(WithVersions) with { LateDays = 0 });
+        for (int days = 1; days <= 4; days++)
+        {
+            var before = run.Scores();
+
+            run.Course(days);
+
+            AssertNoLoss(before, run);
+        }
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 10, 1 })]
+    public void One_version_a_day_gives_the_same_scores_as_uploads_and_as_commits(int seed)
+    {
+        var term = new TermGenerator(seed).Draw("blackboard", "brightspace");
+
+        using var uploads = new TermRun(term);
+        using var commits = new TermRun(term with { Platform = "git" });
+
+        Assert.That(commits.Scores(), Is.EqualTo(uploads.Scores()));
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 11, 1 })]
+    public void A_resumed_batch_equals_a_fresh_one(int seed)
+    {
+        var earlier = new TermGenerator(seed).Draw(WithVersions);
+        var later = WithMoreWork(earlier).WithStudents(one => one with { LabExtension = one.Id % 3 == 0 ? 24 : null });
+        if (seed % 3 == 0) later = later with { Attempts = earlier.Attempts == "best" ? "latest" : "best" };
+        using var resumed = new TermRun(earlier);
+
+        resumed.Write(later);
+        resumed.Grade();
+        using var fresh = new TermRun(later);
+
+        Assert.That(Cells(resumed), Is.EqualTo(Cells(fresh)));
+        Assert.That(resumed.Folder.Read("course/totals.csv"), Is.EqualTo(fresh.Folder.Read("course/totals.csv")));
+        resumed.Batch(later.Weeks[0]);
+        Assert.That(later.Students.Select(one => resumed.VersionsGraded(one, later.Weeks[0])), Is.All.Zero, "nothing is graded twice");
+
+        IEnumerable<string> Cells(TermRun run) =>
+            from week in later.Weeks
+            from column in (string[])["state", "score", "final_score", "with_late_days", "handed_in", "submission_hash", "arithmetic"]
+            from student in later.Students
+            select $"{student.Login} {week.Part} {column}: {run.Cell(student, week, column)}";
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 12, 2 })]
+    public void Advice_settles_its_question_and_changes_no_other_score(int seed)
+    {
+        var drawn = new TermGenerator(seed).Draw(WithVersions);
+        using var run = new TermRun(drawn.WithStudents(one => one with { HasNote = one.Id == seed % 4 * 2 }));
+        foreach (var week in drawn.Weeks)
+        {
+            var settled = run.Term.Students.Where(one => !IsOpen(one, week)).ToDictionary(one => one, one => run.Score(one, week));
+            HashSet<string> answered = [];
+            while (run.Term.Students.FirstOrDefault(one => IsOpen(one, week)) is { } student)
+            {
+                string question = run.Cell(student, week, "note");
+                Assert.That(answered, Does.Not.Contain(question));
+                answered.Add(question);
+
+                FollowAdvice(run, student, week, new Random(seed + answered.Count));
+
+                Assert.That(settled.Keys.Select(one => run.Score(one, week)), Is.EqualTo(settled.Values), question);
+            }
+        }
+
+        bool IsOpen(Student student, Week week) => run.Cell(student, week, "state") == "unresolved";
+    }
+
+    // Each test has its own seeds: it skips some shares of them, and takes the next ones.
+    private static IEnumerable<int> Seeds(int skipped, int shares)
+    {
+        int[] range = [.. (Environment.GetEnvironmentVariable("LABS_TERMS") ?? "1,6").Split(',')
+            .Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+        return Enumerable.Range(range[0] + (skipped * range[1]), shares * range[1]);
+    }
+
+    private static Term WithMoreWork(Term term)
+    {
+        var random = new Random(term.Seed);
+        return term.WithHistories((week, history) =>
+        {
+            if (history.Steps is not [.., var last]) return history;
+            var at = Berlin.DaysAfter(new[] { last.RebasedAt ?? last.At, week.Due }.Max(), random.Next(1, 3));
+            return history with { Steps = [.. history.Steps, new Step(HistoryGenerator.DrawWork(random), at, history.Steps.Length - 1)] };
+        });
+    }
+
+    private static void AssertNoLoss(Term before, Term after)
+    {
+        using var first = new TermRun(before);
+        using var second = new TermRun(after);
+        AssertNoLoss(first.Scores(), second);
+    }
+
+    // An open question satisfies a law. The comparison with the truth shows that ordinary students get none.
+    private static void AssertNoLoss(Dictionary<string, decimal?> before, TermRun after)
+    {
+        var lower = after.Scores().Where(now => now.Value < before[now.Key]);
+        Assert.That(lower.Select(now => $"{now.Key}: {before[now.Key]} became {now.Value}"), Is.Empty);
+        TermCheck.AssertTrue(after);
+    }
+
+    // Reads the advice in the overview, as an instructor does.
+    private static void FollowAdvice(TermRun run, Student student, Week week, Random random)
+    {
+        string note = run.Cell(student, week, "note");
+        string page = System.Net.WebUtility.HtmlDecode(run.Folder.Read($"{week.Part}/index.html"));
+        if (note.Contains("'changed section'", StringComparison.Ordinal))
+        {
+            string roster = $"roster-{week.Part}.csv";
+            var option = IgnoringOption().Match(page);
+            if (!option.Success) run.Folder.Write(roster, run.Folder.Read(roster).Replace("changed section", "", StringComparison.Ordinal));
+            run.Batch(week, option.Success ? ["--roster-column", option.Groups["value"].Value] : []);
+            return;
+        }
+
+        string decisions = run.Folder.Read($"{week.Part}/decisions.csv");
+        string[] rows = [.. SampleGradebook.Column(decisions, "submission").Zip(SampleGradebook.Column(decisions, "question"))
+            .Where(row => row.Second != "" && note.Contains(row.Second, StringComparison.Ordinal)).Select(row => row.First)];
+        Assert.That(rows, Is.Not.Empty, note);
+        string answer = note.Contains("has the time", StringComparison.Ordinal) ? $",{week.Due.AddHours(5):yyyy-MM-dd HH:mm}" : "counts,";
+        run.Folder.Write($"{week.Part}/decisions.csv", $"{decisions}\"{random.OneOf(rows)}\",{answer},\n");
+        run.Batch(week);
+    }
+
+    [GeneratedRegex("--roster-column '(?<value>[^']*)' to ignore", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex IgnoringOption();
+}
