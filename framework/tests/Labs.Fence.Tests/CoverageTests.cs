@@ -97,10 +97,8 @@ internal sealed class CoverageTests
         string approved = Path.Combine(Folder(), "../../Labs.Framework/AllowedTypes.txt");
         string[] header = [.. File.ReadLines(approved).TakeWhile(line => line.StartsWith("//", StringComparison.Ordinal))];
         string actual = string.Concat(header.Concat(AllowedTypes()).Select(line => line + "\n"));
-        if (Environment.GetEnvironmentVariable("LABS_APPROVE") == "1" && Environment.GetEnvironmentVariable("CI") != "true")
-            File.WriteAllText(approved, actual);
 
-        Assert.That(actual, Is.EqualTo(File.ReadAllText(approved)), "If this change is intended, run this test with LABS_APPROVE=1.");
+        ApprovedFile.Check(actual, approved);
     }
 
     private static IEnumerable<string> AllowedTypes() => Namespaces(StudentCompiler.Library.GlobalNamespace)

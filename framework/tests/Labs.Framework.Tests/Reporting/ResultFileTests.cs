@@ -134,10 +134,8 @@ public sealed class ResultFileTests
     {
         string published = Path.Combine(Folder(), "../../../../grader/reference/result.schema.json");
         string current = Text(ResultSchema.Write);
-        if (Environment.GetEnvironmentVariable("LABS_APPROVE") == "1" && Environment.GetEnvironmentVariable("CI") != "true")
-            File.WriteAllText(published, current);
 
-        Assert.That(current, Is.EqualTo(File.ReadAllText(published)), "If the change is intended, run this test with LABS_APPROVE=1.");
+        ApprovedFile.Check(current, published);
     }
 
     private static string Folder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;

@@ -37,7 +37,7 @@ public sealed class KillTests
 
         var repeated = kills.ConvertAll(kill => Repeat(lab, subjects[kill.Mutant], kill));
 
-        var lost = kills.Where((kill, index) => Approved.IsApproving ? repeated[index] is null : repeated[index] != kill);
+        var lost = kills.Where((kill, index) => ApprovedFile.IsApproving ? repeated[index] is null : repeated[index] != kill);
         Assert.That(string.Join('\n', lost), Is.Empty, $"These checks no longer fire in this way; {Help}.");
         Approved.Check(string.Concat(repeated.Select(kill => $"{kill}\n")), NameOf(lab));
     }
@@ -57,7 +57,7 @@ public sealed class KillTests
     private static Kill? Repeat(BuiltLab lab, Subject subject, Kill kill)
     {
         var scenario = lab.Suite.Find(kill.Scenario) ?? throw new AssertionException($"{lab} has no scenario {kill.Scenario}");
-        foreach (int trial in Enumerable.Range(1, Approved.IsApproving ? scenario.Trials : 0).Prepend(kill.Trial).Distinct())
+        foreach (int trial in Enumerable.Range(1, ApprovedFile.IsApproving ? scenario.Trials : 0).Prepend(kill.Trial).Distinct())
         {
             ulong seed = Seeds.Derive(Seeds.OfLab(lab.Name), scenario.SeedName, trial - 1);
             var result = TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never });

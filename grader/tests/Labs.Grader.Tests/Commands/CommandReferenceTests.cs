@@ -50,10 +50,8 @@ public sealed class CommandReferenceTests
     {
         string path = Path.Combine(Root, "grader", "reference", "commands.md");
         string page = Page();
-        if (Environment.GetEnvironmentVariable("LABS_APPROVE") == "1" && Environment.GetEnvironmentVariable("CI") != "true")
-            File.WriteAllText(path, page);
 
-        Assert.That(page, Is.EqualTo(File.ReadAllText(path).ReplaceLineEndings("\n")), "To update the page, run this test with LABS_APPROVE=1.");
+        ApprovedFile.Check(page, path);
     }
 
     [Test]

@@ -37,13 +37,8 @@ public sealed class PublicSurfaceTests
     {
         string approved = Path.Combine(Releases.Folder, "unreleased.txt");
         string additions = SurfaceItem.List(Current.Value.Except(Released));
-        if (Environment.GetEnvironmentVariable("LABS_APPROVE") == "1" && Environment.GetEnvironmentVariable("CI") != "true")
-            File.WriteAllText(approved, additions);
 
-        Assert.That(
-            additions,
-            Is.EqualTo(File.ReadAllText(approved)),
-            "If the change is intended, run: LABS_APPROVE=1 dotnet test grader/tests/Labs.Grader.Tests --filter PublicSurface");
+        ApprovedFile.Check(additions, approved);
     }
 
     [TestCase("public void Run(int times) { }", "", true)]
