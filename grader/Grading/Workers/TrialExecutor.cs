@@ -84,4 +84,7 @@ internal sealed record TrialReport(TrialResult? Result = null, string? Rejected 
 
     /// <summary>Whether the trial has left a thread behind, whose memory or processor time would count against later trials.</summary>
     public bool HasLeftovers { get; init; }
+
+    /// <summary>The wall-clock time for which the worker's JIT compiler has run since the previous answer.</summary>
+    public TimeSpan JitTime { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Runtime;
 using System.Text.Json.Serialization;
 using Labs.Grader.Processes;
 using Labs.Grader.Submissions;
@@ -14,6 +15,7 @@ internal static class Worker
     /// <returns>The process's exit status.</returns>
     public static int Run(ChildSide side)
     {
+        var reportedJitTime = JitInfo.GetCompilationTime();
         if (side.Incoming.Read<WorkerJob>() is not { } job) return ChildExit.Done;
 
         var inbox = new OrderInbox<TrialOrder>(side.Incoming);
@@ -25,7 +27,9 @@ internal static class Worker
             var report = missing == SandboxFeatures.None
                 ? executor.Answer(order)
                 : new TrialReport(Broken: $"isolation is required, and this system lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
-            side.Outgoing.Write(report with { Sandbox = side.Sandbox, HasLeftovers = HasLeftovers(report) });
+            var jitTime = JitInfo.GetCompilationTime() - reportedJitTime;
+            reportedJitTime += jitTime;
+            side.Outgoing.Write(report with { Sandbox = side.Sandbox, HasLeftovers = HasLeftovers(report), JitTime = jitTime });
         }
     }
 

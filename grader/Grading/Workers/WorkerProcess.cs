@@ -36,6 +36,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _former;
     private readonly object _key;
     private readonly long _memory;
+    private readonly StartupCost _startup = new();
     private WorkerJob? _unsent;
     private IReadOnlyList<SubmissionAssembly>? _loaded;
     private MyTests? _myTests;
@@ -64,8 +65,8 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
     public bool IsSpent { get; private set; }
 
-    /// <summary>The cost of the last trial: its processor time, the wall-clock time if its process died, or the whole limit if it
-    /// hung.</summary>
+    /// <summary>The cost of the last trial: its processor time without the worker's startup, the wall-clock time if its process died, or
+    /// the whole limit if it hung.</summary>
     public TimeSpan Cost { get; private set; }
 
     /// <summary>Runs a trial.</summary>
@@ -101,7 +102,7 @@ internal sealed class WorkerProcess : IDisposable
         if (report is not null)
         {
             IsSpent = report.HasLeftovers || _submissions >= SubmissionsMax;
-            Cost = _process.ProcessorTime - before;
+            Cost = _startup.Deduct(_process.ProcessorTime - before, report);
             return report;
         }
 
