@@ -15,8 +15,18 @@ internal static class FaultText
     public static string Of(DeclaredSystem system)
     {
         string faults = string.Concat(system.Kinds.GroupBy(kind => kind.Faults).SelectMany(Sentences));
-        string rest = system.Recovery is { } time ? $"A server crashes only after {TraceText.Seconds(time)} without any fault. " : "";
-        return faults + rest;
+        return system.Recovery is { } time ? faults + CalmBeforeCrash(system, time) : faults;
+    }
+
+    private static string CalmBeforeCrash(DeclaredSystem system, TimeSpan time)
+    {
+        List<string> ignored = [];
+        if ((system.Faults & (Harm.Drift | Harm.Jump)) != Harm.None)
+            ignored.Add("wrong clocks");
+        if ((system.ClientFaults.GetValueOrDefault() & CrashLimit.HarmlessInClients) != Harm.None)
+            ignored.Add("crashed or paused clients");
+        string except = ignored.Count == 0 ? "" : $", apart from {string.Join(" and ", ignored)}";
+        return $"A server crashes only after {TraceText.Seconds(time)} without any fault{except}. ";
     }
 
     private static IEnumerable<string> Sentences(IGrouping<Harm, NodeKind> kinds)

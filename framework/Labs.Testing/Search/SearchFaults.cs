@@ -79,7 +79,7 @@ public sealed class SearchFaults
     public Func<Harm, SimulatedNode, TimeSpan, bool>? Permits { get; set; }
 
     /// <summary>The callback that is told of each fault, with its node, and whether it begins or ends.</summary>
-    /// <remarks>The node of a message's fault is the caller.</remarks>
+    /// <remarks>The node of a message's fault is the caller. Drifts and jumps of clocks are not reported.</remarks>
     public Action<Harm, SimulatedNode, bool>? Changed { get; set; }
 
     /// <summary>All faults that the model allows for any node.</summary>
@@ -89,12 +89,20 @@ public sealed class SearchFaults
     public IEnumerable<(Harm Harm, SimulatedNode Node, TimeSpan Duration)> InForce =>
         _ongoing.Select(fault => (fault.Harm, fault.Node, fault.Duration));
 
+    /// <summary>A limit on crashes that holds beside <see cref="Permits"/>; null if there is none.</summary>
+    internal CrashLimit? CrashLimit { get; set; }
+
+    /// <summary>Whether the model is complete, so that <c>Allow</c> adds nothing to it.</summary>
+    internal bool IsClosed { get; set; }
+
     /// <summary>All faults so far, and the calls that a declaration adds; null unless the run reads the probes.</summary>
     internal List<TimelineEntry>? Timeline { get; }
 
     /// <summary>Adds faults of these nodes to the model. Faults of messages hit the calls that the nodes make.</summary>
     public void Allow(Harm harms, params IEnumerable<SimulatedNode> nodes)
     {
+        if (IsClosed)
+            return;
         Allowed |= harms;
         if (harms.HasFlag(Harm.Stop))
         {
@@ -115,6 +123,7 @@ public sealed class SearchFaults
         (_allowed.GetValueOrDefault(node) & harm) != Harm.None
         && harm switch { Harm.Crash => node.IsUp, Harm.Pause => node.IsUp && !node.IsPaused, _ => true }
         && (harm != Harm.Stop || (node.IsUp && _world.Nodes.Count(other => other.HasStopped) < StopsMax))
+        && CrashLimit?.Allows(harm, node) != false
         && Permits?.Invoke(harm, node, duration) != false;
 
     /// <summary>Stops a node for good, as a step. Not even the repair restarts it.</summary>
@@ -137,7 +146,7 @@ public sealed class SearchFaults
     {
         var fault = new Ongoing(harm, node, duration, end, AddToTimeline(harm, node));
         _ongoing.Add(fault);
-        Changed?.Invoke(harm, node, true);
+        Announce(harm, node, begins: true);
         // With priority 0, a node that is down for a moment is back before any other event.
         if (duration != Forever)
             _world.Kernel.Enqueue(
@@ -153,6 +162,12 @@ public sealed class SearchFaults
             End(_ongoing[0]);
         foreach (var node in _world.Nodes.Where(node => node.ClockDrift != 0))
             SetDrift(node, 0);
+    }
+
+    private void Announce(Harm harm, SimulatedNode node, bool begins)
+    {
+        CrashLimit?.Note(harm, node);
+        Changed?.Invoke(harm, node, begins);
     }
 
     private TimelineEntry? AddToTimeline(Harm harm, SimulatedNode node, int amount = 0)
@@ -182,7 +197,7 @@ public sealed class SearchFaults
         fault.Entry?.End = _world.Now;
         fault.End();
         _gate.Stir(fault.Node);
-        Changed?.Invoke(fault.Harm, fault.Node, false);
+        Announce(fault.Harm, fault.Node, begins: false);
     }
 
     private void DoCrash(SimulatedNode node, TimeSpan duration)
@@ -208,7 +223,7 @@ public sealed class SearchFaults
         node.Stop(isSilent);
         AddToTimeline(Harm.Stop, node);
         _ongoing.FindAll(fault => fault.Harm == Harm.Pause && fault.Node == node).ForEach(End);
-        Changed?.Invoke(Harm.Stop, node, true);
+        Announce(Harm.Stop, node, begins: true);
     }
 
     private void DoPause(SimulatedNode node, TimeSpan duration)

@@ -52,11 +52,10 @@ internal sealed class ServiceRules
         AfterFaults = Within(
             "after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
         var away = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
-            .Select(size => $"{service.MayBeAway(size)} of {size}").ToList();
-        string rest = service.CatchUp is { } catchUp ? $" This holds only if they leave after {TraceText.Seconds(catchUp)} without any fault." : "";
+            .Select(size => $"{MostAway(service, size)} of {size}").ToList();
         ServersAway = Within(
             "servers-away",
-            $"An operation also returns within {{}} if up to {TraceText.List(away, "or")} servers stay away, whichever they are.{rest}",
+            $"An operation also returns within {{}} if up to {TraceText.List(away, "or")} servers stay away, whichever they are.{ConditionsOfAbsence(service)}",
             limit);
         SlowMessage = service.Timeout / 10;
         BadLinks = Within(
@@ -94,4 +93,21 @@ internal sealed class ServiceRules
 
     /// <summary>The rules that the service's scenarios check.</summary>
     public IReadOnlyList<Rule> All { get; }
+
+    // With Recovery, no server crashes while another one is down.
+    private static int MostAway(Declaration service, int size)
+    {
+        bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.Absences) == Harm.Crash;
+        int away = service.MayBeAway(size);
+        return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
+    }
+
+    private static string ConditionsOfAbsence(Declaration service)
+    {
+        if ((service.Recovery ?? service.CatchUp) is not { } calm)
+            return "";
+        string rest = $" This holds only if they leave after {TraceText.Seconds(calm)} without any fault.";
+        bool limitsCrashes = service.Recovery is not null && service.GroupSizes.Any(size => MostAway(service, size) > 1);
+        return limitsCrashes ? $"{rest} At most one of them has crashed." : rest;
+    }
 }

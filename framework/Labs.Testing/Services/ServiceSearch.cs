@@ -15,7 +15,6 @@ internal sealed class ServiceSearch : PlanSearch
     private readonly ServiceSteps _calls;
     private readonly DeclaredMoves _moves;
     private readonly bool _hasOwnSteps;
-    private TimeSpan _lastFault;
 
     public ServiceSearch(Declaration service, Rung rung, ModelFacts facts)
         : base(service.Cluster)
@@ -30,10 +29,7 @@ internal sealed class ServiceSearch : PlanSearch
         {
             MayBlock = mayBlock && rung.Faults == Harm.None,
         };
-        int first = Parts.Run.Forms.Count;
-        if (rung.HasOwnSteps)
-            service.DefineSteps(Steps, Faults, Time);
-        var own = Parts.Run.Forms[first..].ConvertAll<Action>(step => () => DrawOwn(step));
+        var own = DefineOwnSteps().ConvertAll<Action>(step => () => DrawOwn(step));
         _moves = new DeclaredMoves(new MoveContext(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = own, Rest = Rest });
         _hasOwnSteps = own.Count > 0;
         DefineStart("a change, and then each read", _calls.Example);
@@ -69,6 +65,25 @@ internal sealed class ServiceSearch : PlanSearch
             await CheckHealthAsync();
     }
 
+    // The lab's limits on faults hold in every scenario. Its steps and further faults belong only to the scenarios with all faults.
+    private List<StepForm> DefineOwnSteps()
+    {
+        var forms = Parts.Run.Forms;
+        int first = forms.Count;
+        if (_rung.HasOwnSteps)
+        {
+            _service.DefineSteps(Steps, Faults, Time);
+        }
+        else if (_rung.Faults != Harm.None)
+        {
+            Faults.IsClosed = true;
+            _service.DefineSteps(Steps, Faults, Time);
+            forms.RemoveRange(first, forms.Count - first);
+        }
+
+        return forms[first..];
+    }
+
     private void DrawOwn(StepForm step)
     {
         // The step may begin operations.
@@ -83,17 +98,19 @@ internal sealed class ServiceSearch : PlanSearch
     {
         if (_service.Recovery is null)
             return;
-        Faults.Changed = (harm, node, _) => _lastFault = Disturbs(harm, node) ? World.Now : _lastFault;
-        Faults.Permits = (harm, node, _) => harm != Harm.Crash || !_service.Servers.Nodes.Contains(node)
-            || (World.Now - _lastFault >= Rest() && !Faults.InForce.Any(fault => Disturbs(fault.Harm, fault.Node)));
-
-        static bool Disturbs(Harm harm, SimulatedNode node) => !node.IsClient || harm is not (Harm.Crash or Harm.Pause);
+        var limit = new CrashLimit(Faults, _service.Servers.Nodes, Rest);
+        Faults.CrashLimit = limit;
+        // A declaration with Recovery may wrap these delegates, so they must not be null.
+        Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
+        Faults.Changed = (_, _, _) => { };
     }
 
     private void DefineEndings()
     {
         var (rules, servers, away) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));
         Endings.Rest = Rest;
+        // The links of one server carry the calls of all nodes.
+        Endings.PermitsBadLinks = (harm, delay) => World.Nodes.All(caller => Faults.Permits?.Invoke(harm, caller, delay) != false);
         if (away > 0 && (servers.Faults & _rung.Faults & DeclaredSystem.Absences) != Harm.None)
             Endings.WithoutMinority(
                 DeclaredOdds.WithoutServers, servers.Nodes, some => some.Count <= away, _ => _end.ServeAsync(rules.ServersAway));

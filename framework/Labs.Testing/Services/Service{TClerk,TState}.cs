@@ -74,7 +74,8 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
 
     /// <summary>The time without any fault that must pass before a server may crash. By default, servers may crash at any time, even all
     /// at once.</summary>
-    /// <remarks>Set it if servers keep their data only in memory, so that the service needs time to copy the data.</remarks>
+    /// <remarks>Set it for a primary and its backups without disks, which need time to copy the data. It doesn't test the recovery of a
+    /// quorum, because no server is behind at a crash. Limit the crashes of such a service in <see cref="DefineSteps"/>.</remarks>
     protected TimeSpan? Recovery { get => _declared.Recovery; init => _declared.Recovery = value; }
 
     /// <summary>The time without any fault after which the others must answer if some servers stay away. By default, they must do so
@@ -124,11 +125,11 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <param name="check">The check. It gets a client that has just had an answer, and can call operations.</param>
     protected void WhenHealthy(Func<NodeHandle, Task> check) => _declared.HealthChecks.Add(check);
 
-    /// <summary>Defines further steps of the scenarios with all faults. The search draws their values from the types of their
-    /// words.</summary>
-    /// <remarks>A step must be fair in any state and with any values. Where it makes no sense, let it do nothing.</remarks>
+    /// <summary>Defines further steps of the scenarios with all faults, and limits the faults of all generated scenarios.</summary>
+    /// <remarks>The search draws a step's values from the types of its words. A step must be fair in any state and with any values. Where
+    /// it makes no sense, let it do nothing.</remarks>
     /// <param name="steps">Defines a step.</param>
-    /// <param name="faults">The faults, which a step can call.</param>
+    /// <param name="faults">The faults, which a step can call. Their <c>Permits</c> holds in addition to <see cref="Recovery"/>.</param>
     /// <param name="time">The waits, which a step can call.</param>
     protected virtual void DefineSteps(StepKinds steps, SearchFaults faults, SearchTime time)
     {

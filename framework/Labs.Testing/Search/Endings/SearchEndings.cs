@@ -34,6 +34,9 @@ public sealed class SearchEndings
     /// <summary>Returns the time for which the repaired nodes run before some of them stay away.</summary>
     internal Func<TimeSpan> Rest { get; set; } = () => TimeSpan.Zero;
 
+    /// <summary>Returns whether links may now keep losing messages, or delaying them by a time. If not, that ending is left out.</summary>
+    internal Func<Harm, TimeSpan, bool> PermitsBadLinks { get; set; } = (_, _) => true;
+
     /// <summary>Defines the ending in which no new operation begins after the repair.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
@@ -182,6 +185,8 @@ public sealed class SearchEndings
 
     private async Task SlowAsync(SimulatedNode node, TimeSpan time, Func<SimulatedNode, Task> check)
     {
+        if (!PermitsBadLinks(Harm.Hold, time))
+            return;
         var network = _search.World.Network;
         foreach (var other in _search.World.Nodes.Where(other => other != node))
         {
@@ -199,6 +204,8 @@ public sealed class SearchEndings
 
     private async Task LossyAsync(SimulatedNode node, int percent, Func<SimulatedNode, Task> check)
     {
+        if (!PermitsBadLinks(Harm.Lose, TimeSpan.Zero))
+            return;
         _search.World.Kernel.Gate = new LossyLinks(_search.World, node, percent);
         _search.Run.HasBadLinks = true;
         await check(node);
