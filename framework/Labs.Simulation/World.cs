@@ -42,6 +42,9 @@ public sealed partial class World
     /// <summary>The network between all nodes.</summary>
     public Network Network { get; }
 
+    /// <summary>The callback that gets each limit that the run applies: its rule's id, if it has one, and its ticks or its count.</summary>
+    internal Action<string?, long>? OnLimit { get; init; }
+
     /// <summary>Virtual time since the start of the run.</summary>
     public TimeSpan Now => TimeSpan.FromTicks(Kernel.Now);
 

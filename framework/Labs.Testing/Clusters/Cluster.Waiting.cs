@@ -23,7 +23,7 @@ public abstract partial class Cluster
     /// <param name="of">The client, server or key that the wait is about.</param>
     /// <param name="task">The task.</param>
     public Task WithinAsync(TimeRule rule, string what, string of, Task task) =>
-        WaitAsync(LimitOf(rule), what, of, task, () => TimedOut(rule, $"{what} ({of})"));
+        WaitAsync(Apply(rule), what, of, task, () => TimedOut(rule, $"{what} ({of})"));
 
     /// <summary>Waits for a task, and fails the trial if it takes too long. The failure links to the section
     /// <paramref name="see"/>.</summary>
@@ -36,7 +36,7 @@ public abstract partial class Cluster
     /// <param name="of">The client, server or key that the wait is about.</param>
     /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, string of, Func<bool> holds) =>
-        PollAsync(LimitOf(rule), what, of, holds, () => TimedOut(rule, $"{what} ({of})"));
+        PollAsync(Apply(rule), what, of, holds, () => TimedOut(rule, $"{what} ({of})"));
 
     /// <summary>Waits until a condition holds, and fails the trial if it takes too long. The failure links to the section
     /// <paramref name="see"/>.</summary>
@@ -51,7 +51,7 @@ public abstract partial class Cluster
     /// <param name="describe">Describes the last answer for the failure's message.</param>
     /// <returns>The right answer.</returns>
     public Task<T> UntilAsync<T>(TimeRule rule, string what, Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null) =>
-        AskAsync(LimitOf(rule), what, ask, isRight, answer => TimedOut(rule, WithAnswer(what, answer, describe)));
+        AskAsync(Apply(rule), what, ask, isRight, answer => TimedOut(rule, WithAnswer(what, answer, describe)));
 
     /// <summary>Asks a server repeatedly until its answer is right, and fails the trial if it takes too long. The failure links to the
     /// section <paramref name="see"/>.</summary>
@@ -115,7 +115,9 @@ public abstract partial class Cluster
             : TimedOut(patience, $"{What} ({operation})", history.See("no-answer"));
     }
 
-    private protected static TimeSpan LimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
+    private protected TimeSpan Apply(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).ApplyIn(World);
+
+    private static TimeSpan LimitOf(TimeRule rule) => (rule ?? throw new ArgumentNullException(nameof(rule))).Limit;
 
     private protected async Task PollAsync(TimeSpan within, string what, string of, Func<bool> holds, Func<Exception> timedOut)
     {

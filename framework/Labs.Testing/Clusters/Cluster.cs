@@ -101,6 +101,7 @@ public abstract partial class Cluster
     public async Task PassUntilAsync(TimeSpan atMost, Func<bool> holds)
     {
         ArgumentNullException.ThrowIfNull(holds);
+        World.OnLimit?.Invoke(null, atMost.Ticks);
         for (var end = World.Now + atMost; !holds() && World.Now < end;)
             await PassAsync(1.Milliseconds());
     }

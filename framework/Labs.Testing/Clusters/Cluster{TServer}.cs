@@ -155,7 +155,7 @@ public abstract class Cluster<TServer> : Cluster
     /// inconclusive instead of failed.</param>
     /// <param name="holds">The condition.</param>
     public Task UntilAsync(TimeRule rule, string what, IReadOnlyList<TServer> needed, Func<bool> holds) =>
-        PollAsync(LimitOf(rule), what, Name(needed), holds, () => TimedOut(rule, $"{what} ({Name(needed)})", needed));
+        PollAsync(Apply(rule), what, Name(needed), holds, () => TimedOut(rule, $"{what} ({Name(needed)})", needed));
 
     /// <summary>Waits until these servers have together made a condition true, and fails the trial if it takes too long. The failure links
     /// to the section <paramref name="see"/>.</summary>

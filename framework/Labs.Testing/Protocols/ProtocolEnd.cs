@@ -146,7 +146,7 @@ internal sealed class ProtocolEnd(ProtocolDeclaration protocol, Reachability? cu
         }
 
         if (_unmet.Contains(goal) && protocol.Cluster.Grace == TimeSpan.Zero)
-            _world.NoteMargin(goal.Rule.Id, _world.Now - _start, goal.Rule.Limit);
+            _world.NoteMargin(goal.Rule.Id, _world.Now - _start, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
     }
 

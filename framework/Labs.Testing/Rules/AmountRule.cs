@@ -43,6 +43,7 @@ public sealed record AmountRule : Rule
     public void Check(World world, long amount, string what, string? otherwise = null)
     {
         ArgumentNullException.ThrowIfNull(world);
+        world.OnLimit?.Invoke(Id, Limit);
         if (Kind == FailureKind.Liveness)
         {
             if (amount < Limit)

@@ -26,6 +26,14 @@ public sealed record TimeRule : Rule
     /// <summary>Returns the same rule with more time, for a wait that also includes something else.</summary>
     public TimeRule Plus(TimeSpan time) => this with { Limit = Limit + time };
 
+    /// <summary>Returns the limit for a check that compares times itself, and notes that the trial applies it.</summary>
+    public TimeSpan ApplyIn(World world)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        world.OnLimit?.Invoke(Id, Limit.Ticks);
+        return Limit;
+    }
+
     /// <inheritdoc/>
     public override TimeRule WithHints(string anchor) => (TimeRule)base.WithHints(anchor);
 }

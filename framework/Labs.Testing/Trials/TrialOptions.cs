@@ -52,6 +52,9 @@ public sealed record TrialOptions
     /// <inheritdoc cref="WorldOptions.LoopLimitDivisor"/>
     internal int LoopLimitDivisor { get; init; } = 1;
 
+    /// <inheritdoc cref="World.OnLimit"/>
+    internal Action<string?, long>? OnLimit { get; init; }
+
     /// <inheritdoc cref="WorldOptions.Cancel"/>
     internal CancellationToken Cancel { get; init; }
 }

@@ -139,7 +139,7 @@ public static class TrialRunner
         };
         if (options.HasShortTrace)
             settings = settings with { TraceLimit = settings.TraceLimit / 10 };
-        var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit });
+        var world = new World(settings with { EventLimit = options.EventLimit ?? settings.EventLimit }) { OnLimit = options.OnLimit };
         return new Trial(world, subject, options.Servers ?? scenario.ServersOf(seed));
     }
 

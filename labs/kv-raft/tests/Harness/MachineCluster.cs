@@ -68,7 +68,8 @@ public sealed class MachineCluster : ServiceCluster
     {
         World.WaitingFor = $"an answer ({Name(among)})";
         var start = World.Now;
-        for (var tries = 0; World.Now - start < rule.Limit + Grace; tries++)
+        var limit = rule.ApplyIn(World);
+        for (var tries = 0; World.Now - start < limit + Grace; tries++)
         {
             var command = Submit(among[tries % among.Count]);
             await Task.WhenAny(command.Over, PassAsync(Limits.Attempt));

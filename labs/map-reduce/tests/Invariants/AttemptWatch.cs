@@ -66,8 +66,8 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         if (!task.IsMap || !task.IsAlive || !_mapped.Add(task.Name) || _hasOtherFaults)
             return;
         var still = StillFor(cluster.World.Now);
-        if (still > Rules.NextWorker.Limit + Slack + (_crashes * Pace.TaskTimeout)
-            && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
+        var limit = LimitAfter(_crashes);
+        if (still > limit && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
         {
             _ = Rules.NextWorker.Fail(
                 cluster.World, $"{idle} was idle for {TraceText.Seconds(still)}, while worker {task.Worker.Id} ran {task.Name}");
@@ -86,6 +86,8 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
             "look for maps that were done again although they were finished");
     }
 
+    private TimeSpan LimitAfter(int crashes) => Rules.NextWorker.Plus(Slack + (crashes * Pace.TaskTimeout)).ApplyIn(cluster.World);
+
     private TimeSpan StillFor(TimeSpan now) => now - (_lastChange > cluster.Watch.LastWork ? _lastChange : cluster.Watch.LastWork);
 
     // If all faults were crashes, the job stands still only while the time of a lost task runs out.
@@ -94,7 +96,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         var still = StillFor(now);
         _lastChange = now;
         // A request of a crashed worker may wait at the coordinator, and take that task once more.
-        var limit = Rules.NextWorker.Limit + Slack + cluster.Grace + (Math.Max(0, _crashes - 1) * Pace.TaskTimeout);
+        var limit = LimitAfter(Math.Max(0, _crashes - 1)) + cluster.Grace;
         if (!_hasOtherFaults && still > limit)
         {
             _ = Rules.NextWorker.Fail(

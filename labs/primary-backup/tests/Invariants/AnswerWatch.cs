@@ -50,7 +50,7 @@ internal sealed class AnswerWatch(Service service)
             _operations[operation.Client] = (_operations.GetValueOrDefault(operation.Client).Latest, operation);
         _operationsSeen = service.History.Operations.Count;
 
-        var limit = Rules.Operation.Limit + service.Cluster.Grace;
+        var limit = Rules.Operation.ApplyIn(service.Cluster.World) + service.Cluster.Grace;
         foreach (var (previous, latest) in _operations.Values)
         {
             var isLate = latest is { Returned: null } && to - latest.Called > limit && to - _excusedUntil > limit;

@@ -144,7 +144,8 @@ public sealed partial class RaftCluster
     internal async Task<Proposal> AgreeAsync(TimeRule rule, IReadOnlyList<RaftServer> among, int? by = null)
     {
         World.WaitingFor = $"agreement ({Name(among)})";
-        var (start, deadline, tried) = (World.Now, World.Now + rule.Limit + Grace, 0);
+        var deadline = World.Now + rule.ApplyIn(World) + Grace;
+        var (start, tried) = (World.Now, 0);
         Proposal? last = null;
         while (World.Now < deadline)
         {
@@ -207,9 +208,10 @@ public sealed partial class RaftCluster
     {
         World.WaitingFor = $"{what} ({Name(among)})";
         var start = World.Now;
+        var limit = rule.ApplyIn(World);
         while (!HaveApplied(among, proposal.Index))
         {
-            if (World.Now - start >= rule.Limit + Grace)
+            if (World.Now - start >= limit + Grace)
                 throw TimedOut(rule, $"{what} ({Name(among)}); {WhoHasApplied(among, proposal.Index)}", among);
             await PassAsync(1.Milliseconds());
         }

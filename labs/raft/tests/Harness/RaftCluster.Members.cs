@@ -95,7 +95,8 @@ public sealed partial class RaftCluster
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
         World.WaitingFor = what;
-        for (var start = World.Now; World.Now - start < Rules.Change.Limit + Grace; await PassAsync(PollInterval))
+        var limit = Rules.Change.ApplyIn(World);
+        for (var start = World.Now; World.Now - start < limit + Grace; await PassAsync(PollInterval))
         {
             // A server that is not a member may lead, too, until it has committed its own removal.
             if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } place)
