@@ -154,7 +154,7 @@ internal static class Rules
 
     // 6.5840 allows the same. (265)
     public static readonly AmountRule PutTime = Rule.AtMost(
-        "put-time", "B", "Two hundred puts, one after the other, take at most {} ms. That is a third of a heartbeat each.", 6660, "budget");
+        "put-time", "B", "Two hundred puts, one after the other, take at most {} ms. That is 33 ms each.", 6660, "budget");
 
     // (1.31 s)
     public static readonly TimeRule Rerouted = Rule.Within(
@@ -181,13 +181,14 @@ internal static class Rules
         10.Seconds(),
         "no-answer");
 
+    // The sentence states the highest number. The limit is 1, and each scenario multiplies it by its own number.
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
-        "During a minute of intermittent faults, the clients together complete at least {} operation. Each scenario sets its own number: "
-        + "up to 15 with partitions or pauses, up to 30 with only crashes or lost messages, and 40 without faults.",
-        1,
-        "no-answer") with
+        "Within a minute, the clients together complete {} operations without faults, 30 with intermittent crashes or lost messages, "
+        + "and 15 with intermittent partitions or pauses. Many scenarios ask for fewer.",
+        40,
+        "no-answer").Plus(1 - 40) with
     {
         OnlyStaged = "the faults of a search can prevent all progress until they end",
     };

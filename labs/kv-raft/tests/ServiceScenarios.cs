@@ -86,7 +86,7 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>Each of two hundred puts of one client takes at most a third of a heartbeat on average.</summary>
+    /// <summary>Each of two hundred puts of one client takes at most 33 ms on average.</summary>
     /// <remarks>6.5840: TestSpeed4B. Usual bugs: a command waits for Raft's next heartbeat; the server polls whether a command was applied;
     /// the clerk asks another server first.</remarks>
     [Scenario(Part = "B")]

@@ -100,7 +100,7 @@ public sealed class ServiceSnapshotScenarios
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    /// <summary>Each of two hundred puts of one client takes at most a third of a heartbeat on average, even while servers create
+    /// <summary>Each of two hundred puts of one client takes at most 33 ms on average, even while servers create
     /// snapshots.</summary>
     /// <remarks>6.5840: TestSpeed4C. Usual bug: a new leader refuses a put because its own copy has an older version.</remarks>
     [Scenario(Part = "C")]

@@ -162,7 +162,7 @@ internal static class Rules
     public static readonly AmountRule FastAppend = Rule.AtMost(
         "fast-append",
         "C",
-        "While nothing else is wrong, an append takes at most {} microseconds on average, however slow the backup is.",
+        "While nothing else is wrong, an append takes at most 10 ms ({} microseconds) on average, however slow the backup is.",
         10_000,
         "budget");
 

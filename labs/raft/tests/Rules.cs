@@ -178,14 +178,15 @@ internal static class Rules
         5,
         "budget");
 
+    // The sentence states bytes. The limit is 1, and each scenario multiplies it by the bytes that it allows.
     public static readonly AmountRule NeedlessSnapshot = Rule.AtMost(
         "needless-snapshot",
         "D",
         "A follower that can be served from the log gets no snapshot. The tests use snapshots of 20,000 bytes, and count all bytes that "
-        + "the group sends. It may send the size of {} snapshot in 2 s without commands, or while a follower catches up with one command. "
-        + "It may send three times as much in 8 s without commands, and four times as much for twelve short commands.",
-        1,
-        "budget");
+        + "the group sends. It may send {} bytes in 2 s without commands, or while a follower catches up with one command. "
+        + "It may send 60,000 bytes in 8 s without commands, and 80,000 bytes for twelve short commands.",
+        20_000,
+        "budget").Plus(1 - 20_000);
 
     // ---- Part E --------------------------------------------------------------------------------------------------------------
 
