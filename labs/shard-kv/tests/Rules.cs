@@ -17,7 +17,8 @@ internal static class Rules
         "maybe",
         "all",
         "A put that is refused was not executed. A put returns `Maybe` only if a request got no answer from its group, and a resend has "
-            + "found another version. If a group says that it doesn't serve the shard, or that the key is locked, that is an answer.");
+            + "found another version. If a group says that it doesn't serve the shard, or that the key is locked, that is an answer. "
+            + "As in `kv-raft`, the tests tolerate a wrong `VersionMismatch` if the network duplicates requests.");
 
     public static readonly Rule OneOwner = Rule.Safety(
         "one-owner",
@@ -47,7 +48,7 @@ internal static class Rules
         "fast-operation",
         "A",
         "While nothing is wrong with its groups, an operation or an uncontended transaction takes at most {}. This also holds if its "
-        + "shard is moving, or has moved away from a group that is down now.",
+        + "shard has moved away from a group that is down now, or is moving in a change whose groups all work.",
         2.Seconds(),
         "no-answer");
 

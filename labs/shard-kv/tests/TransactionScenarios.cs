@@ -65,7 +65,7 @@ public sealed class TransactionScenarios
     /// is up again.</summary>
     /// <remarks>DSLabs: 'No progress when groups can't communicate'. Usual bugs: every transaction asks all groups; a group that doesn't
     /// answer counts as consent.</remarks>
-    [Scenario(Part = "D", ChangedIn = "1.8.0")]
+    [Scenario(Part = "D", ChangedIn = "1.11.0")]
     public async Task Transactions_need_only_the_groups_of_their_keys(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 2);
@@ -77,6 +77,8 @@ public sealed class TransactionScenarios
             string[] reachable = [.. Lists.Where(key => !IsDown(key))];
             foreach (var client in cluster.Clients)
                 await log.TransactAsync(client, Lists, _ => true);
+            // A clerk may still be releasing its locks.
+            await cluster.PassAsync(Rules.Operation.Limit);
             down.CrashAll();
             string[] unused = [.. Enumerable.Range(0, 1000).Select(i => $"{down} {i}")];
             string[] both = [unused.First(IsDown), unused.First(key => !IsDown(key))];
