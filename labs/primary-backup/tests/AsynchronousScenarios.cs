@@ -462,7 +462,7 @@ public sealed class AsynchronousScenarios
     private static async Task WaitForAnotherBackupAsync(Service service, ServerId? backup)
     {
         var world = service.Cluster.World;
-        for (var end = world.Now + Rules.NextView.Limit; world.Now < end; await service.Cluster.PassAsync(Pace.Ping))
+        for (var end = world.Now + Rules.NextViewAfterStep.Limit; world.Now < end; await service.Cluster.PassAsync(Pace.Ping))
         {
             if ((await service.ViewAsync()).Backup is { } now && now != backup)
                 return;

@@ -21,14 +21,20 @@ internal static class Rules
     public static readonly Rule NextServers = Rule.Safety(
         "next-servers",
         "A",
-        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings.",
-        "wrong-view");
+        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings. You may choose whether a dead primary without a backup gets one, and whether a dead backup is replaced in one view or in two.",
+        "wrong-view") with
+    {
+        LoosenedIn = "1.11.0",
+    };
 
     public static readonly Rule PrimaryHasData = Rule.Safety(
         "primary-has-data",
         "A",
         "The primary of each later view was the primary or the backup of the previous view, and has not restarted since. No server has both roles.",
-        "empty-primary");
+        "empty-primary") with
+    {
+        LoosenedIn = "1.11.0",
+    };
 
     public static readonly Rule Acknowledged = Rule.Safety(
         "acknowledged",
@@ -40,9 +46,12 @@ internal static class Rules
     public static readonly TimeRule NextView = Rule.Within(
         "next-view",
         "A",
-        "A change that these rules allow happens within {}. If pings can be late, the tests wait longer.",
+        "A change that these rules call for happens within {}. That time begins when a server counts as dead, or a ping arrives. Replacing a backup counts as one change. If pings can be late, the tests wait longer.",
         2500.Milliseconds(),
-        "no-view");
+        "no-view") with
+    {
+        LoosenedIn = "1.11.0",
+    };
 
     // ---- Part B --------------------------------------------------------------------------------------------------------------
 
@@ -177,4 +186,7 @@ internal static class Rules
         "C",
         "Each operation is executed at most once. All operations are linearizable as long as the primary stays the same, or its backup has had time to get them all.",
         "not-linearizable");
+
+    /// <summary>The time for a new view from a step of a scenario. First a server must count as dead, or a ping must arrive.</summary>
+    public static TimeRule NextViewAfterStep => NextView.Plus(Pace.Death);
 }

@@ -27,7 +27,8 @@ public sealed class ViewFaultScenarios
             cluster.Network.Cut(cluster.ViewService, primary.Node);
             await cluster.StaysAsync(1.Seconds(), "the primary's pings arrive", Rules.Reason);
             backup.IsPinging = idle.IsPinging = true;
-            var view = await cluster.UntilAsync(Rules.NextView, "a view with a backup", cluster.ViewAsync, view => view.Backup is not null);
+            var view = await cluster.UntilAsync(
+                Rules.NextViewAfterStep, "a view with a backup", cluster.ViewAsync, view => view.Backup is not null);
             await cluster.StaysAsync(2.Seconds(), "the primary has not acknowledged the view", Rules.Acknowledged);
             cluster.Network.Join(cluster.ViewService, primary.Node);
             await cluster.AcknowledgedAsync();
@@ -157,7 +158,7 @@ public sealed class ViewFaultScenarios
             return;
         cluster.Servers.Single(server => server.Id == last.Primary).Node.Crash();
         await cluster.UntilAsync(
-            Rules.NextView, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == last.Backup);
+            Rules.NextViewAfterStep, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == last.Backup);
     }
 
     // The first pings of both servers, with view 0, arrive when the servers are in an acknowledged view.

@@ -86,8 +86,8 @@ public sealed class ViewScenarios
         }
     }
 
-    /// <summary>If a server of the view crashes while a third one is idle, a single new view contains the right primary and the right
-    /// backup.</summary>
+    /// <summary>If the primary crashes while a third server is idle, a single new view contains the right primary and the right backup. A
+    /// crashed backup may be removed in one view, and replaced in the next.</summary>
     /// <remarks>Usual bug: the service promotes the backup in one view and adds the idle server in the next. For a while there is no
     /// backup, and two views must be acknowledged.</remarks>
     [Scenario(Part = "A")]
@@ -107,7 +107,7 @@ public sealed class ViewScenarios
             order = isPrimary ? [order[1], order[2], victim] : [order[0], order[2], victim];
             var view = await cluster.BecomesAsync(order[0], order[1]);
             Rules.NextServers.Check(
-                view.Number == before.Number + 1,
+                view.Number <= before.Number + (isPrimary ? 1 : 2),
                 $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(view)}, but one new view was enough, because a server was idle");
             victim.Node.Start();
             await cluster.StaysAsync(500.Milliseconds(), "all servers ping", Rules.Reason);
@@ -134,7 +134,7 @@ public sealed class ViewScenarios
             // The view service chooses the backup, because both the third server and the restarted one are idle and alive.
             var (primary, third) = (order[isPrimary ? 1 : 0], order[2]);
             var view = await cluster.UntilAsync(
-                Rules.NextView,
+                Rules.NextViewAfterStep,
                 "a view in which the restarted server counts as a new one",
                 cluster.ViewAsync,
                 now => now.Primary == primary.Id && (now.Backup == third.Id || now.Backup == victim.Id));
@@ -245,10 +245,10 @@ public sealed class ViewScenarios
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
-        await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData);
+        await cluster.StaysAsync(3.Seconds(), "no running server has the data", Rules.PrimaryHasData, mayAddBackup: true);
         last.IsPinging = true;
         await cluster.UntilAsync(
-            Rules.NextView, "the server that pings again to be the primary", cluster.ViewAsync, view => view.Primary == last.Id);
+            Rules.NextViewAfterStep, "the server that pings again to be the primary", cluster.ViewAsync, view => view.Primary == last.Id);
 
         // The same, but none of the servers can return with its data.
         await cluster.AcknowledgedAsync();
@@ -258,7 +258,8 @@ public sealed class ViewScenarios
         await cluster.PassAsync(2.Seconds());
         foreach (var server in cluster.Servers)
             server.Node.Start();
-        await cluster.StaysAsync(3.Seconds(), "all servers crashed, and those that came back have no data", Rules.PrimaryHasData);
+        await cluster.StaysAsync(
+            3.Seconds(), "all servers crashed, and those that came back have no data", Rules.PrimaryHasData, mayAddBackup: true);
         // Time doesn't change that.
         await cluster.PassAsync(70.Seconds());
     }

@@ -95,7 +95,18 @@ public sealed class VariantTests
     // In raft, both followers have had slow clocks. In eventual, the servers agree before all elements are confirmed.
     [TestCase("raft", "late-and-seldom", "A_crash_between_two_terms_gives_no_second_vote", 0xd2194676c3f78163)]
     [TestCase("eventual", "pushes-what-was-not-confirmed", "Reconnected_halves_send_only_what_differs", 0xd1cc93983ad1df47)]
-    public void An_earlier_step_of_a_scenario_does_not_count_against_a_later_limit(string lab, string name, string scenario, ulong seed)
+    public void An_earlier_step_of_a_scenario_does_not_count_against_a_later_limit(string lab, string name, string scenario, ulong seed) =>
+        AssertPasses(lab, name, scenario, seed);
+
+    // A dead primary gets a backup; a view comes over 2.5 s after a crash; a backup is replaced in two views; locks outlast their call.
+    [TestCase("primary-backup", "changes-views-late", "Search_in_views", 0x505e10b1417e5d2aUL)]
+    [TestCase("primary-backup", "changes-views-late", "The_backup_takes_over_when_the_primary_dies", 0x8f3c94ceffe8f5cf)]
+    [TestCase("primary-backup", "removes-before-it-replaces", "An_idle_server_joins_in_the_same_view_change", 0x078aca4bcd3b720bUL)]
+    [TestCase("shard-kv", "releases-in-the-background", "Transactions_need_only_the_groups_of_their_keys", 0x2c7f3b55885971e6UL)]
+    public void A_choice_that_the_page_allows_passes(string lab, string name, string scenario, ulong seed) =>
+        AssertPasses(lab, name, scenario, seed);
+
+    private static void AssertPasses(string lab, string name, string scenario, ulong seed)
     {
         var variant = MutantBank.Open(Catalog, Catalog.LabOf(lab)).CorrectVariants().Single(one => one.Name == name);
         var solution = new MutantCompiler(Catalog.Open(lab), Catalog, hasRules: true)

@@ -105,8 +105,8 @@ public sealed partial class Service
     /// <param name="what">A description of what the scenario waits for.</param>
     /// <param name="isRight">Whether a view meets the condition.</param>
     /// <param name="within">The time limit, if late pings may keep a dead server in the view for longer.</param>
-    public Task<View> ViewAsync(string what, Func<View, bool> isRight, TimeSpan? within = null) =>
-        Cluster.UntilAsync(Rules.NextView.Plus((within - Rules.NextView.Limit) ?? TimeSpan.Zero), what, ViewAsync, isRight);
+    public Task<View> ViewAsync(string what, Func<View, bool> isRight, TimeSpan? within = null) => Cluster.UntilAsync(
+        Rules.NextViewAfterStep.Plus((within - Rules.NextViewAfterStep.Limit) ?? TimeSpan.Zero), what, ViewAsync, isRight);
 
     /// <summary>Waits, on a network without faults, for a stable view whose primary and backup both have the data.</summary>
     /// <param name="hasBackup">Whether a server is available as the backup.</param>

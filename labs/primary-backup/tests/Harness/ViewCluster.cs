@@ -39,7 +39,7 @@ public sealed class ViewCluster : Cluster
 
     /// <summary>Waits for a view with these servers in their current lives.</summary>
     public Task<View> BecomesAsync(Pinger primary, Pinger? backup) => UntilAsync(
-        Rules.NextView,
+        Rules.NextViewAfterStep,
         $"a view with {primary} as primary and {backup?.ToString() ?? "no server"} as backup",
         ViewAsync,
         view => view.Primary == primary.Id && view.Backup == backup?.Id,
@@ -52,13 +52,18 @@ public sealed class ViewCluster : Cluster
     public Task StaysAsync(TimeSpan time, string why, string anchor) => StaysAsync(time, why, Rules.Reason.WithHints(anchor));
 
     /// <summary>Checks for some time that the view doesn't change, because that would break a rule.</summary>
-    public async Task StaysAsync(TimeSpan time, string why, Rule rule)
+    public Task StaysAsync(TimeSpan time, string why, Rule rule) => StaysAsync(time, why, rule, mayAddBackup: false);
+
+    /// <summary>Checks for some time that the view doesn't change, except perhaps that a primary without a backup gets one.</summary>
+    internal async Task StaysAsync(TimeSpan time, string why, Rule rule, bool mayAddBackup)
     {
         var before = await ViewAsync();
         for (var end = World.Now + time; World.Now < end;)
         {
             await PassAsync(20.Milliseconds());
             var now = await ViewAsync();
+            if (mayAddBackup && ViewWatch.OnlyAddsBackup(before, now))
+                before = now;
             rule.Check(now == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(now)}, although {why}");
         }
     }

@@ -60,7 +60,11 @@ internal sealed class LifeWatch(World world)
         ServerId[] were = Members(before), are = Members(after);
         if (were.Except(are).FirstOrDefault(server => IsAlive(server, since)) is { } removed)
             return ($"the pings of {ViewWatch.Say(removed)} have arrived in time", Rules.Reason);
-        if (are.FirstOrDefault(server => (server == after.Primary || !were.Contains(server)) && IsDead(server, since)) is { } dead)
+        // A dead primary may get a backup, which can't take over before that primary has returned and acknowledged the view.
+        var mustBeAlive = ViewWatch.OnlyAddsBackup(before, after)
+            ? are.Except(were)
+            : are.Where(server => server == after.Primary || !were.Contains(server));
+        if (mustBeAlive.FirstOrDefault(server => IsDead(server, since)) is { } dead)
             return ($"{ViewWatch.Say(dead)} has been dead for seconds", Rules.NextServers);
         if (after is { Number: > 1, Backup: null } && after.Primary != before.Primary
             && _lives.Keys.Except(were).FirstOrDefault(server => IsAlive(server, since) && _lives[server].FirstSent < since - Pace.Death)

@@ -108,6 +108,10 @@ internal sealed class ViewWatch(World world)
             Rules.Acknowledged);
     }
 
+    /// <summary>Whether a change gives a backup to a primary that had none.</summary>
+    public static bool OnlyAddsBackup(View before, View after) =>
+        before.Backup is null && after.Backup is not null && after.Primary == before.Primary;
+
     /// <summary>Describes a view, with the last digits of each server's life.</summary>
     public static string Say(View view) => $"view {view.Number} is {SayWho(view)}";
 

@@ -121,7 +121,11 @@ internal sealed class ViewSearch : PlanSearch
             return;
         backup.IsPinging = false;
         await _cluster.UntilAsync(
-            Rules.NextView, "a view without the dead backup", _cluster.ViewAsync, now => now.Backup != view.Backup, ViewWatch.Say);
+            Rules.NextViewAfterStep,
+            "a view without the dead backup",
+            _cluster.ViewAsync,
+            now => now.Backup != view.Backup,
+            ViewWatch.Say);
     }
 
     private string? DueChange(View view)
