@@ -14,6 +14,7 @@ public interface IFifoLinks
         where TMessage : class;
 
     /// <summary>Registers the handler for one type of message. Call it in the constructor, once for each type.</summary>
+    /// <remarks>The handler of an abstract record gets all its kinds.</remarks>
     /// <param name="handler">Gets the sender's number and the message: <c>links.Handle((int sender, Marker m) =&gt; ...);</c>.</param>
     void Handle<TMessage>(Action<int, TMessage> handler)
         where TMessage : class;

@@ -8,24 +8,28 @@ namespace Labs.Framework;
 /// </para>
 /// <para>
 /// Members can be numbers, <c>bool</c>, <c>char</c>, <c>string</c>, enums, <see cref="TimeSpan"/>, <see cref="Guid"/>,
-/// <c>byte[]</c> and <c>ReadOnlyMemory&lt;byte&gt;</c>, arrays, <c>List</c>, <c>IReadOnlyList</c>, <c>ImmutableArray</c>,
-/// dictionaries (<c>Dictionary</c>, <c>IReadOnlyDictionary</c>, <c>SortedDictionary</c>) with strings, integers or enums as keys,
-/// nullable forms of these, and records of these (<c>record</c> or <c>record struct</c>). For any other type, the compiler
-/// warns (LABS007), and the first use throws. Both name the member.
+/// <c>byte[]</c> and <c>ReadOnlyMemory&lt;byte&gt;</c>, and any nesting of these in nullable forms, records (<c>record</c> or
+/// <c>record struct</c>), tuples, <c>KeyValuePair</c> and collections. For any other type, the compiler warns (LABS007), and the first use
+/// throws. Both name the member.
+/// </para>
+/// <para>
+/// The collections are arrays, <c>List</c>, <c>Queue</c>, <c>HashSet</c>, <c>SortedSet</c>, <c>Dictionary</c>, <c>SortedDictionary</c>,
+/// their usual interfaces, <c>ImmutableArray</c>, <c>ImmutableList</c>, <c>ImmutableSortedSet</c> and <c>ImmutableSortedDictionary</c>.
+/// A key or a set's item can be a tuple or a record, but can't contain a collection or bytes. A comparer is not sent, so don't use one.
 /// </para>
 /// <para>
 /// Everything in a record must arrive. So these are errors, too: fields and properties that aren't public; a property without a setter,
 /// <c>init</c> or constructor parameter, unless it is computed from others; two public constructors; a record that other records derive
-/// from. The comparer of a dictionary is not sent. A string must be valid Unicode: send binary content as <c>byte[]</c>.
+/// from, unless it is abstract. A string must be valid Unicode: send binary content as <c>byte[]</c>.
 /// </para>
 /// <para>
-/// To send one of several kinds, don't use an abstract record or an interface. Use a record with a nullable member for each kind, and
-/// set one of them: <c>sealed record Command(Put? Put = null, Get? Get = null)</c>. Or make each kind a separate request.
+/// To send one of several kinds, derive them from an abstract record in the same project. It can be a member, a reply or a saved state.
+/// But each kind of request needs its own handler.
 /// </para>
 /// <para>
 /// Limits on message size count content, not encoded bytes: 8 bytes for a number, <c>bool</c>, <c>char</c>, enum or
 /// <see cref="TimeSpan"/>; 16 for a <see cref="Guid"/>; 4 plus the length for bytes and for a string in UTF-8; 4 plus its elements for a
-/// collection; the sum of its members for a record; 1 for <see langword="null"/>.
+/// collection; the sum of its members for a record or a tuple; 1 for <see langword="null"/>, and for a kind without content.
 /// </para>
 /// </remarks>
 /// <typeparam name="TReply">The type of the reply.</typeparam>
