@@ -60,6 +60,8 @@ internal static class MemberUses
     {
         GenericInstanceMethod made =>
             made.GenericArguments.SelectMany(Parts).Concat(Arguments(made.DeclaringType)).Append(made.ElementMethod),
+        // The runtime gives an array of several dimensions its own methods, which are not members of the element type.
+        MethodReference { DeclaringType: ArrayType array } => Parts(array),
         MethodReference method => Arguments(method.DeclaringType).Append(method),
         // A captured variable is reported where it gets its value.
         FieldReference field when Synthesized.IsType(field.DeclaringType) =>

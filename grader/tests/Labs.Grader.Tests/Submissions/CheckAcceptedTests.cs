@@ -13,6 +13,8 @@ public sealed class CheckAcceptedTests
         "class C { int M(int n) { Span<int> s = stackalloc int[n]; Span<byte> t = stackalloc byte[] { 1, 2, 3 }; return s.Length + t.Length; } }",
         "class C { Span<byte> M() { Span<byte> same = stackalloc byte[] { 7, 7, 7, 7, 7, 7, 7, 7 }; return same.ToArray(); } }",
         "class C { ReadOnlySpan<byte> M() => \"text\"u8; ReadOnlySpan<int> N() => [1, 2, 3]; int[] O() => [1, 2, 3, 4, 5, 6]; }",
+        "class C { string[,] _a = { { \"a\" } }; string M() => _a[0, 0] += \"b\"; long N(DateTimeOffset[,,] t) => t[0, 0, 0].Ticks; }",
+        "class C { object M() => new Task<int>[1, 1][]; object N(object[,] a) => a[0, 0]; T O<T>(T[,] a) => a[0, 0]; }",
         "class C { int[] M(int[] a) => a[1..^1]; string N(string s) => s[1..]; int O(int[] a) => a[^1]; }",
         "class C { List<int> M(List<int> l) => [.. l, 1, 2]; ImmutableArray<int> N() => [1, 2]; IReadOnlyList<int> O() => [1, 2]; HashSet<int> P() => [1]; }",
         "class C { string M(params ReadOnlySpan<string> s) => s[0]; string N() => M(\"a\", \"b\", \"c\"); }",
