@@ -32,6 +32,13 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     public override bool IsAbstract => type.IsAbstract;
 
+    public override bool HasOwnEquals => Members<IMethodSymbol>().Any(method =>
+        method is { Name: nameof(Equals), Parameters.Length: 1, IsImplicitlyDeclared: false }
+        && Equals(View(method.Parameters[0].Type))
+        && !method.GetAttributes().Any(IsCompilerGenerated));
+
+    public override TypeView? Outer => type.ContainingType is { } outer ? View(outer) : null;
+
     public override TypeView? Base => type.BaseType is { } parent ? View(parent) : null;
 
     public override IEnumerable<TypeView> Interfaces => type.AllInterfaces.Select(View);
@@ -60,8 +67,28 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
             Members<IEventSymbol>().Where(one => one is { IsAbstract: false, AddMethod.IsImplicitlyDeclared: true })
                 .Select(one => new FieldView(one, one.Name, "private")));
 
-    public override bool Equals(object? obj) =>
-        obj is SymbolType other && SymbolEqualityComparer.Default.Equals(type, (ISymbol)other.Source);
+    public override ConstraintView Constraints()
+    {
+        var parameter = (ITypeParameterSymbol)type;
+        return new ConstraintView([.. parameter.ConstraintTypes.Select(View)])
+        {
+            NeedsClass = parameter.HasReferenceTypeConstraint,
+            NeedsStruct = parameter.HasValueTypeConstraint,
+            NeedsConstructor = parameter.HasConstructorConstraint,
+        };
+    }
+
+    public override bool HasSameDefinition(TypeView other) => Sort == TypeSort.Array
+        ? other.Sort == TypeSort.Array && other.Rank == Rank
+        : SymbolEqualityComparer.Default.Equals(type.OriginalDefinition, ((ISymbol)other.Source).OriginalDefinition);
+
+    public override TypeView With(IReadOnlyList<TypeView> arguments) =>
+        View(TypeArguments.Construct((INamedTypeSymbol)type, [.. arguments.Select(argument => (ITypeSymbol)argument.Source)]));
+
+    // To the runtime, tuples with different names are the same type.
+    public override bool Equals(object? obj) => obj is SymbolType other
+        && (SymbolEqualityComparer.Default.Equals(type, (ISymbol)other.Source)
+            || (HasSameDefinition(other) && Arguments.SequenceEqual(other.Arguments)));
 
     public override int GetHashCode() => SymbolEqualityComparer.Default.GetHashCode(type);
 

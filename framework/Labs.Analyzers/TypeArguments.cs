@@ -37,6 +37,15 @@ internal static class TypeArguments
         }
     }
 
+    /// <summary>Gives a declared type its type arguments, those of an outer type first.</summary>
+    public static INamedTypeSymbol Construct(INamedTypeSymbol type, ITypeSymbol[] arguments)
+    {
+        int ofOuter = arguments.Length - type.Arity;
+        if (ofOuter > 0)
+            type = Construct(type.ContainingType, [.. arguments.Take(ofOuter)]).GetTypeMembers(type.Name, type.Arity)[0];
+        return type.Arity == 0 ? type : type.Construct([.. arguments.Skip(ofOuter)]);
+    }
+
     /// <summary>Returns the declaration that a use of a method or a type refers to.</summary>
     public static ISymbol Declaration(ISymbol use) => ((use as IMethodSymbol)?.ReducedFrom ?? use).OriginalDefinition;
 

@@ -36,6 +36,7 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
         }
 
         messages.AddRange(Known(Arguments(uses, "Labs.Framework.IPersister")));
+        messages.AddRange(Known(Arguments(uses, "Labs.Framework.IFifoLinks")).SelectMany(WithKinds));
         foreach (var (type, use) in messages.GroupBy(message => message.Type, (_, same) => same.First()))
             CheckOf(type, use).Message(type);
         return found;
@@ -51,6 +52,12 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
                 found.Add(Diagnostic.Create(Rules.UnsendableType, place ?? use, problem));
         });
     }
+
+    // A link sends each kind of an abstract record as a message of its own.
+    private static IEnumerable<(TypeView, Location)> WithKinds((TypeView Type, Location Use) message) =>
+        message.Type is { IsRecord: true, IsAbstract: true }
+            ? RecordKind.Of(message.Type, (_, _) => { }).Select(kind => (kind.Type, message.Use)).Prepend(message)
+            : [message];
 
     // A declared request counts before it is sent. A call sends the object's own type, which a base type doesn't tell.
     private static IEnumerable<(ITypeSymbol Type, Location Place)> Requests(

@@ -171,6 +171,25 @@ internal static class LeafShapes
         internal override void Describe(Guid value, Description text) => text.Append(value.ToString());
     }
 
+    internal sealed class ReadOnlyBytes : Shape<ReadOnlyMemory<byte>>
+    {
+        internal override void Write(ref ContentWriter writer, ReadOnlyMemory<byte> value) =>
+            writer.Add(4 + value.Length).Write(value.Span);
+
+        internal override ReadOnlyMemory<byte> Read(ref MessagePackReader reader) => reader.ReadBytes()?.ToArray();
+
+        internal override void Describe(ReadOnlyMemory<byte> value, Description text) => text.AppendBytes(value.Span);
+    }
+
+    internal sealed class Bytes : Shape<Memory<byte>>
+    {
+        internal override void Write(ref ContentWriter writer, Memory<byte> value) => writer.Add(4 + value.Length).Write(value.Span);
+
+        internal override Memory<byte> Read(ref MessagePackReader reader) => reader.ReadBytes()?.ToArray();
+
+        internal override void Describe(Memory<byte> value, Description text) => text.AppendBytes(value.Span);
+    }
+
     internal sealed class Nullable<T>(Shape<T> inner) : Shape<T?>
         where T : struct
     {

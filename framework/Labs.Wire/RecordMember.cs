@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using System.Reflection;
 
 namespace Labs.Wire;
@@ -17,6 +18,13 @@ internal abstract class RecordMember<TRecord>(string name)
         return (RecordMember<TRecord>)Activator.CreateInstance(type, property, shape)!;
     }
 
+    /// <summary>Makes a member from the code that gets an item of a tuple.</summary>
+    public static RecordMember<TRecord> Make(string name, LambdaExpression get, object shape)
+    {
+        var type = typeof(OfTuple<>).MakeGenericType(typeof(TRecord), get.ReturnType);
+        return (RecordMember<TRecord>)Activator.CreateInstance(type, name, get.Compile(), shape)!;
+    }
+
     public abstract void Describe(ref TRecord record, Description text);
 
     public abstract void Write(ref ContentWriter writer, ref TRecord record);
@@ -28,6 +36,13 @@ internal abstract class RecordMember<TRecord>(string name)
         public override void Describe(ref TRecord record, Description text) => shape.Describe(_get(record), text);
 
         public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, _get(record));
+    }
+
+    private sealed class OfTuple<TValue>(string name, Func<TRecord, TValue> get, Shape<TValue> shape) : RecordMember<TRecord>(name)
+    {
+        public override void Describe(ref TRecord record, Description text) => shape.Describe(get(record), text);
+
+        public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, get(record));
     }
 
     private sealed class OfStruct<TValue>(PropertyInfo property, Shape<TValue> shape) : RecordMember<TRecord>(property.Name)

@@ -35,7 +35,8 @@ internal static class RecordReader
         return Expression.Lambda<RecordReader<T>>(Expression.Block([record, .. values], body), reader).Compile();
     }
 
-    private static MethodCallExpression Read(object shape, Type type, ParameterExpression reader)
+    /// <summary>Returns the code that reads one value of a type.</summary>
+    public static MethodCallExpression Read(object shape, Type type, ParameterExpression reader)
     {
         var shapeType = typeof(Shape<>).MakeGenericType(type);
         return Expression.Call(

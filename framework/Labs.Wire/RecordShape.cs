@@ -60,7 +60,11 @@ internal sealed class RecordShape<T> : Shape<T>
         return record;
     }
 
-    internal override void Describe(T value, Description text)
+    // A tuple among the type arguments would look like the record's members.
+    internal override void Describe(T value, Description text) =>
+        DescribeAs(_name.Contains('(', StringComparison.Ordinal) ? _name.Split('<')[0] : _name, value, text);
+
+    internal void DescribeAs(string name, T value, Description text)
     {
         if (value is null)
         {
@@ -68,7 +72,7 @@ internal sealed class RecordShape<T> : Shape<T>
             return;
         }
 
-        text.Append(_name);
+        text.Append(name);
         text.Append(" {");
         for (int i = 0; i < _members.Length && !text.IsFull; i++)
         {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Labs.Framework;
 
@@ -33,6 +34,11 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override bool IsAbstract => type.IsAbstract;
 
+    public override bool HasOwnEquals => type.GetMethod(nameof(Equals), Declared | BindingFlags.ExactBinding, [type]) is { } equals
+        && !equals.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
+
+    public override TypeView? Outer => type.DeclaringType is { } outer ? Of(outer) : null;
+
     public override TypeView? Base => type.BaseType is { } parent ? Of(parent) : null;
 
     public override IEnumerable<TypeView> Interfaces => type.GetInterfaces().Select(Of);
@@ -54,6 +60,22 @@ internal sealed class ReflectedType(Type type) : TypeView
     /// <summary>Creates a check that throws a <see cref="MessageException"/> at the first problem.</summary>
     public static TypeCheck StrictCheck() => new((problem, _) => throw new MessageException(problem));
 
+    /// <summary>Returns a type without its type arguments.</summary>
+    public static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+
+    public override bool HasSameDefinition(TypeView other) =>
+        type.IsArray ? other.Sort == TypeSort.Array && other.Rank == Rank : Definition(type) == Definition((Type)other.Source);
+
+    public override TypeView With(IReadOnlyList<TypeView> arguments) =>
+        Of(type.MakeGenericType([.. arguments.Select(argument => (Type)argument.Source)]));
+
+    public override ConstraintView Constraints() => new(Array.ConvertAll(type.GetGenericParameterConstraints(), Of))
+    {
+        NeedsClass = type.GenericParameterAttributes.HasFlag(GenericParameterAttributes.ReferenceTypeConstraint),
+        NeedsStruct = type.GenericParameterAttributes.HasFlag(GenericParameterAttributes.NotNullableValueTypeConstraint),
+        NeedsConstructor = type.GenericParameterAttributes.HasFlag(GenericParameterAttributes.DefaultConstructorConstraint),
+    };
+
     public override bool Equals(object? obj) => obj is ReflectedType other && type.Equals(other.Source);
 
     public override int GetHashCode() => type.GetHashCode();
@@ -74,8 +96,6 @@ internal sealed class ReflectedType(Type type) : TypeView
         {
             IsReadOnly = field.IsInitOnly,
         };
-
-    private static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     private static IEnumerable<Type> TypesOf(Assembly assembly)
     {

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Labs.Framework;
 
 namespace Labs.Wire;
@@ -23,11 +24,18 @@ public sealed record SavedState(byte[] Bytes, string Type, long Size)
         where T : class
     {
         // Reports a type that can't be saved at the first start, before anything was saved.
-        Shape.Of<T>();
+        var shape = Shape.Of<T>();
         if (saved is null)
             return null;
-        if (!string.Equals(saved.Type, typeof(T).FullName, StringComparison.Ordinal))
-            throw new MessageException($"The saved state is a {saved.Type}, not a {typeof(T).FullName}; load the same type that you saved.");
-        return MessageCodec.Decode<T>(saved.Bytes);
+        if (string.Equals(saved.Type, typeof(T).FullName, StringComparison.Ordinal))
+            return MessageCodec.Decode<T>(saved.Bytes);
+
+        // Save(new Leader()) saves a Leader, but after a restart the server can only ask for the abstract record.
+        var kinds = (shape as AbstractShape<T>)?.Kinds ?? [];
+        var derived = kinds.SelectMany(kind => ReflectedType.Of(kind).Hierarchy).Select(view => (Type)view.Source)
+            .FirstOrDefault(type => type.FullName == saved.Type && type.IsSubclassOf(typeof(T)))
+            ?? throw new MessageException($"The saved state is a {saved.Type}, not a {typeof(T).FullName}; load the same type that you saved.");
+        var load = typeof(SavedState).GetMethod(nameof(Load))!.MakeGenericMethod(derived);
+        return (T?)load.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [saved], null);
     }
 }

@@ -11,7 +11,19 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
     /// <summary>The records that were built.</summary>
     public Dictionary<Type, object> Built { get; } = [];
 
-    public object Find(Type type) => WireForms.Of(ReflectedType.Of(type)) switch
+    public object Find(Type type) => Find(new DeclaredType(type, []));
+
+    private object Find(DeclaredType declared) => WireForms.Of(ReflectedType.Of(declared.Type)) switch
+    {
+        WireForm.Nullable => Make(typeof(LeafShapes.Nullable<>), declared.Type.GenericTypeArguments, Find(declared.Arguments[0])),
+        WireForm.Tuple => Make(typeof(TupleShape<>), [declared.Type], declared.ItemNames, Array.ConvertAll(declared.Items, Find)),
+        WireForm.Record => Record(declared.Type),
+        var form when WireForms.IsSequence(form) => Collection(typeof(SequenceShape<,>), form, declared),
+        var form when WireForms.IsDictionary(form) => Collection(typeof(DictionaryShape<,,>), form, declared),
+        var form => Leaf(form, declared.Type),
+    };
+
+    private object Leaf(WireForm form, Type type) => form switch
     {
         WireForm.Boolean => new LeafShapes.Boolean(),
         WireForm.Character => new LeafShapes.Character(),
@@ -21,16 +33,10 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
         WireForm.Text => new LeafShapes.Text(),
         WireForm.Time => new LeafShapes.Time(),
         WireForm.Identifier => new LeafShapes.Identifier(),
-        WireForm.Bytes => new CollectionShapes.Bytes(),
-        WireForm.ReadOnlyBytes => new CollectionShapes.ReadOnlyBytes(),
-        WireForm.Enumeration => Wrap(typeof(LeafShapes.Enumeration<,>), [type], [type.GetEnumUnderlyingType()]),
-        WireForm.Nullable => Wrap(typeof(LeafShapes.Nullable<>), [], type.GetGenericArguments()),
-        WireForm.Array => Wrap(typeof(CollectionShapes.Array<>), [], [type.GetElementType()!]),
-        WireForm.List => Wrap(typeof(CollectionShapes.List<>), [], type.GetGenericArguments()),
-        WireForm.ReadOnlyList => Wrap(typeof(CollectionShapes.ReadOnlyList<>), [], type.GetGenericArguments()),
-        WireForm.ImmutableArray => Wrap(typeof(CollectionShapes.Immutable<>), [], type.GetGenericArguments()),
-        WireForm.Dictionary => Wrap(typeof(CollectionShapes.Dictionary<,,>), [type], type.GetGenericArguments()),
-        WireForm.Record => Record(type),
+        WireForm.Bytes => new LeafShapes.Bytes(),
+        WireForm.ReadOnlyBytes => new LeafShapes.ReadOnlyBytes(),
+        WireForm.Enumeration =>
+            Make(typeof(LeafShapes.Enumeration<,>), [type, type.GetEnumUnderlyingType()], Find(type.GetEnumUnderlyingType())),
         _ => throw new UnreachableException($"{type} has passed the check, but has no shape."),
     };
 
@@ -38,7 +44,8 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
     {
         if (known.TryGetValue(record, out object? shape) || Built.TryGetValue(record, out shape))
             return shape;
-        var method = typeof(ShapeBuilder).GetMethod(nameof(BuildRecord), BindingFlags.Instance | BindingFlags.NonPublic)!;
+        string build = record.IsAbstract ? nameof(BuildAbstract) : nameof(BuildRecord);
+        var method = typeof(ShapeBuilder).GetMethod(build, BindingFlags.Instance | BindingFlags.NonPublic)!;
         return method.MakeGenericMethod(record).Invoke(this, BindingFlags.DoNotWrapExceptions, null, null, null)!;
     }
 
@@ -48,14 +55,27 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
         PropertyInfo[] properties = [.. rules.Members.Select(member => (PropertyInfo)member.Source)];
         var shape = new RecordShape<T>();
         Built.Add(typeof(T), shape);
-        object[] parts = [.. properties.Select(property => Find(property.PropertyType))];
+        object[] parts = [.. properties.Select(property => Find(DeclaredType.Of(property)))];
         shape.SetMembers([.. properties.Zip(parts, RecordMember<T>.Make)], () => RecordReader.Make<T>(rules, parts));
         return shape;
     }
 
-    // Makes a shape that takes the shapes of its parts.
-    private object Wrap(Type shape, Type[] whole, Type[] parts) => Make(shape, [.. whole, .. parts], Array.ConvertAll(parts, Find));
+    private AbstractShape<T> BuildAbstract<T>()
+    {
+        var shape = new AbstractShape<T>();
+        Built.Add(typeof(T), shape);
+        foreach (var kind in check.Kinds[ReflectedType.Of(typeof(T))])
+            shape.Add(kind, Record((Type)kind.Type.Source));
+        return shape;
+    }
 
-    private static object Make(Type shape, Type[] arguments, params object[] parts) =>
+    private object Collection(Type shape, WireForm form, DeclaredType declared)
+    {
+        var parts = declared.Arguments;
+        var copyCheck = WireForms.TakesAnyValue(ReflectedType.Of(declared.Type)) ? null : new CopyCheck(declared.Type, form);
+        return Make(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
+    }
+
+    private static object Make(Type shape, Type[] arguments, params object?[] parts) =>
         Activator.CreateInstance(shape.MakeGenericType(arguments), parts)!;
 }

@@ -54,7 +54,11 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     public bool StillDescribes(object? value) => IsFrozen && ReferenceEquals(Source, value) && HasSameBytes();
 
     /// <summary>Returns the value with all of its parts, for the key of a dictionary.</summary>
-    public string OnOneLine() => Parts.Length == 0 ? text : $"({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
+    public string OnOneLine() =>
+        Parts.Length == 0 ? text : $"{KindName()}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
+
+    // Two kinds of an abstract record may have the same members.
+    private string KindName() => Source is not (ValueType or Array) && Source?.GetType().BaseType is { IsAbstract: true } ? text : "";
 
     private bool HasSameBytes()
     {

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Labs.Framework;
 using Labs.Simulation;
 using Labs.Wire;
@@ -23,12 +24,32 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         _sent[receiver]++;
         var queue = _queues[receiver] ??= [];
         var origin = SourceMarks.Kernel?.Trail?.Take();
-        queue.Enqueue(new Waiting(new Packet<TMessage>(node.Id, _sent[receiver], copy), origin));
+        queue.Enqueue(new Waiting(Pack(_sent[receiver], copy), origin));
         if (queue.Count == 1)
             node.Start(() => TransmitAsync(node.Connect($"server/{receiver}"), queue));
     }
 
     public void Handle<TMessage>(Action<int, TMessage> handler)
+        where TMessage : class
+    {
+        if (!typeof(TMessage).IsAbstract || Shape.Of<TMessage>() is not AbstractShape<TMessage> shape)
+        {
+            HandleExactly(handler);
+            return;
+        }
+
+        var handle = typeof(FifoLinks).GetMethod(nameof(HandleExactly), BindingFlags.Instance | BindingFlags.NonPublic)!;
+        foreach (var kind in shape.Kinds)
+            handle.MakeGenericMethod(kind).Invoke(this, BindingFlags.DoNotWrapExceptions, null, [handler], null);
+    }
+
+    // As in a call, the message's own type chooses the handler, even if the sender knows only its abstract record.
+    private IRequest<Ack> Pack<TMessage>(int number, TMessage message)
+        where TMessage : class => typeof(TMessage).IsAbstract
+        ? (IRequest<Ack>)Activator.CreateInstance(typeof(Packet<>).MakeGenericType(message.GetType()), node.Id, number, message)!
+        : new Packet<TMessage>(node.Id, number, message);
+
+    private void HandleExactly<TMessage>(Action<int, TMessage> handler)
         where TMessage : class => node.Handle((Packet<TMessage> packet) =>
     {
         if (packet.Number > _received[packet.From])

@@ -35,6 +35,15 @@ internal static class SourceName
     public static string WithArticle(string name) =>
         (name[0] is 'a' or 'A' or 'e' or 'E' or 'i' or 'I' or 'o' or 'O' ? "an " : "a ") + name;
 
+    /// <summary>Returns the name in an assembly, without the hash of a path that the modifier <c>file</c> puts before it.</summary>
+    public static string Declared(TypeView type)
+    {
+        string name = type.MetadataName;
+        int hash = name.IndexOf(">F", StringComparison.Ordinal);
+        int end = hash < 0 ? -1 : name.IndexOf("__", hash, StringComparison.Ordinal);
+        return end < 0 ? name : name.Remove(0, end + 2);
+    }
+
     private static string Of(TypeView type, int depth)
     {
         if (depth > DepthMax)
@@ -49,7 +58,7 @@ internal static class SourceName
             return $"({Arguments()})";
         if (type.MetadataName.StartsWith("<>f__AnonymousType", StringComparison.Ordinal))
             return "anonymous type";
-        string[] parts = type.MetadataName.Split('`');
+        string[] parts = Declared(type).Split('`');
         return parts.Length == 1 ? parts[0] : $"{parts[0]}<{Arguments()}>";
 
         string Arguments() => string.Join(", ", type.Arguments.Select(argument => Of(argument, depth + 1)));

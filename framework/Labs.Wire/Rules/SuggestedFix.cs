@@ -3,11 +3,7 @@ namespace Labs.Wire;
 /// <summary>Explains why a type can't be serialized, and what to write instead.</summary>
 internal static class SuggestedFix
 {
-    /// <summary>The <see cref="TypeView.Id"/> of a dictionary's elements.</summary>
-    public const string EntryId = "System.Collections.Generic.KeyValuePair`2";
-
-    private const string SeveralKinds = "to send one of several kinds, use a sealed record with a nullable member for each kind";
-    private const int KindsMax = 3;
+    private const string SeveralKinds = "to send one of several kinds, derive them from an abstract record";
 
     /// <summary>Returns the end of a sentence that begins with the member's name: <c>is a DateTime, which can't be serialized; send ...
     /// instead</c>.</summary>
@@ -19,7 +15,7 @@ internal static class SuggestedFix
         type is { Id: "System.Object" } or { Sort: TypeSort.Interface, IsFromBaseLibrary: false }
             ? $"Declare the record that you send; {SeveralKinds}"
         : type.IsFromBaseLibrary || type.Sort is TypeSort.Array or TypeSort.Enum ? "Make it a member of a 'sealed record'"
-        : "Declare it as 'sealed record'";
+        : $"Declare it as '{RecordFor(type)}'";
 
     /// <summary>Says how to turn a field into a property that the same code can still assign.</summary>
     public static string ForField(bool isReadOnly) =>
@@ -28,20 +24,11 @@ internal static class SuggestedFix
     /// <summary>Says how to give a property a public setter that the same code can still use.</summary>
     public static string ForSetter(bool hasSetter) => hasSetter ? "make its setter public" : "write '{ get; init; }'";
 
-    /// <summary>Says how to send one of the records that derive from a record.</summary>
-    public static string ForKinds(TypeView record, IReadOnlyList<TypeView> kinds)
-    {
-        var members = kinds.Where(kind => !kind.IsAbstract).Select(kind => $"{kind}? {BareName(kind)}").ToList();
-        if (members.Count == 0)
-            return SeveralKinds;
-        string list = string.Join(", ", members.Take(KindsMax)) + (members.Count > KindsMax ? ", ..." : "");
-        return $"{SeveralKinds}, such as 'Any{BareName(record)}({list})'";
-    }
-
     /// <summary>Returns the type of a collection's elements; null if it has none.</summary>
-    public static TypeView? ElementOf(TypeView type) => type.As("System.Collections.Generic.IEnumerable`1")?.Arguments[0];
-
-    private static string BareName(TypeView type) => type.MetadataName.Split('`')[0];
+    public static TypeView? ElementOf(TypeView type) =>
+        type is { Sort: TypeSort.Array } or { Id: "System.Memory`1" or "System.ReadOnlyMemory`1" }
+            ? type.Arguments[0]
+            : type.As("System.Collections.Generic.IEnumerable`1")?.Arguments[0];
 
     private static string Reason(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
     {
@@ -53,7 +40,6 @@ internal static class SuggestedFix
         _ when type.As("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
         _ when IsTask(type) => "; await it and send its result instead",
         _ when type.As("System.Exception") is not null => "; send its message as a string instead",
-        _ when type.As("System.Runtime.CompilerServices.ITuple") is not null => "; send a record with named members instead",
         _ when type.As("System.Collections.IEnumerable") is not null => Collection(ElementOf(type)),
         _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
         _ => Own(type),
@@ -66,7 +52,7 @@ internal static class SuggestedFix
     private static string Collection(TypeView? element) => element switch
     {
         null => "; send an array or a List of a named type instead",
-        { Id: EntryId } => $"; send a Dictionary<{element.Arguments[0]}, {element.Arguments[1]}> instead",
+        { Id: WireForms.PairId } => $"; send a Dictionary<{element.Arguments[0]}, {element.Arguments[1]}> instead",
         _ => $"; send a List<{element}> or {SourceName.WithArticle($"{element}[]")} instead",
     };
 
@@ -74,6 +60,8 @@ internal static class SuggestedFix
     {
         TypeSort.Interface => $", an interface, so the receiver can't know its type; declare a record instead, or, {SeveralKinds}",
         TypeSort.Struct => ", a struct that isn't a record; declare it as 'record struct'",
-        _ => ", a class that isn't a record; declare it as 'sealed record'",
+        _ => $", a class that isn't a record; declare it as '{RecordFor(type)}'",
     };
+
+    private static string RecordFor(TypeView type) => type.IsAbstract || type.Derived.Any() ? "abstract record" : "sealed record";
 }

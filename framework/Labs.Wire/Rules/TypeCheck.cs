@@ -18,6 +18,9 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     /// <summary>The records that were checked.</summary>
     public Dictionary<TypeView, RecordRules> Records { get; } = [];
 
+    /// <summary>The kinds of each abstract record that was checked.</summary>
+    public Dictionary<TypeView, List<RecordKind>> Kinds { get; } = [];
+
     /// <summary>Checks what only a request must fulfil, and returns the type of its reply; null if it isn't a request.</summary>
     public TypeView? ReplyOf(TypeView request)
     {
@@ -52,16 +55,15 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
 
     private void Part(TypeView type, Func<string> member, string verb)
     {
-        switch (WireForms.Of(type))
+        var form = WireForms.Of(type);
+        switch (form)
         {
             case WireForm.Nullable:
                 Part(type.Arguments[0], member, verb);
                 break;
-            case WireForm.Array or WireForm.List or WireForm.ReadOnlyList or WireForm.ImmutableArray:
-                Part(type.Arguments[0], member, "contains");
-                break;
-            case WireForm.Dictionary:
-                Entries(type.Arguments, member);
+            case WireForm.Tuple:
+            case var _ when WireForms.HasItems(form):
+                Items(form, type.Arguments, member);
                 break;
             case WireForm.Record:
                 Record(type, () => $"{member()} {verb} {SourceName.WithArticle(type)}, an abstract record");
@@ -87,33 +89,45 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     // The collection that replaces a refused one has the same elements.
     private void Elements(TypeView type, Func<string> member)
     {
-        if (!type.IsFromBaseLibrary || SuggestedFix.ElementOf(type) is not { } element)
+        if (type is { IsFromBaseLibrary: false, Sort: not TypeSort.Array } || SuggestedFix.ElementOf(type) is not { } element)
             return;
-        if (element.Id == SuggestedFix.EntryId)
-            Entries(element.Arguments, member);
+        if (element.Id == WireForms.PairId)
+            Items(WireForm.Dictionary, element.Arguments, member);
         else if (type.Arguments.Contains(element))
             Part(element, member, "contains");
     }
 
-    private void Entries(IReadOnlyList<TypeView> arguments, Func<string> member)
+    private void Items(WireForm form, IReadOnlyList<TypeView> arguments, Func<string> member)
     {
-        if (!WireForms.IsKey(arguments[0]))
-            Report($"{member()} has keys of type {arguments[0]}; only strings, integers and enums can be keys.");
-        Part(arguments[1], member, "contains");
+        foreach (var argument in arguments)
+            Part(argument, member, "contains");
+        if (!_isEndless && KeyRules.ProblemOf(form, arguments[0]) is { } problem)
+            Report($"{member()} {problem}.");
     }
 
     private void Record(TypeView record, Func<string> asAbstract)
     {
-        var kinds = record.Derived.OrderBy(kind => kind.MetadataName, StringComparer.Ordinal).ToList();
-        string fix = SuggestedFix.ForKinds(record, kinds);
         if (record.IsAbstract)
-            Report($"{asAbstract()}, so the receiver can't know its type; {fix}.");
-        else if (kinds.Count > 0)
-            Report($"{kinds[0]} derives from {record}, so its extra members would be lost; seal {record}, or, {fix}.");
+        {
+            AbstractRecord(record, asAbstract);
+            return;
+        }
 
-        // What replaces an abstract record contains its kinds.
-        foreach (var sent in record.IsAbstract ? kinds.Where(kind => !kind.IsAbstract && kind.Arguments.Count == 0) : [record])
-            Members(sent);
+        if (record.Derived.OrderBy(type => type.MetadataName, StringComparer.Ordinal).FirstOrDefault() is { } derived)
+            Report($"{derived} derives from {record}, so its extra members would be lost; derive both from an abstract record instead.");
+        Members(record);
+    }
+
+    private void AbstractRecord(TypeView record, Func<string> subject)
+    {
+        if (Kinds.ContainsKey(record))
+            return;
+        var kinds = RecordKind.Of(record, ReportAt);
+        Kinds.Add(record, kinds);
+        if (kinds.Count == 0)
+            Report($"{subject()} without a kind that can be sent; derive a sealed record from it, in the same project.");
+        foreach (var kind in kinds)
+            Members(kind.Type);
     }
 
     private void Members(TypeView record)
@@ -121,14 +135,14 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         if (_isEndless || Records.ContainsKey(record))
             return;
         _outermost ??= record;
-        if (Records.Count == RecordsMax)
+        if (Records.Count == RecordsMax || record.IsHuge)
         {
             _isEndless = true;
             report($"{_outermost} contains more than {RecordsMax} types of records; send fewer.", []);
             return;
         }
 
-        var rules = new RecordRules(record, (problem, source) => report(problem, [.. _path, source]));
+        var rules = new RecordRules(record, ReportAt);
         Records.Add(record, rules);
         foreach (var member in rules.Members)
         {
@@ -139,4 +153,6 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     }
 
     private void Report(string problem) => report(problem, _path);
+
+    private void ReportAt(string problem, object source) => report(problem, [.. _path, source]);
 }

@@ -4,6 +4,8 @@ namespace Labs.Wire;
 /// <remarks>Labs.Analyzers compiles the files of this folder, too, so they may use only .NET Standard 2.0.</remarks>
 internal abstract class TypeView
 {
+    private const int NamesMax = 1024;
+
     /// <summary>The <c>Type</c> or the symbol.</summary>
     public abstract object Source { get; }
 
@@ -25,7 +27,13 @@ internal abstract class TypeView
 
     public abstract bool IsAbstract { get; }
 
+    /// <summary>Whether a record declares its <c>Equals</c> in the source, in place of the compiler's.</summary>
+    public abstract bool HasOwnEquals { get; }
+
     public abstract TypeView? Base { get; }
+
+    /// <summary>The type inside which this one is declared; null if there is none.</summary>
+    public abstract TypeView? Outer { get; }
 
     /// <summary>All interfaces, including inherited ones.</summary>
     public abstract IEnumerable<TypeView> Interfaces { get; }
@@ -51,6 +59,9 @@ internal abstract class TypeView
 
     public bool IsTuple => Id.StartsWith("System.ValueTuple`", StringComparison.Ordinal);
 
+    /// <summary>Whether no source could spell it out. A generic record can contain itself with arguments that keep doubling.</summary>
+    public bool IsHuge => CountNames(0) > NamesMax;
+
     /// <summary>The type itself, and then its base types.</summary>
     public IEnumerable<TypeView> Hierarchy
     {
@@ -64,12 +75,24 @@ internal abstract class TypeView
     /// <summary>Finds the type itself, a base type or an interface by its <see cref="Id"/>.</summary>
     public TypeView? As(string id) => Hierarchy.Concat(Interfaces).FirstOrDefault(type => type.Id == id);
 
+    /// <summary>Whether two types differ at most in their <see cref="Arguments"/>.</summary>
+    public abstract bool HasSameDefinition(TypeView other);
+
+    /// <summary>Gives a generic type its <see cref="Arguments"/>, which must meet its constraints.</summary>
+    public abstract TypeView With(IReadOnlyList<TypeView> arguments);
+
+    /// <summary>Returns the constraints of a type parameter.</summary>
+    public abstract ConstraintView Constraints();
+
     public abstract override bool Equals(object? obj);
 
     public abstract override int GetHashCode();
 
     /// <summary>Returns the name as in C# source code.</summary>
     public override string ToString() => SourceName.Of(this);
+
+    private int CountNames(int before) =>
+        before > NamesMax ? before : Arguments.Aggregate(before + 1, (count, argument) => argument.CountNames(count));
 }
 
 /// <summary>The sorts of types that C# has.</summary>
@@ -80,6 +103,19 @@ internal enum TypeSort
     Interface,
     Enum,
     Array,
+}
+
+/// <summary>The <c>where</c> clause of a type parameter.</summary>
+internal sealed class ConstraintView(IReadOnlyList<TypeView> types)
+{
+    /// <summary>The base class and the interfaces that an argument must have.</summary>
+    public IReadOnlyList<TypeView> Types => types;
+
+    public bool NeedsClass { get; set; }
+
+    public bool NeedsStruct { get; set; }
+
+    public bool NeedsConstructor { get; set; }
 }
 
 /// <summary>A member of a <see cref="TypeView"/>.</summary>

@@ -1,6 +1,6 @@
 namespace Labs.Wire;
 
-/// <summary>The ways in which a value is encoded. The codec has a shape for each.</summary>
+/// <summary>The ways in which a value is encoded. The form of a collection is named after the class of its copy.</summary>
 internal enum WireForm
 {
     /// <summary>The type can't be encoded.</summary>
@@ -20,8 +20,15 @@ internal enum WireForm
     Nullable,
     Array,
     List,
-    ReadOnlyList,
     ImmutableArray,
+    ImmutableList,
+    Queue,
+    HashSet,
+    SortedSet,
+    ImmutableSortedSet,
     Dictionary,
+    SortedDictionary,
+    ImmutableSortedDictionary,
+    Tuple,
     Record,
 }

@@ -3,6 +3,15 @@ namespace Labs.Wire;
 /// <summary>The list of the types that a message can contain.</summary>
 internal static class WireForms
 {
+    /// <summary>The <see cref="TypeView.Id"/> of a dictionary's entries.</summary>
+    public const string PairId = Generic + "KeyValuePair`2";
+
+    /// <summary>The index of the type argument in which a long tuple keeps its further items, as another tuple.</summary>
+    public const int TupleRest = 7;
+
+    private const string Generic = "System.Collections.Generic.";
+    private const string Immutable = "System.Collections.Immutable.";
+
     /// <summary>Returns how a type is encoded, without looking at its elements or members.</summary>
     public static WireForm Of(TypeView type) => type.Sort switch
     {
@@ -11,9 +20,28 @@ internal static class WireForms
         _ => OfNamed(type),
     };
 
-    /// <summary>Whether a type can be the key of a dictionary.</summary>
-    public static bool IsKey(TypeView type) =>
-        Of(type) is WireForm.Text or WireForm.Enumeration or WireForm.Integer or WireForm.WideInteger;
+    public static bool IsSequence(WireForm form) => form is WireForm.Array or WireForm.List or WireForm.ImmutableArray
+        or WireForm.ImmutableList or WireForm.Queue or WireForm.HashSet or WireForm.SortedSet or WireForm.ImmutableSortedSet;
+
+    public static bool IsDictionary(WireForm form) =>
+        form is WireForm.Dictionary or WireForm.SortedDictionary or WireForm.ImmutableSortedDictionary;
+
+    public static bool IsSorted(WireForm form) =>
+        form is WireForm.SortedSet or WireForm.ImmutableSortedSet or WireForm.SortedDictionary or WireForm.ImmutableSortedDictionary;
+
+    /// <summary>Whether it is the form of a collection or of bytes.</summary>
+    public static bool HasItems(WireForm form) =>
+        IsSequence(form) || IsDictionary(form) || form is WireForm.Bytes or WireForm.ReadOnlyBytes;
+
+    /// <summary>Whether a collection of this type is sent whatever its class and its comparer are.</summary>
+    /// <remarks>These dictionaries lose their comparer without an error, because existing solutions send them with one.</remarks>
+    public static bool TakesAnyValue(TypeView collection) => collection.Id switch
+    {
+        Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2" =>
+            Of(collection.Arguments[0]) is WireForm.Text or WireForm.Enumeration or WireForm.Integer or WireForm.WideInteger,
+        Generic + "List`1" or Generic + "IReadOnlyList`1" or Immutable + "ImmutableArray`1" => true,
+        _ => collection.Sort == TypeSort.Array,
+    };
 
     private static WireForm OfNamed(TypeView type) => type.Id switch
     {
@@ -30,14 +58,25 @@ internal static class WireForms
         "System.Memory`1" when type.Arguments[0].Id == "System.Byte" => WireForm.Bytes,
         "System.ReadOnlyMemory`1" when type.Arguments[0].Id == "System.Byte" => WireForm.ReadOnlyBytes,
         "System.Nullable`1" => WireForm.Nullable,
-        "System.Collections.Generic.List`1" => WireForm.List,
-        "System.Collections.Generic.IReadOnlyList`1" => WireForm.ReadOnlyList,
-        "System.Collections.Immutable.ImmutableArray`1" => WireForm.ImmutableArray,
 
-        // The order of their entries doesn't depend on the process, so the same run always sends the same bytes.
-        "System.Collections.Generic.Dictionary`2" => WireForm.Dictionary,
-        "System.Collections.Generic.IReadOnlyDictionary`2" => WireForm.Dictionary,
-        "System.Collections.Generic.SortedDictionary`2" => WireForm.Dictionary,
+        // The order of these collections doesn't depend on the process, so the same run always sends the same bytes.
+        Generic + "List`1" or Generic + "IList`1" or Generic + "IReadOnlyList`1" => WireForm.List,
+        Generic + "ICollection`1" or Generic + "IReadOnlyCollection`1" or Generic + "IEnumerable`1" => WireForm.List,
+        Generic + "Queue`1" => WireForm.Queue,
+        Generic + "HashSet`1" or Generic + "ISet`1" or Generic + "IReadOnlySet`1" => WireForm.HashSet,
+        Generic + "SortedSet`1" => WireForm.SortedSet,
+        Generic + "Dictionary`2" or Generic + "IDictionary`2" or Generic + "IReadOnlyDictionary`2" => WireForm.Dictionary,
+        Generic + "SortedDictionary`2" => WireForm.SortedDictionary,
+        Immutable + "ImmutableArray`1" => WireForm.ImmutableArray,
+        Immutable + "ImmutableList`1" or Immutable + "IImmutableList`1" => WireForm.ImmutableList,
+        Immutable + "ImmutableSortedSet`1" => WireForm.ImmutableSortedSet,
+        Immutable + "ImmutableSortedDictionary`2" => WireForm.ImmutableSortedDictionary,
+
+        PairId => WireForm.Tuple,
+        _ when IsTuple(type, "System.ValueTuple`") || IsTuple(type, "System.Tuple`") => WireForm.Tuple,
         _ => type.IsRecord ? WireForm.Record : WireForm.None,
     };
+
+    private static bool IsTuple(TypeView type, string family) => type.Id.StartsWith(family, StringComparison.Ordinal)
+        && (type.Arguments.Count <= TupleRest || IsTuple(type.Arguments[TupleRest], family));
 }

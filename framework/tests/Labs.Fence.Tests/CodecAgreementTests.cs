@@ -20,9 +20,46 @@ internal sealed class CodecAgreementTests
         "Queue<int>", "IList<int>", "IEnumerable<int>", "ImmutableList<int>", "ImmutableArray<int>", "IReadOnlyList<int>", "ArrayList",
         "IDictionary<int, int>", "IReadOnlyDictionary<int, int>", "SortedDictionary<int, int>", "Dictionary<int, int>.KeyCollection", "Action",
         "Func<int>", "Task", "ValueTask<int>", "IOException", "IComparable", "JsonElement", "System.Numerics.BigInteger",
+        "ISet<int>", "IReadOnlySet<int>", "ICollection<int>", "IReadOnlyCollection<int>", "IImmutableList<int>", "ImmutableSortedSet<int>",
+        "ImmutableSortedDictionary<int, int>", "ImmutableHashSet<int>", "Stack<int>", "(int, byte[])", "(int, DateTime)", "ValueTuple",
+        "ValueTuple<int>", "ValueTuple<int, int, int, int, int, int, int, int>", "Tuple<int, int, int, int, int, int, int, Tuple<int>>",
     ];
 
-    private static readonly string[] Places = ["@", "List<@[]>", "Dictionary<@, @>"];
+    private static readonly string[] Places = ["@", "List<@[]>", "Dictionary<@, @>", "(@ One, int)", "SortedSet<@>[]"];
+
+    // Each declares the saved state S, and has a part of its refusal, or null.
+    private static readonly (string Code, string? Refusal)[] KindsAndKeys =
+    [
+        ("public abstract record S; public abstract record M : S; public record A(S Next) : M; public record B() : A(default(S));", null),
+        ("public abstract record S; public abstract record M : S; record A(Half H) : M;", "A.H is a Half"),
+        ("public abstract record S { S() { } sealed record A : S; } ", null),
+        ("public abstract record S; file record A(Half H) : S;", "A.H is a Half"),
+        ("public abstract record S; class X { record A : S; } class Y { record A : S; }", null),
+        ("public abstract record S; record A<T>(T V) : S;", "can't know its T"),
+        ("public abstract record S; public abstract record M<T>(T V) : S; public record A(int V) : M<int>(V);", null),
+        ("public record S(K<int> K); public abstract record K<T>; record A<T>(T V) : K<T>; record B(Half H) : K<long>;", null),
+        ("public record S(K<Half> K); public abstract record K<T> { record A(T V) : K<T>; }", "A.V is a Half"),
+        ("public record S(K<int, Half[]> K); public abstract record K<T, U>; record A<U, T>(U V) : K<T, U[]>;", "A<Half, int>.V is a Half"),
+        ("public record S(K<int, long> K); public abstract record K<T, U>; record A<T> : K<T, T>;", "without a kind"),
+        ("public record S(K<(int A, int B)> K); public abstract record K<T>; record A : K<(int, int)>;", null),
+        ("public record S(K<int?> K); public abstract record K<T>; record A<T> : K<T> where T : struct;", "without a kind"),
+        ("public record S(K<int> K); public abstract record K<T>; record A<T> : K<T> where T : class;", "without a kind"),
+        ("public record S(K<string> K); public abstract record K<T>; record A<T> : K<T> where T : new();", "without a kind"),
+        ("public record S(K<S> K); public abstract record K<T>; record A<T> : K<T> where T : IComparable<T>;", "without a kind"),
+        ("public record S(K<int> K); public abstract record K<T>; record A<T> : K<T> where T : unmanaged, IComparable<T>;", null),
+        ("public record S(K<int> K); public abstract record K<T>; record A<T>(K<List<T>> Next) : K<T>;", "more than 256 types"),
+        ("public record S(K<int> K); public record K<T>(T V, K<(T, T)> Next);", "more than 256 types"),
+        ("public record S { public S((int, int) at) { } public (int Term, int Index) At { get; } }", null),
+        ("public record S(HashSet<K> All); public abstract record K; record A(K Next) : K;", null),
+        ("public record S(HashSet<K> All); public abstract record K; record A(byte[] B) : K;", "a byte[] is compared by reference"),
+        ("public record S(HashSet<S> All);", "compared by reference"),
+        ("public record S(HashSet<K> All); public sealed record K(byte[] B) { public bool Equals(K? k) => true; }", null),
+        ("public record S(HashSet<K> All); public record struct K(byte[] B) { public bool Equals(K k) => true; }", null),
+        ("public record S(HashSet<K> All); public record struct K(byte[] B);", "compared by reference"),
+        ("public record S(SortedSet<(int, K?)> All); public record struct K : IComparable<K> { public int CompareTo(K k) => 0; }", null),
+        ("public record S(SortedSet<Tuple<K>> All); public record K : IComparable<K> { public int CompareTo(K? k) => 0; }", "no order"),
+        ("public record S(SortedSet<(int, K)> All); public record K;", "let K implement IComparable<K>"),
+    ];
 
     // Each declares the saved state S.
     private static readonly string[] States =
@@ -88,6 +125,7 @@ internal sealed class CodecAgreementTests
         "public record S : B { public override int Term => 1; } public abstract record B { public virtual int Term { get; init; } }",
         "public record S(string Key) : B { public override string Key { get; } = Key; } public abstract record B { public virtual object Key { get; } }",
         "public record S : B; public abstract record B { int _term; }",
+        .. KindsAndKeys.Select(piece => piece.Code),
         .. Types.SelectMany(type => Places.Select(place => $"public record S({place.Replace("@", type, StringComparison.Ordinal)} Value);")),
     ];
 
@@ -119,6 +157,29 @@ internal sealed class CodecAgreementTests
         Assert.That(States.SelectMany(piece => Disagreement(piece, refusals[piece], Saved.Value)), Is.Empty);
         Assert.That(refusals.Values.Count(refusal => refusal is null), Is.GreaterThan(70));
         Assert.That(refusals.Values.Count(refusal => refusal is not null), Is.GreaterThan(140));
+    }
+
+    [TestCaseSource(nameof(KindsAndKeys))]
+    public void Kinds_and_keys_are_refused_only_if_their_copies_would_differ((string Code, string? Refusal) piece) => Assert.That(
+        Refusal(() => ShapeOf(Saved.Value.TypeOf(piece.Code, "S"))), piece.Refusal is null ? Is.Null : Does.Contain(piece.Refusal));
+
+    [Test]
+    public void A_disk_opens_after_kinds_are_added_and_reordered()
+    {
+        string[] versions =
+        [
+            "abstract record S; record Get(int Key) : S; record Put(int Key) : S;",
+            "abstract record S; record Add : S; class Old { record Put : S; } record Put(int Key) : M; abstract record M : S; record Get(int Key) : S;",
+        ];
+        var built = new Corpus(new WireTypeAnalyzer(), versions, piece => piece);
+        object put = Activator.CreateInstance(built.TypeOf(versions[0], "Put"), 7)!;
+
+        byte[] disk = (byte[])Call(nameof(MessageCodec.EncodePart), versions[0], put);
+
+        Assert.That(Call(nameof(MessageCodec.Decode), versions[1], new ReadOnlyMemory<byte>(disk)).ToString(), Is.EqualTo("Put { Key = 7 }"));
+
+        object Call(string method, string version, object argument) =>
+            typeof(MessageCodec).GetMethod(method)!.MakeGenericMethod(built.TypeOf(version, "S")).Invoke(null, [argument])!;
     }
 
     [Test]

@@ -11,19 +11,19 @@ internal sealed class WireWarningTests
     [
         """
         record Vote( // All problems at once, although nothing sends the request yet.
-            (int, int) Last, // <- Vote.Last is a tuple (int, int)
-            HashSet<DateTime> Seen, // <- Vote.Seen is a HashSet<DateTime> <- Vote.Seen contains a DateTime
-            Command Next) : IRequest<Reply>; // <- Vote.Next is a Command, an abstract record, so the receiver can't know its type; to send one of several kinds, use a sealed record with a nullable member for each kind, such as 'AnyCommand(Get? Get, Put? Put)'.
+            (Half, Half) Last, // <- Vote.Last contains a Half
+            Stack<DateTime> Seen, // <- Vote.Seen is a Stack<DateTime> <- Vote.Seen contains a DateTime
+            Command Next) : IRequest<Reply>;
         abstract record Command;
         record Put(object Value) : Command; // <- Put.Value is an object
         record Get : Command;
         record Reply { public int Term; } // <- Reply.Term is a field
         """,
         """
-        abstract record Command; // The advice works.
-        record Put(string Value) : Command;
-        record Get : Command;
-        record AnyCommand(Get? Get, Put? Put) : IRequest<Get>;
+        abstract record Note; // The messages of links.
+        record Marker(DateTime At) : Note; // <- Marker.At is a DateTime
+        record Payment(object Amount); // <- Payment.Amount is an object
+        class Server(IFifoLinks links) { void M(Note note) { links.Send(0, note); links.Handle((int sender, Payment payment) => { }); } }
         """,
         """
         record Entry(DateTime At); // <- Entry.At is a DateTime
@@ -32,7 +32,7 @@ internal sealed class WireWarningTests
         class Server(INode node) { void M() { node.Persister.Load<State>(); node.Handle((Append a) => new State([])); } }
         """,
         """
-        record Unused(HashSet<int> Set, (int, int) Pair);
+        record Unused(List<Half> Set, (int, int) Pair);
         class Own { void Save<T>(T state) { } void M() => Save(new Unused([], default)); }
         """,
         """
@@ -72,10 +72,10 @@ internal sealed class WireWarningTests
         }
         """,
         """
-        record First(HashSet<int> Set); // <- First.Set
-        record Second(HashSet<int> Set); // <- Second.Set
-        record Third(HashSet<int> Set); // <- Third.Set
-        record Fourth(HashSet<int> Set); // <- Fourth.Set
+        record First(List<Half> Set); // <- First.Set
+        record Second(List<Half> Set); // <- Second.Set
+        record Third(List<Half> Set); // <- Third.Set
+        record Fourth(List<Half> Set); // <- Fourth.Set
         static class Disks { public static void Keep<T>(this INode node, T state) where T : class => node.Persister.Save(state); }
         class Store<T>(INode node) where T : class { public T? Load() => node.Persister.Load<T>(); }
         class Outer<T> { record Inner(T Value); public void Save(INode node) => node.Keep(new Inner(default!)); }

@@ -56,4 +56,26 @@ internal sealed record Everything(
     public SortedDictionary<int, Point>? Sorted { get; init; }
 
     public Dictionary<byte, Dictionary<string, float>>? Nested { get; init; }
+
+    public (int Round, string? Server)? Ballot { get; init; }
+
+    public Tuple<Point, KeyValuePair<string, byte[]>>? Pair { get; init; }
+
+    public HashSet<string?>? Seen { get; init; }
+
+    public IReadOnlySet<byte>? SeenBytes { get; init; }
+
+    public SortedSet<(long, DayOfWeek)>? Ballots { get; init; }
+
+    public ImmutableSortedSet<double>? Shares { get; init; }
+
+    public Queue<Command?>? Waiting { get; init; }
+
+    public ImmutableList<Command>? Log { get; init; }
+
+    public IEnumerable<long>? Query { get; init; }
+
+    public IDictionary<(long, Point), Command>? ByTuple { get; init; }
+
+    public ImmutableSortedDictionary<Guid, ISet<Point>>? ById { get; init; }
 }

@@ -57,7 +57,35 @@ internal sealed class EverythingSource(int seed)
         ByNumber = Maybe(() => Dictionary(Number, () => Maybe(() => List(() => (int)Number())))),
         Sorted = Maybe(() => new SortedDictionary<int, Point>(Dictionary(() => (int)Number(), Point))),
         Nested = Maybe(() => Dictionary(() => (byte)Number(), () => Dictionary(Text, () => (float)Real()))),
+        Ballot = Coin() ? ((int)Number(), Maybe(Text)) : null,
+        Pair = Maybe(() => Tuple.Create(Point(), KeyValuePair.Create(Text(), Bytes()))),
+        Seen = Maybe(() => Set(() => Maybe(Text))),
+        SeenBytes = Maybe(() => Set(() => (byte)Number())),
+        Ballots = Maybe(() => new SortedSet<(long, DayOfWeek)>(List(() => (Number(), Day())))),
+        Shares = Maybe(() => List(Real).ToImmutableSortedSet()),
+        Waiting = Maybe(() => new Queue<Command?>(List(() => Maybe(() => Command(1))))),
+        Log = Maybe(() => List(() => Command(2)).ToImmutableList()),
+        Query = Maybe(() => List(Number).Where(long.IsOddInteger)),
+        ByTuple = Maybe(() => Dictionary(() => (Number(), Point()), () => Command(0))),
+        ById = Maybe(() => Dictionary<Guid, ISet<Point>>(() => new Guid(Bytes(16)), () => Set(Point)).ToImmutableSortedDictionary()),
     };
+
+    private Command Command(int depth) => _random.Next(depth == 0 ? 3 : 4) switch
+    {
+        0 => new Command.Nothing(),
+        1 => new Command.Get(Text()),
+        2 => new Command.Put(Text(), (int)Number()),
+        _ => new Command.Batch(List(() => Command(depth - 1))),
+    };
+
+    // Later items fill the gaps of removed ones, so the order is not that of the additions.
+    private HashSet<T> Set<T>(Func<T> make)
+    {
+        var set = List(make).ToHashSet();
+        set.RemoveWhere(_ => Coin());
+        set.UnionWith(List(make));
+        return set;
+    }
 
     private IReadOnlyList<Point>? Points() => _random.Next(4) switch
     {

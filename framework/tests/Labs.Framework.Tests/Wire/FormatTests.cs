@@ -22,6 +22,10 @@ internal sealed class FormatTests
         Example(new Has<List<byte>>([1, 2]), """["msgpack binary as base64: AQI="]"""),
         Example(new Has<Guid>(new("00010203-0405-0607-0809-0a0b0c0d0e0f")), """["msgpack binary as base64: AAECAwQFBgcICQoLDA0ODw=="]"""),
         Example(new Has<Dictionary<string, int>>(new() { ["b"] = 1, ["a"] = 2 }), """[{"b":1,"a":2}]"""),
+        Example(new Has<HashSet<string>>(["b", "a"]), """[["b","a"]]"""),
+        Example(new Has<KeyValuePair<string, (int, bool)>>(new("k", (1, true))), """[["k",[1,true]]]"""),
+        Example(new Has<(int, int, int, int, int, int, int, int)>((1, 2, 3, 4, 5, 6, 7, 8)), "[[1,2,3,4,5,6,7,8]]"),
+        Example<Command>(new Command.Put("x", 3), """["Command.Put",["x",3]]"""),
     ];
 
     [TestCaseSource(nameof(Examples))]

@@ -10,6 +10,15 @@ internal sealed class HostileBytesTests
     // The codes of MessagePack that are followed by a length of 32 bits: binary, extension, string, array and map.
     private static readonly byte[] LengthCodes = [0xC6, 0xC9, 0xDB, 0xDD, 0xDF];
 
+    // The first use of a type builds its shape, which takes memory whatever the bytes are.
+    [OneTimeSetUp]
+    public void BuildShapes()
+    {
+        var source = new EverythingSource(0);
+        for (int i = 0; i < 20; i++)
+            MessageCodec.Decode<Everything>(MessageCodec.Encode(source.Next()));
+    }
+
     [Test]
     public void Random_bytes_give_a_value_or_a_MessageException([Range(1, 4)] int seed)
     {
@@ -51,6 +60,9 @@ internal sealed class HostileBytesTests
             Assert.That(Decode<Has<string>>([0x91, .. member]), Is.Null);
             Assert.That(Decode<Has<List<int>>>([0x91, .. member]), Is.Null);
             Assert.That(Decode<Has<Dictionary<int, int>>>([0x91, .. member]), Is.Null);
+            Assert.That(Decode<Has<HashSet<int>>>([0x91, .. member]), Is.Null);
+            Assert.That(Decode<Has<Tuple<int, int>>>([0x91, .. member]), Is.Null);
+            Assert.That(Decode<Command>([0x92, .. member]), Is.Null);
             Assert.That(Decode<Has<int>>(member), Is.Null);
         }
     }
@@ -77,6 +89,17 @@ internal sealed class HostileBytesTests
 
         Assert.That(
             () => MessageCodec.Decode<Tree>(bytes),
+            Throws.TypeOf<MessageException>().With.Message.EndsWith("they nest more than 200 records inside each other"));
+    }
+
+    [Test]
+    public void Nested_kinds_have_the_same_depth_limit()
+    {
+        byte[] level = [0x92, 0xAD, .. "Command.Batch"u8, 0x91, 0x91];
+        byte[] bytes = [.. Enumerable.Repeat(level, 100_000).SelectMany(one => one)];
+
+        Assert.That(
+            () => MessageCodec.Decode<Command>(bytes),
             Throws.TypeOf<MessageException>().With.Message.EndsWith("they nest more than 200 records inside each other"));
     }
 

@@ -174,6 +174,12 @@ internal sealed class MessageCodecTests
         AssertRefused<Has<Guid>>([0x91, 0xC4, 1, 0], "a Guid has 16 bytes, not 1");
         AssertRefused<Has<decimal>>([0x91, 0xA1, (byte)'a'], "'a' is not a decimal");
         AssertRefused<Has<Dictionary<string, int>>>([0x91, 0x81, 0xC0, 1], "an entry has no key");
+        AssertRefused<Has<HashSet<int>>>([0x91, 0x92, 1, 1], "a set has two equal items");
+        AssertRefused<Has<IDictionary<int, int>>>([0x91, 0x82, 1, 1, 1, 2], "a dictionary has two equal keys");
+        AssertRefused<Has<(int, int)>>([0x91, 0x91, 1], "a tuple (int, int) has 2 items, but there are 1");
+        AssertRefused<Command>([0x92, 0xA4, .. "Tree"u8, 0x90], "Command has no kind named \"Tree\"");
+        AssertRefused<Command>([0x92, 0xAB, .. "Command.Get"u8, 0xC0], "the kind Command.Get has no record");
+        AssertRefused<Command>([0x92, 0xC0, 0x90], "a Command must consist of the name of a kind and its record");
 
         static void AssertRefused<T>(byte[] bytes, string reason)
             where T : class =>

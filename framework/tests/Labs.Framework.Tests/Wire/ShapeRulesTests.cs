@@ -11,7 +11,7 @@ namespace Labs.Wire.Tests;
 [SuppressMessage("CodeQuality", "IDE0052", Justification = "Some records test the rules for private members.")]
 internal sealed class ShapeRulesTests
 {
-    private const string Kinds = "to send one of several kinds, use a sealed record with a nullable member for each kind";
+    private const string Kinds = "to send one of several kinds, derive them from an abstract record";
 
     private enum Color : byte
     {
@@ -88,31 +88,30 @@ internal sealed class ShapeRulesTests
         Case<Has<Task<int>>>("Has<Task<int>>.Value is a Task<int>, which can't be serialized; await it and send its result instead."),
         Case<Has<ValueTask>>("Has<ValueTask>.Value is a ValueTask, which can't be serialized; await it and send its result instead."),
         Case<Has<Exception>>("Has<Exception>.Value is an Exception, which can't be serialized; send its message as a string instead."),
-        Case<Has<(int, string)>>(
-            "Has<(int, string)>.Value is a tuple (int, string), which can't be serialized; send a record with named members instead."),
+        Case<Has<(int, Half)>>("Has<(int, Half)>.Value contains a Half, which can't be serialized; send a float instead."),
         Case<Has<nint>>("Has<nint>.Value is a nint, which can't be serialized; send a long instead."),
         Case<Has<Half>>("Has<Half>.Value is a Half, which can't be serialized; send a float instead."),
         Case<Has<int[,]>>("Has<int[,]>.Value is an int[,], which can't be serialized; send an array of arrays instead."),
         Case<Has<Memory<int>>>("Has<Memory<int>>.Value is a Memory<int>, which can't be serialized; send an int[] instead."),
-        Case<Has<IEnumerable<int>>>("Has<IEnumerable<int>>.Value is an IEnumerable<int>, which can't be serialized; send a List<int> or an int[] instead."),
-        Case<Has<HashSet<string>>>("Has<HashSet<string>>.Value is a HashSet<string>, which can't be serialized; send a List<string> or a string[] instead."),
-        Case<Has<IDictionary<int, bool>>>(
-            "Has<IDictionary<int, bool>>.Value is an IDictionary<int, bool>, which can't be serialized; send a Dictionary<int, bool> instead."),
+        Case<Has<Stack<int>>>("Has<Stack<int>>.Value is a Stack<int>, which can't be serialized; send a List<int> or an int[] instead."),
         Case<Has<ImmutableDictionary<string, int>>>(
             "Has<ImmutableDictionary<string, int>>.Value is an ImmutableDictionary<string, int>, which can't be serialized; " +
             "send a Dictionary<string, int> instead."),
-        Case<Has<Dictionary<Guid, int>>>("Has<Dictionary<Guid, int>>.Value has keys of type Guid; only strings, integers and enums can be keys."),
-        Case<Has<Dictionary<char, int>>>("Has<Dictionary<char, int>>.Value has keys of type char; only strings, integers and enums can be keys."),
+        Case<Has<HashSet<Tree>>>(
+            "Has<HashSet<Tree>>.Value has set items of type Tree, but a List<Tree> is compared by reference, so a copy would never equal its original; " +
+            "use numbers, strings, or tuples and records of these, or send the items in a List."),
+        Case<Has<SortedDictionary<Pair, int>>>(
+            "Has<SortedDictionary<Pair, int>>.Value sorts keys of type Pair, but a Pair has no order of its own, and a comparer is not sent; " +
+            "let Pair implement IComparable<Pair>, or send the items in a List."),
         Case<Has<Version>>("Has<Version>.Value is a Version, which can't be serialized; send numbers, strings, bytes, lists or records of these instead."),
         Case<Has<IMarker>>($"Has<IMarker>.Value is an IMarker, an interface, so the receiver can't know its type; declare a record instead, or, {Kinds}."),
         Case<Has<Plain>>("Has<Plain>.Value is a Plain, a class that isn't a record; declare it as 'sealed record'."),
         Case<Has<Point>>("Has<Point>.Value is a Point, a struct that isn't a record; declare it as 'record struct'."),
         Case<Has<Deep>>("Deep.At is a DateTime, which can't be serialized; send a TimeSpan or a long instead."),
 
-        Case<Abstract>($"Abstract is an abstract record, so the receiver can't know its type; {Kinds}."),
-        Case<Has<Abstract[]>>($"Has<Abstract[]>.Value contains an Abstract, an abstract record, so the receiver can't know its type; {Kinds}."),
-        Case<Has<Base>>($"Derived derives from Base, so its extra members would be lost; seal Base, or, {Kinds}, such as 'AnyBase(Derived? Derived)'."),
-        Case<OpenBase<int>>($"OpenDerived derives from OpenBase<int>, so its extra members would be lost; seal OpenBase<int>, or, {Kinds}, such as 'AnyOpenBase(OpenDerived? OpenDerived)'."),
+        Case<Abstract>("Abstract is an abstract record without a kind that can be sent; derive a sealed record from it, in the same project."),
+        Case<Has<Base>>("Derived derives from Base, so its extra members would be lost; derive both from an abstract record instead."),
+        Case<OpenBase<int>>("OpenDerived derives from OpenBase<int>, so its extra members would be lost; derive both from an abstract record instead."),
 
         Case<PrivateField>("PrivateField._secret is a private field, so it would not be sent; make it a public property, or remove it."),
         Case<InternalField>("InternalField.Secret is an internal field, so it would not be sent; make it a public property, or remove it."),

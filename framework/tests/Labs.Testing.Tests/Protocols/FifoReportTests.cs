@@ -52,6 +52,18 @@ public sealed class FifoReportTests
         Assert.That(rows.Select(row => (row.Type, row.Source?.Line)).Distinct(), Is.EquivalentTo([("Payment", 14), ("Marker", 15)]));
     }
 
+    [TestCase("Send(0, new Marker", "Send<Note>(0, new Marker")]
+    [TestCase("Marker marker", "Note note")]
+    public void A_kind_reaches_its_handler_if_one_side_names_the_abstract_record(string exact, string general)
+    {
+        string source = Source.Replace("Round);", "Round) : Note; public abstract record Note;", StringComparison.Ordinal);
+
+        var run = Run(Declaration, source.Replace(exact, general, StringComparison.Ordinal));
+
+        Assert.That(run.Failure!.Reason, Is.EqualTo(Run(Declaration, Source).Failure!.Reason), "Only the budget is broken.");
+        Assert.That(run.Traffic!.Rows.Select(row => row.Type), Has.Member("Marker"));
+    }
+
     [Test]
     public void A_missing_handler_is_named_after_its_message()
     {

@@ -150,7 +150,7 @@ public sealed class ProtocolTests
     }
 
     [TestCase("MayStop = servers => servers;", "leave one server")]
-    [TestCase("""View("set", _ => new HashSet<int>());""", "'set' needs a type that a message can contain")]
+    [TestCase("""View("stack", _ => new Stack<int>());""", "'stack' needs a type that a message can contain")]
     [TestCase("""Always("fifo", "Again.", got, _ => { });""", "two rules are named 'fifo'")]
     [TestCase("_ = Correct;", "use Correct only in Eventually")]
     [TestCase("AddServers(Harm.All, (_, _) => null!);", "FIFO links don't survive a restart")]
