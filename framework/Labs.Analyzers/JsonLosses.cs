@@ -48,7 +48,11 @@ internal sealed class JsonLosses
     {
         if (_isRead && type is { IsGenericType: true, Name: "Stack" or "ImmutableStack" or "IImmutableStack" })
             _losses.Add($"{member} {verb} a stack, which comes back from JSON in reverse order; use a List instead.");
-        foreach (var argument in type.TypeArguments)
+        bool hasCompositeKeys = type.Arity == 2 && JsonTypes.Element(type)?.Name == "KeyValuePair"
+            && type.TypeArguments[0] is { IsTupleType: true } or { IsRecord: true };
+        if (hasCompositeKeys)
+            _losses.Add($"{member} has a tuple or a record as its key, which JSON can't write; use a List of records with the key's parts and the value instead.");
+        foreach (var argument in type.TypeArguments.Skip(hasCompositeKeys ? 1 : 0))
             Value(argument, member, type.Name == "Nullable" ? verb : "contains", depth + 1);
     }
 

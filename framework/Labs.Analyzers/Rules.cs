@@ -21,8 +21,9 @@ public static class Rules
     public static readonly DiagnosticDescriptor MutableStatic = Rule(
         "LABS002",
         "A static member can change",
-        "All servers and all runs would share '{0}': make it an instance field, a const, or static readonly with an immutable type, "
-        + "such as a sealed record of numbers and strings");
+        "All servers and all runs would share '{0}': make it an instance field. If it never changes, it can be a const or a static property "
+        + "with '=>'. A static readonly field can hold numbers, strings, times, an ImmutableArray, and sealed records of these without a "
+        + "base record");
 
     /// <summary>A rule that is switched off.</summary>
     public static readonly DiagnosticDescriptor Suppression = Rule(
@@ -57,6 +58,9 @@ public static class Rules
 
     /// <summary>A LINQ query whose result nothing reads.</summary>
     public static readonly DiagnosticDescriptor UnusedQuery = Warning("LABS009", "A query is never run", "Usage");
+
+    /// <summary>A read or a write of a channel that a token can cancel.</summary>
+    internal static readonly DiagnosticDescriptor ChannelToken = Warning("LABS015", "A wait for a channel has a token", "Simulation");
 
     /// <summary>A compile error in <c>my-tests</c> about a name that both the student and the lab have.</summary>
     internal static readonly DiagnosticDescriptor NameOfTwoTypes = Rule(
@@ -93,7 +97,8 @@ public static class Rules
     public const GeneratedCodeAnalysisFlags AllCode = GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics;
 
     /// <summary>Whether a rule only warns. Such code may never run, so it isn't refused, and the warning can be suppressed.</summary>
-    public static bool IsWarning(string id) => id == UnsendableType.Id || id == LostInJson.Id || id == UnusedQuery.Id;
+    public static bool IsWarning(string id) =>
+        id == UnsendableType.Id || id == LostInJson.Id || id == UnusedQuery.Id || id == ChannelToken.Id;
 
     private static DiagnosticDescriptor Warning(string id, string title, string category = "Serialization") =>
         new(id, title, "{0}", category, DiagnosticSeverity.Warning, isEnabledByDefault: true);

@@ -9,8 +9,8 @@ namespace Labs.Simulation;
 internal sealed class UncontrolledWork : EventListener
 {
     public const string Causes =
-        "Likely causes: Task.Run, Task.Delay, a Timer, ConfigureAwait(false), ContinueWith, CancelAfter, SemaphoreSlim, a " +
-        "TaskCompletionSource that runs continuations asynchronously, cancelling a read from a Channel. Use node.Start, node.Delay and plain await.";
+        "Likely causes: cancelling a Channel's read or write, Task.Run, Task.Delay, a Timer, ConfigureAwait(false), ContinueWith, " +
+        "CancelAfter, SemaphoreSlim, a TaskCompletionSource that runs continuations asynchronously. Use node.Start, node.Delay and plain await.";
 
     private const EventKeywords PoolAndTimers = (EventKeywords)0x12;
     private static readonly UncontrolledWork Listener = new();

@@ -190,6 +190,16 @@ internal sealed class AdviceMeaningTests
             var work = Work(25);
             «SpinWait.SpinUntil(() => work.IsCompleted)|while (!work.IsCompleted) await node.Delay(Ms(10))»;
             """),
+        new("ReadAsync then throws a ChannelClosedException", "done at 70", """
+            At(70, «stop.Cancel|() => items.Writer.TryComplete()»);
+            try { await items.Reader.ReadAsync(«stop.Token|»); } catch («OperationCanceled|ChannelClosed»Exception) { }
+            """),
+        new("WriteAsync then throws a ChannelClosedException", "done at 70", """
+            var full = Channel.CreateBounded<int>(1);
+            full.Writer.TryWrite(1);
+            At(70, «stop.Cancel|() => full.Writer.TryComplete()»);
+            try { await full.Writer.WriteAsync(2«, stop.Token|»); } catch («OperationCanceled|ChannelClosed»Exception) { }
+            """),
     ];
 
     private static readonly Lazy<ILookup<string, Diagnostic>> Before = new(() => StudentCompiler.Findings(Files(MarkedChange.Before)));

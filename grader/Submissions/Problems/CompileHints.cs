@@ -48,7 +48,10 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
     {
         ("CS0103", "Assert") when isScenario => "a scenario checks with Expect.Safety(condition, \"what is wrong\"), not with Assert",
         ("CS0103", "node" or "_node") when isScenario => "a scenario has no node; to wait, use await cluster.PassAsync(time)",
-        ("CS0411", "Handle") => "name the request's type in a lambda: node.Handle((PutRequest request) => OnPut(request))",
+        ("CS0411", "Handle") =>
+            "name the request's type in a lambda, and call a method that declares the reply's type: node.Handle((PutRequest request) => OnPut(request))",
+        ("CS0311" or "CS0452", "Handle") =>
+            "if the request is an IRequest<Reply>, let the handler call a method that returns Reply or Task<Reply>, not a ValueTask or one kind of Reply",
         _ => null,
     };
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.BannedApiAnalyzers;
 using Microsoft.CodeAnalysis.Text;
@@ -8,7 +9,7 @@ using Mono.Cecil;
 namespace Labs.Grader.Submissions;
 
 /// <summary>The list of banned symbols in the grader's folder.</summary>
-internal sealed class BanList : AdditionalText
+internal sealed partial class BanList : AdditionalText
 {
     /// <summary>The id of the build error for a banned symbol.</summary>
     public const string Rule = "RS0030";
@@ -63,7 +64,7 @@ internal sealed class BanList : AdditionalText
     public static SourceProblem Explain(SourceLocation location, string error, string advice)
     {
         string symbol = error[error.IndexOf('\'', StringComparison.Ordinal)..(error.LastIndexOf('\'') + 1)];
-        string[] sentences = advice.Split(". ", 2);
+        string[] sentences = SentenceEnd().Split(advice, 2);
         return new SourceProblem(location, Rule, $"{symbol} can't be used in a lab")
         {
             Help = sentences[0].TrimEnd('.'),
@@ -99,6 +100,10 @@ internal sealed class BanList : AdditionalText
             : symbol.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat);
         return new AssemblyProblem(from, Rule, string.Format(CultureInfo.InvariantCulture, Format, name, ": " + _fixes[id]));
     }
+
+    // The three dots in a sample of code end no sentence.
+    [GeneratedRegex(@"(?<!\.)\. ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex SentenceEnd();
 
     private string? FindNamespace(string name)
     {

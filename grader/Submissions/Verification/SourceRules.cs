@@ -16,6 +16,7 @@ internal static class SourceRules
     [
         new CSharpSymbolIsBannedAnalyzer(),
         new AsyncVoidAnalyzer(),
+        new ChannelTokenAnalyzer(),
         new DroppedTaskAnalyzer(),
         new JsonAnalyzer(),
         new JsonLossAnalyzer(),

@@ -7,7 +7,7 @@ namespace Labs.Simulation.Tests.Leaving;
 public sealed class LeavingTests
 {
     private const string Causes =
-        "Likely causes: Task.Run, Task.Delay, a Timer, ConfigureAwait(false), ContinueWith, CancelAfter, SemaphoreSlim,";
+        "Likely causes: cancelling a Channel's read or write, Task.Run, Task.Delay, a Timer, ConfigureAwait(false), ContinueWith,";
 
     private static IEnumerable<TestCaseData> Leaks => Cases(
         [.. WaysOut.ToThePool, .. WaysOut.ToTimers, .. WaysOut.ToOtherSchedulers, .. WaysOut.InTheBaseLibrary]);

@@ -66,6 +66,21 @@ public sealed class CompileErrorTests
                 Task N(IRequest<A> request) => node.Others[0].Call(request);
             }
             """)]),
+        ("handlers with other return types", [("A.cs", """
+            using Labs.Framework;
+
+            abstract record Reply;
+            record Yes : Reply;
+            record No : Reply;
+            record Ask(bool Is) : IRequest<Reply>;
+
+            class A(INode node)
+            {
+                void M() => node.Handle((Ask ask) => new ValueTask<Reply>(new Yes()));
+                void N() => node.Handle((Ask ask) => new Yes());
+                void O() => node.Handle((Ask ask) => ask.Is ? new Yes() : new No());
+            }
+            """)]),
         ("a long line", [("A.cs", $"class A {{ /* {new string('a', 200)} */ int N = \"\u001b[2J\"; /* {new string('z', 200)} */ }}")]),
     ];
 
