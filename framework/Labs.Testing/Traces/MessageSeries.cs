@@ -29,9 +29,11 @@ internal static partial class MessageSeries
         return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }
 
-    // Returns null unless all texts are records, or JSON objects, with the same fields.
+    // Returns null unless all texts are records, or JSON objects, with the same kind and fields.
     private static string? Marked(List<string> texts)
     {
+        if (texts.DistinctBy(RecordText.KindOf).Skip(1).Any())
+            return null;
         var records = texts.ConvertAll(text => RecordText.Fields(text is ['{', .. var inner, '}'] ? $"({inner})" : text));
         var names = records[0].Select(field => field.Name).ToList();
         // The key of a dictionary and the beginning of its value are not the name of a field.

@@ -96,10 +96,26 @@ public static partial class RecordText
     /// <summary>Whether a record lacks its end, or a part of a long list.</summary>
     public static bool IsShortened(string text) => Omission().IsMatch(text);
 
-    /// <summary>Returns the fields of a record that are Booleans or enums, such as <c>Granted=false</c>; empty if there are none.</summary>
-    internal static string Flags(string text) => string.Join(", ", Fields(Compact(text))
-        .Where(field => field.Value is not "null" and [var first, ..] && char.IsLetter(first) && field.Value.All(char.IsLetterOrDigit))
-        .Select(field => $"{field.Name}={field.Value}"));
+    /// <summary>Returns a record's kind, and its fields that are Booleans, enums or kinds, such as <c>Granted=false</c>.</summary>
+    internal static string Flags(string text)
+    {
+        string record = Compact(text);
+        var flags =
+            from field in Fields(record)
+            let flag = IsWord(field.Value) ? field.Value : KindOf(field.Value)
+            where flag.Length > 0
+            select $"{field.Name}={flag}";
+        return string.Join(", ", flags.Prepend(KindOf(record)).Where(flag => flag.Length > 0));
+    }
+
+    /// <summary>Returns the name of a compact record if it is a kind of an abstract one, such as <c>Command.Put</c>; else empty.</summary>
+    internal static string KindOf(string record) => Kind().Match(record).Value;
+
+    private static bool IsWord(string value) =>
+        value is not "null" and [var first, ..] && char.IsLetter(first) && value.All(char.IsLetterOrDigit);
+
+    [GeneratedRegex(@"\A\w+(?:\.\w+)+(?=\()", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Kind();
 
     [GeneratedRegex("""
         "(?:[^"\\]|\\.)*"| = |\b(?<type>[A-Z][\w<>]*) \{ | ?\}|\{

@@ -82,6 +82,8 @@ internal static partial class ShortText
             return string.Join(' ', value.Split(' ').TakeLast(2));
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
             return value[..Math.Min(quote, length / 2)].TrimEnd('\\') + value[quote..];
+        if (RecordText.KindOf(value) is { Length: > 0 } kind)
+            return kind + Cut(value[kind.Length..], length);
         // An inner record keeps the names of its fields, too.
         if (value is ['(' or '{', .. var inner, ')' or '}'] && PartsOf(inner) is [{ Label.Length: > 0 }, ..] fields)
             return $"{value[0]}{CutAll(fields, length)}{value[^1]}";

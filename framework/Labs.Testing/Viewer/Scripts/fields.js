@@ -60,5 +60,7 @@ function importantFirst(before, now, isReply) {
   const important = [...flags, ...changedItems(known, others)].join(', ');
   if (!important || (!isReply && important === parts.items.join(', '))) return null;
   const rest = others.filter(item => known.includes(item)).map(item => `, ${item}`).join('') + parts.tail;
-  return { head: isReply ? `…${parts.head.slice(-1)}` : parts.head, important, rest };
+  // The name of a kind, such as Answer.Refused, is the most important part of a reply.
+  const isKind = parts.head.includes('.');
+  return { head: isReply && !isKind ? `…${parts.head.slice(-1)}` : parts.head, important, rest };
 }
