@@ -10,6 +10,9 @@ internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
 {
     public Type Type => type;
 
+    /// <summary>The names in all of its tuples, as the compiler lists them.</summary>
+    public string?[] Names => [.. names.Take(Count(type))];
+
     /// <summary>The name of each item, if the type is a tuple or a pair; empty for an item without one.</summary>
     public string[] ItemNames =>
         [.. Enumerable.Range(0, Items.Length).Select(i => names.Take(OwnCount(type)).ElementAtOrDefault(i) ?? "")];
@@ -33,6 +36,10 @@ internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
         // The list lacks a tuple that is a type argument of the record, and then its names can't be matched.
         return new(member.PropertyType, names is not null && names.Count == Count(member.PropertyType) ? names : []);
     }
+
+    /// <summary>Finds the names of a type with which a declaration ends, such as the type of a dictionary's values.</summary>
+    public static DeclaredType AtEndOf(IList<string?> names, Type type) =>
+        new(type, names.Count < Count(type) ? [] : names.TakeLast(Count(type)));
 
     private static Type[] ArgumentsOf(Type type) => type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
 

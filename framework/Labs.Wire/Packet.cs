@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Labs.Framework;
 
+[assembly: InternalsVisibleTo("Labs.Simulation")]
 [assembly: InternalsVisibleTo("Labs.Testing")]
 
 namespace Labs.Wire;

@@ -147,15 +147,16 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private void AddFields(PartList parts, Place place, object owner, TypeLayout layout)
     {
-        bool isNamedTuple = !layout.IsOwn && owner is ITuple && place.TupleNames?.Count == layout.Fields.Length;
+        bool isTuple = !layout.IsOwn && owner is ITuple and ValueType;
+        var items = isTuple && place.TupleNames is { } names ? layouts.ItemsOf(owner.GetType(), names) : null;
         for (int i = 0; i < layout.Fields.Length; i++)
         {
             var field = layout.Fields[i];
             object? value = field.Read(owner);
             FindMainObjects(value);
-            string name = (isNamedTuple ? place.TupleNames![i] : null) ?? field.Name;
+            string name = items?[i].Name ?? field.Name;
             if (IsState(value))
-                AddPart(parts, name, value, field.TupleNames);
+                AddPart(parts, name, value, items?[i].InnerNames ?? field.TupleNames);
             else if (parts.Before(name) is not null)
                 AddUnreadObject(parts, name);
         }

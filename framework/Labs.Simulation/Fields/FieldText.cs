@@ -83,6 +83,10 @@ internal static partial class FieldText
         return MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(memory, out _) ? [] : memory.Span;
     }
 
+    /// <summary>Returns the summary of a value with parts if it names a kind, such as <c>Command.Put</c>; otherwise empty.</summary>
+    /// <remarks>Two kinds of an abstract record may have the same members, so their names must be shown.</remarks>
+    public static string KindIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
+
     public static string Quote(string text) => $"\"{SafeText.OfValue(Shorten(text))}\"";
 
     public static string Seconds(TimeSpan time) =>

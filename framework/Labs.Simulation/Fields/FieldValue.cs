@@ -55,10 +55,7 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 
     /// <summary>Returns the value with all of its parts, for the key of a dictionary.</summary>
     public string OnOneLine() =>
-        Parts.Length == 0 ? text : $"{KindName()}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
-
-    // Two kinds of an abstract record may have the same members.
-    private string KindName() => Source is not (ValueType or Array) && Source?.GetType().BaseType is { IsAbstract: true } ? text : "";
+        Parts.Length == 0 ? text : $"{FieldText.KindIn(text)}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
 
     private bool HasSameBytes()
     {

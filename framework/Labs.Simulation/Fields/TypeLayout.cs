@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
 using Labs.Framework;
+using Labs.Wire;
 
 namespace Labs.Simulation;
 
@@ -98,10 +99,13 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             return new(LayoutKind.SingleItem, "list") { Fields = InstanceField.Of(type) };
 
         List<InstanceField> fields = [];
+        string name = NameOf(type);
         var ancestor = type;
         while (IsOpen(ancestor, own))
         {
             fields.InsertRange(0, InstanceField.Of(ancestor));
+            if (ancestor.IsAbstract && ReflectedType.Of(ancestor).IsRecord)
+                name = $"{NameOf(ancestor)}.{NameOf(type)}";
             ancestor = ancestor.BaseType!;
         }
 
@@ -111,7 +115,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             fields.Add(wrapped);
         var collection = KnownCollection.For(ancestor);
         bool isOwn = own.Contains(type.Assembly);
-        return new(LayoutKind.Composite, NameOf(type))
+        return new(LayoutKind.Composite, name)
         {
             Fields = [.. fields],
             Collection = collection,

@@ -57,7 +57,8 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
         if (length < LengthMin)
             return $"{text}(...)";
         int share = parts.Count == 1 ? length : length / 3 * 2;
-        return $"({string.Join(", ", parts.Select(part => $"{History.Paths[part].Name}={Describe(part, share)}"))})";
+        var members = parts.Select(part => $"{History.Paths[part].Name}={Describe(part, share)}");
+        return $"{FieldText.KindIn(text)}({string.Join(", ", members)})";
     }
 
     /// <summary>Writes an item of a collection with its key or index.</summary>

@@ -180,6 +180,7 @@ class FieldTree {
     if (!parts.length) return text;
     const shown = parts.slice(0, PreviewPartsMax).map(part => `${history.nameOf(part)}=${history.valueAt(node, part, selected)}`);
     if (parts.length > PreviewPartsMax) shown.push('…');
-    return history.nameOf(parts[0]).startsWith('[') ? `${text}: ${shown.join(', ')}` : shown.join(', ');
+    const isKind = text?.includes('.');
+    return isKind || history.nameOf(parts[0]).startsWith('[') ? `${text}: ${shown.join(', ')}` : shown.join(', ');
   }
 }

@@ -11,6 +11,7 @@ public sealed class FieldRecordingTests
         public sealed record Ping : IRequest<Ping>;
         public sealed record Entry(int Term, ReadOnlyMemory<byte> Command);
         public sealed record Link(object Next);
+        public abstract record Op { public sealed record Get(int Key) : Op; }
         public sealed class Counter { public int Pings = 5; }
         public sealed class Host : IToyHost
         {
@@ -23,6 +24,9 @@ public sealed class FieldRecordingTests
             private readonly INode _node;
             private readonly Dictionary<string, (string Value, int Version)> _table = new() { ["k"] = ("a\nb", 1) };
             private readonly HashSet<int> _seen = [4];
+            private readonly HashSet<Op> _ops = [new Op.Get(1)];
+            private readonly Dictionary<(int A, int B), ((int Round, int Id) Ballot, Op Op)> _votes =
+                new() { [(1, 2)] = ((3, 4), new Op.Get(5)) };
             private readonly Queue<int> _queue = new(Enumerable.Range(0, 9));
             private readonly Channel<int> _inbox = Channel.CreateUnbounded<int>(new() { SingleReader = true });
             private readonly ChannelWriter<int> _outbox = Channel.CreateBounded<int>(3).Writer;
@@ -71,6 +75,8 @@ public sealed class FieldRecordingTests
     [TestCase("Toy.Last = \"two\"")]
     [TestCase("Toy._table[\"k\"].Value = \"a\\nb\"")]
     [TestCase("Toy._seen[4] = present")]
+    [TestCase("Toy._ops[Op.Get(1)] = present")]
+    [TestCase("Toy._votes[(1, 2)].Ballot.Round = 3")]
     [TestCase("Toy._turn = held lock with 1 waiting")]
     [TestCase("Toy._queue = 9 items")]
     [TestCase("Toy._inbox = channel with 2 items")]
@@ -86,6 +92,10 @@ public sealed class FieldRecordingTests
     [TestCase("Host._greeter = -1")]
     public void A_value_is_recorded_with_the_names_of_the_source(string expected) =>
         Assert.That(FieldLab.FinalValues(Asked.Run), Does.Contain(expected));
+
+    [Test]
+    public void A_value_on_one_line_has_the_name_of_its_kind() =>
+        Assert.That(new FieldListing(Asked.Run).ChangesOf("Op").Single().Text, Does.Contain("Op.Get(Key=5)"));
 
     [Test]
     public void Nothing_of_the_suite_is_recorded() =>
