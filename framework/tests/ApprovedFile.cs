@@ -17,9 +17,10 @@ internal static class ApprovedFile
             File.WriteAllText(path, text);
         }
 
+        string? approved = File.Exists(path) ? File.ReadAllText(path) : null;
         NUnit.Framework.Assert.That(
             text,
-            NUnit.Framework.Is.EqualTo(File.ReadAllText(path).Replace("\r\n", "\n", StringComparison.Ordinal)),
+            NUnit.Framework.Is.EqualTo(approved?.Replace("\r\n", "\n", StringComparison.Ordinal)),
             $"The text differs from {path}. If that is intended, run this test with LABS_APPROVE=1, and review the file's diff.");
     }
 }
