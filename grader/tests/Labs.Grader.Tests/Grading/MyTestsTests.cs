@@ -64,7 +64,7 @@ public sealed class MyTestsTests
             public class Pinged { public Pinged(INode node) => node.Handle(OnPing); Ping OnPing(Ping ping) => ping; }
             """);
 
-        Assert.That(_course.Grade().Error, Does.Contain("CS0411").And.Contain("\n  help: name the request's type in a lambda: "));
+        Assert.That(_course.Grade().Error, Does.Contain("CS0411").And.Contain("\n  help: name the request's type in a lambda, "));
     }
 
     [TestCase("write \"a\"\nread", 0, "1 of your 1 test passed; no failure in 1 trial")]
