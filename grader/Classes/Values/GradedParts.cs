@@ -36,7 +36,7 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
         string[] tokens = Tokens(name, lab);
         string[] named = [.. Lettered(tokens)];
         // One assignment for several parts shows that the letter of 'Project 2A' counts assignments.
-        bool mayCountAssignments = Graded.Count > 1 && AnnouncedIn(name, lab).Length == 0 && HasLetterAfterNumber(tokens);
+        bool mayCountAssignments = Graded.Count > 1 && AnnouncedIn(name, lab).Length == 0 && HasNumberWithLetter(tokens);
         if (named.Length == 0 && !IsWhole)
         {
             named = [.. Titled(name).Union(Numbered(tokens))];
@@ -98,7 +98,7 @@ internal sealed partial record GradedParts(IReadOnlyList<LabPart> All, IReadOnly
         return IndexOf(tokens[place]) >= 0 && !GroupWords.Contains(before) && !endsCourseCode && !isArticle;
     }
 
-    private bool HasLetterAfterNumber(string[] tokens) =>
+    private bool HasNumberWithLetter(string[] tokens) =>
         tokens.Zip(tokens.Skip(1)).Any(pair => pair.First.All(char.IsAsciiDigit) && IndexOf(pair.Second) >= 0);
 
     // A lab's first assignment begins with its first part, and each one has at least one part.
