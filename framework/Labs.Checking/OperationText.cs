@@ -8,6 +8,9 @@ internal static class OperationText
 {
     private const int CharsMax = 60;
 
+    // Up to this length, a cut would save less than its dots and its count add.
+    private const int WholeMax = 71;
+
     /// <summary>Returns the name in history files.</summary>
     public static string Name(OperationKind kind) => kind.ToString().ToLowerInvariant();
 
@@ -28,7 +31,7 @@ internal static class OperationText
     public static string Quote(string? value)
     {
         if (value is null) return "null";
-        if (value.Length <= CharsMax) return $"\"{Escape(value)}\"";
+        if (value.Length <= WholeMax) return $"\"{Escape(value)}\"";
         // The end is more useful than the middle, because it shows the latest appends.
         return $"\"{Escape(value[..(CharsMax / 3)])} ... {Escape(value[^(CharsMax / 2)..])}\" ({value.Length:N0} characters)";
     }

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
+using Labs.Wire;
 
 namespace Labs.Simulation;
 
@@ -13,7 +14,10 @@ internal sealed class ValueText(bool mayRunCode)
     public const string Null = "null";
 
     private const int DepthMax = 4;
-    private const int BytesMax = 200;
+    private const int BytesMax = 220;
+
+    // This leaves room for the words that give the whole length.
+    private const int CutBytesLength = 200;
 
     private static readonly Type[] Containers =
     [
@@ -59,7 +63,7 @@ internal sealed class ValueText(bool mayRunCode)
             return $"{bytes.Length} bytes";
         // JSON has no quotes around it in messages either.
         string quoted = text[0] == '{' ? text : $"\"{text}\"";
-        return bytes.Length > BytesMax ? $"{quoted}... {bytes.Length} bytes" : quoted;
+        return bytes.Length > BytesMax ? $"{Ellipsis.AtEnd(quoted, CutBytesLength)} of {bytes.Length} bytes" : quoted;
     }
 
     // A JSON object is shown with its fields, as it is in bytes.
@@ -69,7 +73,7 @@ internal sealed class ValueText(bool mayRunCode)
     private string Write(object? value)
     {
         Append(value, 0);
-        return _text.Length <= CharactersMax ? _text.ToString() : $"{_text.ToString(0, CharactersMax)}...";
+        return Ellipsis.AtEnd(_text.ToString(), CharactersMax);
     }
 
     private void Append(object? value, int depth)

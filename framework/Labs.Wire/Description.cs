@@ -8,7 +8,10 @@ internal sealed class Description(StringBuilder text)
     private const int LengthMax = 400;
     private const int TextMax = 64;
     private const int BytesMax = 32;
-    private const int JsonMax = 128;
+    private const int JsonMax = 140;
+
+    // A cut must save more than the words that give the whole length.
+    private const int SavingMin = 20;
     private const int ItemsMax = 8;
     private const int LastItems = 3;
     private readonly int _end = text.Length + LengthMax;
@@ -20,11 +23,12 @@ internal sealed class Description(StringBuilder text)
 
     public void AppendText(string value)
     {
+        bool isCut = value.Length > TextMax + SavingMin;
         text.Append('"');
-        foreach (char c in value.AsSpan(0, Math.Min(value.Length, TextMax)))
+        foreach (char c in isCut ? value[..TextMax] : value)
             AppendEscaped(c);
         text.Append('"');
-        if (value.Length > TextMax)
+        if (isCut)
             text.Append("... ").Append(value.Length).Append(" characters");
     }
 
@@ -38,14 +42,16 @@ internal sealed class Description(StringBuilder text)
     public void AppendBytes(ReadOnlySpan<byte> bytes)
     {
         // Commands are often JSON, which needs no quotes, and can be searched if nothing is escaped.
-        var json = bytes[..Math.Min(bytes.Length, JsonMax)];
-        bool isJson = json is [(byte)'{', ..] && IsPrintable(json);
-        var head = isJson ? json : bytes[..Math.Min(bytes.Length, BytesMax)];
-        if (isJson)
+        var start = bytes[..Math.Min(bytes.Length, JsonMax + SavingMin)];
+        if (start is [(byte)'{', ..] && IsPrintable(start))
         {
-            text.Append(Encoding.ASCII.GetString(head));
+            string json = Encoding.ASCII.GetString(start);
+            text.Append(start.Length == bytes.Length ? json : $"{Ellipsis.AtEnd(json, JsonMax)} of {bytes.Length} bytes");
+            return;
         }
-        else if (IsPrintable(head))
+
+        var head = bytes.Length > BytesMax + SavingMin ? bytes[..BytesMax] : bytes;
+        if (IsPrintable(head))
         {
             text.Append('"');
             foreach (byte b in head)
@@ -108,8 +114,10 @@ internal sealed class Description(StringBuilder text)
     {
         if (!IsFull)
             return;
-        text.Length = _end;
-        text.Append("...");
+        int start = _end - LengthMax;
+        string cut = Ellipsis.AtEnd(text.ToString(start, text.Length - start), LengthMax);
+        text.Length = start;
+        text.Append(cut);
     }
 
     private static bool IsPrintable(ReadOnlySpan<byte> bytes) => bytes.IndexOfAnyExceptInRange((byte)' ', (byte)'~') < 0;

@@ -34,14 +34,10 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         input is ITuple all ? string.Join(", ", Enumerable.Range(0, all.Length).Select(i => Of(all[i]))) : Of(input);
 
     /// <summary>Shortens a long text in the middle.</summary>
-    public static string Short(string text)
-    {
-        if (text.Length <= ShownMax) return text;
-        var (start, end) = (ShownMax / 3, text.Length - (ShownMax / 2));
-        return $"{text[..Whole(start)]} ... {text[Whole(end)..]}";
+    public static string Short(string text) => text.Length <= ShownMax ? text : Short(text, ShownMax / 3, ShownMax / 2);
 
-        int Whole(int place) => char.IsLowSurrogate(text[place]) ? place + 1 : place;
-    }
+    /// <inheritdoc cref="Wire.Ellipsis.InMiddle"/>
+    public static string Short(string text, int head, int tail) => Wire.Ellipsis.InMiddle(text, head, tail);
 
     /// <summary>Appends a string in quotation marks, with escapes for what can't be printed.</summary>
     public static void Quote(StringBuilder text, string value)

@@ -67,7 +67,7 @@ internal static partial class FieldText
         if (bytes.IsEmpty || !IsText(bytes))
             return OfBytes(bytes);
         string text = LongWord().Replace(Encoding.UTF8.GetString(bytes), word => $"{word.Value[..4]}...");
-        return $"'{SafeText.OfValue(Shorten(text))}'";
+        return $"'{SafeText.OfValue(Ellipsis.AtEnd(text, FieldLimits.Characters))}'";
     }
 
     /// <summary>Returns the content of a buffer.</summary>
@@ -112,6 +112,6 @@ internal static partial class FieldText
 
     private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 
-    [GeneratedRegex(@"[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex(@"(?![0-9]{1,40}\b)[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();
 }

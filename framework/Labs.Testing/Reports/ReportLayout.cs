@@ -100,7 +100,7 @@ internal sealed class ReportLayout(FailureReport report)
 
     private ReportLine[] Reason()
     {
-        string reason = ShortText.WithShortNumbers(report.ReasonText);
+        string reason = report.ReasonText;
         if (!report.IsUnwritten)
             return [new("  ", $"{report.Kind}: {report.Diagnosis?.Scene.Words.In(reason) ?? reason}", LineStyle.Reason)];
 

@@ -29,9 +29,10 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
             if (fact.Node.Length > 0)
                 head += $"{NameOf(fact).PadRight(nodeWidth + (2 * fact.Depth))}  ";
             string number = IsVerbose ? $" (event {fact.Event.Id})" : "";
-            lines.Add(new ReportLine(head, Safe(fact.Text + fact.Sequel) + number, isLead ? LineStyle.Lead : LineStyle.Plain));
+            string sentence = TraceText.Plain(fact.Text + fact.Sequel);
+            lines.Add(new ReportLine(head, sentence + number, isLead ? LineStyle.Lead : LineStyle.Plain));
             string indent = new(' ', head.Length);
-            lines.AddRange(fact.Lines.Select(text => new ReportLine(indent, Safe(text))));
+            lines.AddRange(fact.Lines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
             bool isNewLine = named.Add((fact.Source, fact.Outer));
             if (isNewLine || fact.IsBlankTurn || IsQuoted(fact) || isLead)
                 lines.AddRange(CodeOf(fact).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
@@ -54,8 +55,6 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         foreach (var caller in callers.OfType<SourceLine>().Except([line]))
             yield return $"called from {code.Place(caller)}";
     }
-
-    private static string Safe(string text) => TraceText.Plain(ShortText.WithShortNumbers(text));
 
     private string NameOf(Evidence fact) => diagnosis.Scene.Words.Name(fact.Node);
 }

@@ -1,3 +1,4 @@
+using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -69,6 +70,10 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
     }
 
     // The end of a text stays, because that is where appends go.
-    private static string Shorten(string text, int length) =>
-        text.Length <= length + SavingMin ? text : $"{text[..(length / 3)]}...{text[^(length / 2)..]}";
+    private static string Shorten(string text, int length) => text switch
+    {
+        _ when text.Length <= length + SavingMin => text,
+        ['\'', '{', .., '\''] => $"'{ContentText.Short(text[1..^1], length / 3, length / 2)}'",
+        _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
+    };
 }

@@ -89,12 +89,32 @@ public static partial class RecordText
         return open.Count == 0 ? null : open[0];
     }
 
+    /// <summary>Returns the position after the list that begins at a position; the record's length if the list is not closed.</summary>
+    internal static int EndOfList(string record, int start)
+    {
+        int depth = 0;
+        foreach (var part in Structure().EnumerateMatches(record, start))
+        {
+            if (record[part.Index] == '[')
+                depth++;
+            if (record[part.Index] == ']')
+                depth--;
+            if (depth == 0)
+                return part.Index + 1;
+        }
+
+        return record.Length;
+    }
+
+    /// <summary>Returns a record up to the place where its end was cut off; null if it has its end.</summary>
+    internal static string? BeforeCut(string record) => CutEnd().Match(record) is { Success: true } end ? record[..end.Index] : null;
+
     /// <summary>Lists the names of all fields in a record, at any depth, that have a number as their value.</summary>
     internal static IEnumerable<string> FieldsWith(string text, string number) =>
         NumberField().Matches(text).Where(field => field.Groups["number"].Value == number).Select(field => field.Groups["name"].Value);
 
     /// <summary>Whether a record lacks its end, or a part of a long list.</summary>
-    public static bool IsShortened(string text) => Omission().IsMatch(text);
+    public static bool IsShortened(string text) => Omission().IsMatch(text) || CutEnd().IsMatch(text);
 
     /// <summary>Returns a record's kind, and its fields that are Booleans, enums or kinds, such as <c>Granted=false</c>.</summary>
     internal static string Flags(string text)
@@ -130,6 +150,9 @@ public static partial class RecordText
     [GeneratedRegex(@"\b(?<name>\w+) = (?<number>-?\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NumberField();
 
-    [GeneratedRegex(@"\.\.\.(?: \d+ more|\z)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex(@"\.\.\. \d+ more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Omission();
+
+    [GeneratedRegex("""(?:\.\.\.[")\]} ]+, )?\.\.\.[)} ]*\z""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex CutEnd();
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
@@ -27,29 +28,25 @@ internal static partial class ShortText
 
         // A record keeps the names of all its fields, unless there are very many.
         const int Limit = 2 * LengthMax;
-        return text.Length <= Limit ? text : $"{text[..(Limit - TailLength)]}...{text[^TailLength..]}";
+        return text.Length <= Limit ? text : ContentText.Short(text, Limit - TailLength, TailLength);
     }
 
     /// <summary>Gives a record, and any JSON in it, the notation of reports. No field is left out.</summary>
     public static string Whole(string record)
     {
-        string text = WithShortNumbers(RecordText.Compact(record));
+        string text = RecordText.Compact(record);
         text = InnerType().Replace(text, KeepQuoted);
         return JsonName().Replace(text, WithoutQuotes);
     }
 
-    /// <summary>Keeps only the last digits of numbers that can only be ids.</summary>
-    public static string WithShortNumbers(string text) =>
-        LongNumber().Replace(text, match => match.Groups["quoted"].Success ? match.Value : $"...{match.Value[^4..]}");
-
     // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters.
     private static string WithoutCutList(string text)
     {
-        if (!text.EndsWith("...", StringComparison.Ordinal) || RecordText.OpenListIn(text) is not { } start)
+        if (RecordText.BeforeCut(text) is not { } kept || RecordText.OpenListIn(kept) is not { } start)
             return text;
-        var items = RecordText.Items(text[start..]);
+        var items = RecordText.Items(kept[start..]);
         string list = items.Count == 0 ? "[...]" : $"[at least {items.Sum(CountOf) + 1} items]";
-        return $"{text[..start]}{list}, ...)";
+        return text[..start] + list + text[RecordText.EndOfList(text, start)..];
     }
 
     private static string KeepQuoted(Match match) => match.Groups["quoted"].Value;
@@ -78,6 +75,8 @@ internal static partial class ShortText
             return value;
         if (value.StartsWith('[') && value.EndsWith(']'))
             return CutList(RecordText.Items(value), length);
+        if (value.StartsWith('{') && value.EndsWith(" bytes", StringComparison.Ordinal))
+            return Cut(value[..(value.LastIndexOf('}') + 1)], length);
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
@@ -88,7 +87,7 @@ internal static partial class ShortText
         if (value is ['(' or '{', .. var inner, ')' or '}'] && PartsOf(inner) is [{ Label.Length: > 0 }, ..] fields)
             return $"{value[0]}{CutAll(fields, length)}{value[^1]}";
         int tail = length / 3;
-        return $"{value[..(length - tail - 3)]}...{value[^tail..]}";
+        return ContentText.Short(value, length - tail - 3, tail);
     }
 
     private static string CutList(IReadOnlyList<string> items, int length)
@@ -105,9 +104,6 @@ internal static partial class ShortText
         var gap = Gap().Match(item);
         return gap.Success ? int.Parse(gap.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
     }
-
-    [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<![\w.])-?[0-9]{14,}\b""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex LongNumber();
 
     // Matches all but the first of some bytes that the trace has cut already.
     [GeneratedRegex(@"(?<=\b0x[0-9A-F]{12})[0-9A-F]+(?=\.\.\. )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

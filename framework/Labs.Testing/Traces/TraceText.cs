@@ -57,8 +57,10 @@ public static class TraceText
     public static string Excerpt(string text, int at)
     {
         ArgumentNullException.ThrowIfNull(text);
-        int start = text.Length <= ExcerptMax ? 0 : Math.Clamp(at - (ExcerptMax / 2), 0, text.Length - ExcerptMax);
-        int end = Math.Min(text.Length, start + ExcerptMax);
+        if (text.Length <= ExcerptMax + "...  ...".Length)
+            return $"\"{Plain(text)}\"";
+        int start = Math.Clamp(at - (ExcerptMax / 2), 0, text.Length - ExcerptMax);
+        int end = start + ExcerptMax;
         return $"\"{(start > 0 ? "... " : "")}{Plain(text[start..end])}{(end < text.Length ? " ..." : "")}\"";
     }
 

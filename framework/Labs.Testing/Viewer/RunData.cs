@@ -74,7 +74,7 @@ internal sealed class RunData(RunPage page)
     private JsonObject Head()
     {
         var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? ""))
-            .WithTexts(text => ShortText.WithShortNumbers(_words.In(_code.WithPaths(text))));
+            .WithTexts(text => _words.In(_code.WithPaths(text)));
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject
         {
@@ -186,8 +186,8 @@ internal sealed class RunData(RunPage page)
         {
             ["at"] = Wording.When(evidence.At),
             ["node"] = NameOf(evidence.Node),
-            ["text"] = ShortText.WithShortNumbers(evidence.Text + evidence.Sequel),
-            ["details"] = List(evidence.Lines, text => ShortText.WithShortNumbers(text)),
+            ["text"] = evidence.Text + evidence.Sequel,
+            ["details"] = List(evidence.Lines, text => text),
             ["event"] = Place(EventOf(evidence)),
             ["source"] = _code.NumberOf(evidence.Source),
             ["outer"] = _code.NumberOf(evidence.Source is null ? null : evidence.Outer),

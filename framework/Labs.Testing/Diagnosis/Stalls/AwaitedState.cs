@@ -1,3 +1,4 @@
+using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -56,7 +57,7 @@ internal sealed class AwaitedState
         // A suite that combines several values quotes them itself.
         bool isClear = text.Contains('"', StringComparison.Ordinal) || text.All(letter => char.IsDigit(letter) || letter == '-')
             || value.Role is StateRole.Follows or StateRole.Stands or StateRole.Leads;
-        text = text.Length > CellMax ? $"{text[..(CellMax / 2)]} ... {text[^(CellMax / 3)..]}" : text;
+        text = text.Length > CellMax ? ContentText.Short(text, CellMax / 2, CellMax / 3) : text;
         return isClear ? text : $"\"{text}\"";
     }
 

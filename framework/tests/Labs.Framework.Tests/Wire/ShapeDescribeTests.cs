@@ -53,14 +53,16 @@ internal sealed class ShapeDescribeTests
     public void Bytes_that_are_JSON_are_shown_without_escapes()
     {
         AssertMember("""{"$type":"freeze","Shard":7}"""u8.ToArray(), """{"$type":"freeze","Shard":7}""");
-        AssertMember(Encoding.ASCII.GetBytes("{" + new string('x', 150)), "{" + new string('x', 127) + "... 151 bytes");
+        AssertMember(
+            Encoding.ASCII.GetBytes($$"""{"Key":"{{new string('x', 200)}}"}"""),
+            $$"""{"Key":"{{new string('x', 122)}}...", ...} of 210 bytes""");
     }
 
     [Test]
     public void Long_byte_arrays_are_truncated()
     {
         AssertMember(Encoding.ASCII.GetBytes(new string('x', 100)), "\"" + new string('x', 32) + "\"... 100 bytes");
-        AssertMember(new byte[33], "0x" + new string('0', 64) + "... 33 bytes");
+        AssertMember(new byte[53], "0x" + new string('0', 64) + "... 53 bytes");
     }
 
     [Test]
@@ -110,7 +112,7 @@ internal sealed class ShapeDescribeTests
         var wide = new Has<List<string>>([.. Enumerable.Repeat(new string('x', 60), 8)]);
         string text = Content.Describe(wide);
 
-        Assert.That(text, Has.Length.EqualTo(403).And.EndsWith("..."));
+        Assert.That(text, Has.Length.EqualTo(400).And.EndsWith("x...\"], ... }"));
     }
 
     [Test]
@@ -119,7 +121,7 @@ internal sealed class ShapeDescribeTests
         var tree = new Tree(1, []);
         tree.Children.Add(tree);
 
-        Assert.That(Content.Describe(tree), Has.Length.EqualTo(403).And.EndsWith("..."));
+        Assert.That(Content.Describe(tree), Has.Length.InRange(370, 400).And.EndsWith(" }], ... }"));
     }
 
     private static void AssertMember<T>(T value, string expected)

@@ -1,3 +1,4 @@
+using System.Text;
 using NUnit.Framework;
 
 namespace Labs.Testing.Tests.Reports;
@@ -9,14 +10,55 @@ public sealed class ReportTextTests
         ["(", ")", "[", "]", "{", "}", "\"", "\\", ", ", " ", " = ", "=", "Put", "Key", "null", "1234567", "... 3 more", " bytes", "::error"];
 
     [Test]
-    public void An_id_keeps_its_last_digits_and_a_short_record_all_its_fields() => Assert.That(
-        ShortText.Of("PutRequest { Clerk = 1234567890123456789, Hint = null, Note = \"\", Value = \"1234567890123456789\" }"),
-        Is.EqualTo("PutRequest(Clerk=...6789, Hint=null, Note=\"\", Value=\"1234567890123456789\")"));
+    public void A_short_record_keeps_all_its_fields_and_digits() => Assert.That(
+        ShortText.Of("PutRequest { Clerk = -1234567890123456789, Hint = null, Note = \"\", Value = \"1234567890123456789\" }"),
+        Is.EqualTo("PutRequest(Clerk=-1234567890123456789, Hint=null, Note=\"\", Value=\"1234567890123456789\")"));
+
+    [Test]
+    public void A_long_record_keeps_all_digits()
+    {
+        string fields = string.Join(", ", Enumerable.Range(0, 5).Select(i => $"Id{i}={Int128.MinValue}"));
+
+        Assert.That(ShortText.Of($"Put({fields})"), Is.EqualTo($"Put({fields})"));
+    }
+
+    [Test]
+    public void A_reason_keeps_all_digits()
+    {
+        const string Reason = "stamp 1917084671927306095 is not higher than 1917084672127346060";
+
+        Assert.That($"{new FailureReport("B", "Puts", "safety", Reason)}", Does.Contain(Reason));
+    }
 
     [Test]
     public void A_list_that_the_trace_has_cut_keeps_its_length() => Assert.That(
-        ShortText.Of("Append { Term = 2, Entries = [Entry { Text = \"a long text\" }, ... 59 more, Entry { Text = \"another lo..."),
+        ShortText.Of("Append { Term = 2, Entries = [Entry { Text = \"a text\" }, ... 59 more, Entry { Text = \"another lo...\" }], ... }"),
         Is.EqualTo("Append(Term=2, Entries=[at least 61 items], ...)"));
+
+    [Test]
+    public void A_cut_value_is_shorter_than_the_whole_and_closes_its_quotes_and_brackets()
+    {
+        for (int length = 0; length < 300; length++)
+        {
+            string text = new('x', length);
+            string json = $$"""{"Put":{"Value":"{{text}}","Ids":[639028265228960478]},"State":null}""";
+            string message = Describe(new Request(Encoding.ASCII.GetBytes(json)));
+            string whole = $"Request {{ Command = {json} }}";
+
+            AssertCut(message, whole);
+            AssertCut(ShortText.Of(message), ShortText.Whole(whole));
+            AssertCut(Describe(new Note(text)), $"Note {{ Text = \"{text}\" }}");
+            AssertCut(Describe(new Request(Encoding.ASCII.GetBytes(text))), $"Request {{ Command = \"{text}\" }}");
+            AssertCut(TraceText.Excerpt(text, length / 2), $"\"{text}\"");
+        }
+
+        static void AssertCut(string shown, string whole)
+        {
+            Assert.That(shown, Is.EqualTo(whole).Or.Length.LessThan(whole.Length));
+            Assert.That(shown.Count('"') % 2, Is.Zero, shown);
+            Assert.That(shown.Count("([{".Contains), Is.EqualTo(shown.Count(")]}".Contains)), shown);
+        }
+    }
 
     [Test]
     public void A_dictionary_that_varies_is_not_taken_for_a_record()
@@ -75,6 +117,13 @@ public sealed class ReportTextTests
         }
     }
 
+    private static string Describe<T>(T value)
+    {
+        var text = new StringBuilder();
+        Wire.Shape.Of<T>().Describe(value, text);
+        return text.ToString();
+    }
+
     private static string[] WordsOf(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private static IEnumerable<string> RandomTexts()
@@ -83,4 +132,8 @@ public sealed class ReportTextTests
         for (int round = 0; round < 500; round++)
             yield return string.Concat(random.GetItems(Pieces, random.Next(120)));
     }
+
+    private sealed record Request(byte[] Command);
+
+    private sealed record Note(string Text);
 }

@@ -31,7 +31,7 @@ internal static class ShownState
         return elements.Count > ExamplesMax ? $"of {elements.Count} elements, such as {last}" : $"{{{last}}}";
     }
 
-    private static string Shorten(string text) => text.Length <= CharsMax ? text : $"{text[..CharsMax]}...";
+    private static string Shorten(string text) => text.Length <= CharsMax + "...".Length ? text : $"{text[..CharsMax]}...";
 
     private static T? Try<T>(Func<T?> look)
     {

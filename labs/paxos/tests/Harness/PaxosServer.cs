@@ -50,7 +50,7 @@ public sealed class PaxosServer : NodeHandle
     }
 
     /// <summary>Shortens a value for a message.</summary>
-    internal static string Show(string? value) => value is null ? "null" : value.Length <= 40 ? value : $"{value[..40]}...";
+    internal static string Show(string? value) => value is null ? "null" : value.Length <= 43 ? value : $"{value[..40]}...";
 
     internal T? Look<T>(Func<IPaxos, T> look) => Node.Inspect<object, T>(_ => look(Paxos!));
 

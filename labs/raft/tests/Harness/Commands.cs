@@ -30,7 +30,7 @@ internal static class Commands
     /// <summary>Formats a command for a message.</summary>
     public static string Show(string command) =>
         command.Any(char.IsControl) ? $"{command.Length} bytes with control characters"
-        : command.Length > ShownMax ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
+        : command.Length > ShownMax + "... (99 bytes)".Length ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
         : $"\"{command}\"";
 
     private static bool IsChange(string text) => text.StartsWith(Change, StringComparison.Ordinal);
