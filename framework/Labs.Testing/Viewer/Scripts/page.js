@@ -65,12 +65,22 @@ class Page {
     this.box.style.setProperty('--names', `${0.9 * Math.max(...nodes.map(node => run.texts[node].length))}ch`);
     this.overview.nodes = nodes;
     this.lanes = new Lanes(this.canvas, run, nodes);
-    const { lane, column } = this.lanes;
-    const isUpright = nodes.length > 10;
-    this.heads.classList.toggle('upright', isUpright);
-    this.heads.replaceChildren(...nodes.map(node => {
-      const name = run.shortNameOf(node);
-      const head = element('span', { title: run.texts[node] }, lane < 44 && !isUpright ? shorten(name) : name);
+    this.showHeads();
+  }
+
+  // If neither the whole names nor the short ones fit their lanes and differ, the whole names stand upright.
+  showHeads() {
+    const { run } = this;
+    const { nodes, lane, column } = this.lanes;
+    const pen = this.canvas.getContext('2d');
+    pen.font = '10px system-ui, sans-serif';
+    const widthOf = names => Math.max(...names.map(name => pen.measureText(name).width));
+    const whole = nodes.map(node => run.shortNameOf(node));
+    const level = [whole, whole.map(shorten)].find(names => widthOf(names) + 2 <= lane && new Set(names).size === names.length);
+    this.heads.classList.toggle('upright', !level);
+    this.heads.style.height = level ? '' : `${Math.ceil(widthOf(whole)) + 6}px`;
+    this.heads.replaceChildren(...nodes.map((node, i) => {
+      const head = element('span', { title: run.texts[node] }, (level || whole)[i]);
       head.style.left = `${LanesLeft + column.get(node)}px`;
       head.style.maxWidth = `${lane}px`;
       return head;

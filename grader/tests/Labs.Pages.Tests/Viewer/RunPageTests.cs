@@ -52,6 +52,25 @@ public sealed partial class RunPageTests
         Assert.That(room, Is.Not.Empty.And.All.Positive);
     }
 
+    [TestCase("group-1", "group-2")]
+    [TestCase("store")]
+    [TestCase("group-1", "group-2", "second-controller")]
+    public async Task The_headings_of_the_lanes_are_whole_and_differ(params string[] groups)
+    {
+        await Open(new SampleRun(3) { OtherGroups = groups });
+        if (groups.Length > 2)
+            await _page.GetByText("Show all 12 nodes").ClickAsync();
+
+        var heads = _page.Locator(".heads span");
+        int[] cut = await heads.EvaluateAllAsync<int[]>("""
+            heads => heads.map(head => head.matches('.upright *')
+              ? head.scrollHeight - Math.min(head.clientHeight, head.parentNode.clientHeight)
+              : head.scrollWidth - head.clientWidth)
+            """);
+        Assert.That(cut, Has.Length.EqualTo(3 + (3 * groups.Length)).And.All.Zero);
+        Assert.That(await heads.AllTextContentsAsync(), Is.Unique);
+    }
+
     [Test]
     public async Task The_page_opens_at_a_wrong_answer_that_was_found_later()
     {

@@ -34,6 +34,9 @@ internal sealed class SampleRun(int rumors)
     /// <summary>Whether the run begins with new latencies on all links, and each rumor changes a long value of the state.</summary>
     public bool IsCrowded { get; init; }
 
+    /// <summary>The names of further groups of three servers.</summary>
+    public IReadOnlyList<string> OtherGroups { get; init; } = [];
+
     /// <summary>The failure's reason.</summary>
     public string Reason => $"server 1 has heard {rumors} rumors: {Text}";
 
@@ -42,6 +45,8 @@ internal sealed class SampleRun(int rumors)
     {
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = true, Explains = true, Schedule = Schedule.Everything });
         world.AddGroup("server", IsCrowded ? 5 : 3, Start);
+        foreach (string group in OtherGroups)
+            world.AddGroup(group, 3, Start);
         world.ShowState(node =>
         [
             new("role", node.Id == 0 ? "leader" : "follower", node.Id == 0 ? StateRole.Leads : StateRole.Follows),
