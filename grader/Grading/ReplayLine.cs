@@ -54,9 +54,13 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     }
 
     /// <summary>Returns the advice to grade a scenario on the models that were not used; null if there are none.</summary>
-    public ModelAdvice? ModelAdvice(string scenario) => UnusedModels is []
-        ? null
-        : new(UnusedModels, (this with { Models = [.. Models, .. UnusedModels], NeedsNoModel = false }).Grade(scenario));
+    public ModelAdvice? ModelAdvice(Scenario scenario)
+    {
+        if (UnusedModels is []) return null;
+        var onModels = this with { Models = [.. Models, .. UnusedModels], NeedsNoModel = false };
+        string command = onModels.Grade(ShellWord.Quote(scenario.Name));
+        return new(UnusedModels, scenario.IsMine ? $"{command} --mine" : command);
+    }
 
     /// <summary>Writes the command that repeats a trial.</summary>
     /// <param name="scenario">The scenario's name.</param>

@@ -14,7 +14,7 @@ internal static class ReportPlaces
         {
             PathFor = submission.FromHere,
             CommandsFor = (scenario, report) => [report.IsUnwritten ? replay.Watch() : replay.For(scenario.Name, report.Seed)],
-            ModelAdviceFor = scenario => replay.ModelAdvice(scenario.Name),
+            ModelAdviceFor = replay.ModelAdvice,
             ShrinkCommand = replay.ForLast("shrink"),
             Folder = catalog.Here,
             Root = catalog.Root,

@@ -25,6 +25,34 @@ public sealed class WithModelTests
     }
 
     [Test]
+    public void The_suggested_command_runs_an_own_test_too()
+    {
+        using var folder = Submission(Relay, Parrot);
+        foreach (string lab in new[] { "echo", "relay" })
+        {
+            FixtureLab.Copy(lab, folder.Path, "api", "tests");
+            folder.Write($"labs/{lab}/lab.json", File.ReadAllText(Path.Combine(LabsProcess.Root, "labs", lab, "lab.json")));
+        }
+
+        Directory.CreateDirectory(Path.Combine(folder.Path, "labs/relay/my-tests"));
+        folder.Write("labs/relay/my-tests/Mine.cs", """
+            public class Mine
+            {
+                [Scenario(Part = "A", Servers = 1, Trials = 1)]
+                public async Task Greets(Labs.Relay.Tests.RelayCluster relay) => Expect.Safety(await relay.PassAsync("hi") == "hi", "no");
+            }
+            """);
+
+        var own = LabsProcess.RunWith([("LABS_ROOT", folder.Path)], folder.Path, [.. Grade, "--mine"]);
+        Assert.That(own.Status, Is.EqualTo(1), own.Error);
+        string command = own.Output.Split('\n').Single(line => line.Contains("the bug may be in your echo", StringComparison.Ordinal));
+        string[] arguments = [.. command.Split(' ').SkipWhile(word => word != "grade")];
+        var model = LabsProcess.RunWith([("LABS_ROOT", folder.Path)], folder.Path, arguments);
+
+        Assert.That((model.Status, model.Error), Is.EqualTo((0, "")), model.Output);
+    }
+
+    [Test]
     public void A_result_names_the_model_and_gives_no_points_for_a_scenario_that_cannot_run_on_it()
     {
         using var folder = Submission(Relay, "this does not compile");
