@@ -99,4 +99,7 @@ public enum EventVariant
 
     /// <summary>A read lists the names in a folder, and opens no file.</summary>
     Listing,
+
+    /// <summary>A note says that the run has failed while a call of the scenario was waiting for a busy client.</summary>
+    QueuedCall,
 }

@@ -20,6 +20,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <summary>The first rule of advice that the run has broken; null if there is none.</summary>
     public Violation? Advice { get; private set; }
 
+    public QueuedCalls QueuedCalls { get; } = new();
+
     public bool HasFinalChecks => _finalChecks.Count > 0;
 
     /// <summary>A fault that would be in force now if it had not been left out; null if there is none.</summary>
@@ -180,6 +182,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (kind == FailureKind.Safety)
             kernel.Waits?.NoteWrongResult();
         kernel.Trace.Note(kernel.Now, "world", EventKind.Failure, violation.ToString());
+        QueuedCalls.Note(kernel);
         return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));
     }
 }

@@ -22,7 +22,8 @@ internal sealed class CallQueue(SimulatedNode node)
 
         async Task<T> LaterAsync(int life)
         {
-            await _last;
+            using (NoteWaiting())
+                await _last;
             CheckLife(life);
             return await call();
         }
@@ -36,11 +37,15 @@ internal sealed class CallQueue(SimulatedNode node)
 
         async Task LaterAsync(int life)
         {
-            await _last;
+            using (NoteWaiting())
+                await _last;
             CheckLife(life);
             await call();
         }
     }
+
+    /// <inheritdoc cref="QueuedCalls.Add"/>
+    public IDisposable NoteWaiting() => node.World.Kernel.Judge.QueuedCalls.Add(node);
 
     private TTask Add<TTask>(TTask call)
         where TTask : Task

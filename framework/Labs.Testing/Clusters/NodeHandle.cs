@@ -86,4 +86,9 @@ public abstract class NodeHandle(SimulatedNode node, string name)
 
     /// <inheritdoc cref="OneAtATimeAsync{T}"/>
     protected Task OneAtATimeAsync(Func<Task> call) => _calls.RunAsync(call);
+
+    /// <summary>Says that the handle holds a call back because the student's object is busy, until the result is disposed. If the trial
+    /// fails meanwhile, its report says so.</summary>
+    /// <remarks><see cref="OneAtATimeAsync{T}"/> does this itself. It never changes a run.</remarks>
+    protected IDisposable NoteWaitingCall() => _calls.NoteWaiting();
 }

@@ -90,9 +90,14 @@ internal sealed class FailureScene
     public TracedOperation? Followed { get; }
 
     /// <summary>The event that has thrown the failure's exception; null if there is none.</summary>
-    public TraceEvent? Throw => Run.Failure is { Kind: FailureKind.Exception, Place: { } place }
-        ? Index.Events.LastOrDefault(one => one.Event == EventKind.Throw && one.Source == new SourceLine(place.File, place.Line))
-        : null;
+    public TraceEvent? Throw => Run.Failure is { Kind: FailureKind.Exception, Place: { } place } ? ThrowAt(place) : null;
+
+    /// <summary>The notes about the scenario's calls that were still waiting for a busy client when the run failed.</summary>
+    public IReadOnlyList<TraceEvent> QueuedCalls =>
+        field ??= [.. Index.Events.Where(note => note.Variant == EventVariant.QueuedCall && note.Id > End.Id)];
+
+    /// <summary>Whether the run may have stalled only because the submission never got such a call.</summary>
+    public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
 
     /// <summary>The server's reply that led to the wrong result; null if there is none.</summary>
     public TraceEvent? Reply { get; }
@@ -139,6 +144,11 @@ internal sealed class FailureScene
         where cited is not null && cited.IsAtNode()
         orderby cited.Id descending
         select new Citation(cited, cited.Variant == EventVariant.Declared ? cited.Type : note.Value);
+
+    // If the student's line has called a lab's contract, the event has the contract's line.
+    private TraceEvent? ThrowAt(CodePlace place) =>
+        Index.Events.LastOrDefault(one => one.Event == EventKind.Throw && one.Source == new SourceLine(place.File, place.Line))
+        ?? ExceptionFinder.LastIn(Index.Events.Where(one => one.At == End.At && one.Id < End.Id));
 
     private TracedOperation? WrongOperation()
     {

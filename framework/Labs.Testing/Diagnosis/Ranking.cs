@@ -14,7 +14,7 @@ internal static class Ranking
     private static readonly FactKind[] OfWrongResult =
         [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
     private static readonly FactKind[] OfWrongState =
-        [Divergence, Loss, Revival, Delivery, Reset, Consent, Undoing, LastSetter, FailingTurn];
+        [Divergence, Loss, Revival, Reset, Consent, Delivery, Undoing, LastSetter, FailingTurn];
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
     /// <summary>Returns the facts that say something, the most relevant one first. Equally relevant facts keep their order.</summary>
@@ -22,13 +22,10 @@ internal static class Ranking
     {
         var kinds = KindsFor(scene);
         var telling = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
-        // A peer that has forgotten its first consent explains the whole failure. The other nodes have only counted its replies.
-        if (telling.Exists(fact => fact.Kind == Reset))
-            telling = telling.ConvertAll(fact => fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact);
         // The run doesn't show whether the answer is wrong, or the request, or the state from which the handler answers.
         bool isChainOpen = MostTelling(Wait, telling).Any(end => end.IsPlainAnswer);
         var causes = isChainOpen ? kinds.Except([Wait]).ToArray() : kinds;
-        var marked = telling.Select(fact => fact with { IsCause = IsCause(fact) }).ToList();
+        var marked = telling.Select(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) }).ToList();
         var first = kinds.SelectMany(kind => MostTelling(kind, marked)).ToList();
         return [.. first, .. marked.Except(first).OrderBy(fact => fact.Relevance)];
 

@@ -8,9 +8,11 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ModelAdvice(IReadOnlyList<string> Labs, string Command)
 {
-    /// <summary>Returns the line for a report; empty if the report asks for code that is missing in another lab.</summary>
+    /// <summary>Returns the line for a report; empty if the report points at another lab, or at the scenario.</summary>
     internal string For(FailureReport report)
     {
+        if (report.Diagnosis?.Scene.MayBeFaultOfScenario == true)
+            return "";
         string labs = string.Join(" and ", Labs);
         if (!report.IsUnwritten)
             return $"the bug may be in your {labs}; to test without it: {Command}";

@@ -29,12 +29,12 @@ internal sealed class ReportLayout(FailureReport report)
         bool isReplaced = report.Violation.Topic == ViolationTopic.Order && report.Diagnosis?.Shown.Any() == true;
         var details = isReplaced ? [] : FirstDetails();
         List<ReportLine> middle = [.. Frames(), .. Notes(), .. Rule()];
-        var (timeline, isWhole) = TimelineWithin(rows - RowsOf([.. details, .. middle, .. Links(isWhole: true)]));
+        var (timeline, isWhole) = TimelineWithin(rows - RowsOf([.. details, .. middle, .. Links(isWhole: true)]), canReplay: true);
         return [.. IsVerbose ? Details() : details, .. timeline, .. middle, .. Links(isWhole), .. Tips()];
     }
 
-    /// <summary>Returns the evidence.</summary>
-    public List<ReportLine> Timeline(int rows = RowLimit.Rows) => TimelineWithin(rows).Lines;
+    /// <summary>Returns the evidence. Without a command, as with a secret seed, its reader can't replay the trial.</summary>
+    public List<ReportLine> Timeline(int rows = RowLimit.Rows) => TimelineWithin(rows, canReplay: report.Commands.Count > 0).Lines;
 
     /// <summary>Returns the line that threw or looped, its text, and the lines that have led there.</summary>
     public IEnumerable<ReportLine> Frames()
@@ -59,6 +59,13 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Says what the evidence lacks.</summary>
     public IEnumerable<ReportLine> Notes()
     {
+        if (report.Diagnosis?.Scene is { QueuedCalls: [_, ..] queued } scene)
+        {
+            string clients = scene.Words.Names(queued.Select(note => note.Value!));
+            yield return Labelled("note", $"a call of the scenario has not reached your code, because it found {clients} busy with an "
+                + "earlier one; for two calls at a time, the scenario should use a second client");
+        }
+
         if (report.Diagnosis?.Error is { } error)
             yield return Labelled("note", $"the timeline is incomplete because of a bug in Labs ({error}); your points are not affected");
         foreach (string note in report.Notes)
@@ -74,7 +81,7 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Returns the broken rule; nothing if the check names none.</summary>
     public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];
 
-    private (List<ReportLine> Lines, bool IsWhole) TimelineWithin(int rows)
+    private (List<ReportLine> Lines, bool IsWhole) TimelineWithin(int rows, bool canReplay)
     {
         if (report.Diagnosis is not { } diagnosis)
             return ([.. GivenClues()], true);
@@ -84,8 +91,9 @@ internal sealed class ReportLayout(FailureReport report)
         var chosen = RowLimit.Choose([.. diagnosis.Shown], facts => facts.Count <= rows && RowsOf(timeline.Lines(facts)) <= rows);
         var lines = timeline.Lines(chosen);
         int left = diagnosis.Shown.Except(chosen).Count();
+        string advice = canReplay ? "; replay --verbose shows all" : "";
         if (left > 0)
-            lines.Add(Labelled("note", $"{left} {(left == 1 ? "fact is" : "facts are")} left out; replay --verbose shows all"));
+            lines.Add(Labelled("note", $"{left} {(left == 1 ? "fact is" : "facts are")} left out{advice}"));
         return (lines, left == 0);
     }
 

@@ -110,9 +110,13 @@ internal sealed class StepText(Wording words, Folding folding)
 
         var latest = fates.OrderBy(alike => alike[^1].Event.Id).TakeLast(fatesMax).ToList();
         int others = steps.Count - latest.Sum(alike => alike.Count);
-        var lines = latest.Select(alike => $"- {words.Times(alike.Count)} to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
+        var lines = latest.Select(alike => $"- {(isBroadcast ? "" : $"{Total(alike)} ")}to {Targets(alike)}: {Fate(alike)}{Arrivals(alike)}");
         return [$"{sent}{Pauses(steps)}:", .. others == 0 ? lines : lines.Prepend($"- {words.Times(others)} with other results")];
     }
+
+    // Before several targets, a plain count would read as that of each.
+    private string Total(List<OperationStep> steps) =>
+        words.Times(steps.Count) + (steps.Exists(step => step.Event.Peer != steps[0].Event.Peer) ? words.InAll : "");
 
     private string Counted(List<OperationStep> steps)
     {

@@ -83,14 +83,12 @@ internal sealed class AnswerFinder(FailureScene scene)
         var steps = _steps.Of(write);
         if (LastAnswered(steps) is not { } last)
             return [];
-        string kind = write.Begin.Operation?.Kind?.ToLowerInvariant() ?? $"{last.Send.Type} of {scene.Words.Name(last.Caller)}";
-        string value = write.Begin.Operation?.Value is { } written ? $" of {TraceText.Excerpt(written, 0)}" : "";
-        var reply = _replies.Of(last, $"an earlier {kind}{value}");
         int arrivals = steps.Where(step => step.Call?.Send == last.Send || step.Fate != CallFate.Answered)
             .Sum(step => step.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
         bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(last);
         if (isOrdinary)
-            return [reply with { Relevance = Relevance.Background }];
+            return [_replies.Of(last, $"an earlier {Message(last.Send)}") with { Relevance = Relevance.Background }];
+        var reply = _replies.Of(last, $"an earlier {last.Send.Type} of {scene.Words.Name(last.Caller)}");
         return [reply, .. _tree.Rows(WithoutReplyOf(last, steps))];
     }
 

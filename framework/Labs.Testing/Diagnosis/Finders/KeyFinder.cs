@@ -206,8 +206,10 @@ internal sealed class KeyFinder
         var held = _entries.Where(entry => running.Exists(node => _scene.StateOf(node).Has(entry)));
         List<int> entries = [.. held.DefaultIfEmpty(changes[^1].Entry).Take(EntriesMax)];
         // Nodes of another kind, such as clients, don't have these tables.
-        var keepers = changes.Where(change => entries.Contains(change.Entry)).Select(change => change.Node).Append(_scene.Reply?.Node);
-        var groups = keepers.OfType<string>().Select(TracedEvents.GroupOf).ToHashSet();
+        var keepers = changes.Where(change => entries.Contains(change.Entry)).Select(change => change.Node);
+        var groups = keepers.Select(TracedEvents.GroupOf).ToHashSet();
+        if (entries.Select(_fields.FieldOf).Any(_scene.StateOf(first).Has))
+            groups.Add(TracedEvents.GroupOf(first));
         var nodes = running.Where(node => groups.Contains(TracedEvents.GroupOf(node)));
         // A machine that has just restarted is still catching up.
         var settled = nodes.Where(node => node == first || changes.FindLast(one => one.Node == node) is not { } last || !IsAtRestart(last));

@@ -18,7 +18,9 @@ internal sealed class ReplyText(FailureScene scene)
     public static Evidence Row(RunIndex index, TracedCall call, string text)
     {
         var origin = LastExitIn(index, call) is { Source: not null, Wait.What: [_, ..] } passedOn ? passedOn : call.Reply!;
-        return new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
+        return origin.Variant == EventVariant.MadeEarlier
+            ? new Evidence(text, call.Reply!) { Source = null, Caller = null }
+            : new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
 
     /// <summary>Returns the last result of a contract's method in a call's handler; null if there is none.</summary>

@@ -6,6 +6,9 @@ namespace Labs.Testing;
 /// <remarks>That is a peer that held the cited value, or that had given the same reply to the node of another cited event.</remarks>
 internal sealed class RoundFinder(FailureScene scene)
 {
+    // A field that changes more often between two requests doesn't hold a consent. It may count the ticks of a timer.
+    private const int ResetsMax = 3;
+
     private readonly FieldHistory _fields = scene.Fields;
     private readonly TurnText _text = new(scene);
 
@@ -90,21 +93,28 @@ internal sealed class RoundFinder(FailureScene scene)
         return rivalRound.Where(call => call.Target == round[0].Caller).Select(Handling);
     }
 
-    // The last turn between two requests that has changed a field which the second one changes again, or else the last restart.
+    // Of the turns between two requests, the one that has changed most of the fields which the second request changes again.
+    // That is a guess, so a restart wins a tie, and is shown in any case.
     private IEnumerable<Evidence> Reset(TraceEvent second, TraceEvent since)
     {
         var changed = FieldChange.In(scene.Turns.Of(second), _fields)
-            .Where(change => !change.IsFlag).Select(change => change.Path).ToList();
+            .Where(change => !change.IsFlag && IsSteady(change.Path)).Select(change => change.Path).ToList();
         var between = scene.Turns.Before(second.Node, second).TakeWhile(turn => turn.Event.Id > since.Id).ToList();
-        foreach (var turn in between)
-        {
-            var changes = FieldChange.In(turn, _fields).FindAll(change => changed.Contains(change.Path));
-            if (changes.Count > 0)
-                return [_text.Of(turn, changes) with { Kind = FactKind.Reset }];
-        }
+        var reset = between.Where(turn => IsRestart(turn) || ChangesIn(turn).Count > 0)
+            .MaxBy(turn => (ChangesIn(turn).Count, IsRestart(turn)));
+        if (reset is null)
+            yield break;
+        var row = ChangesIn(reset) is [_, ..] changes ? _text.Of(reset, changes) : _text.Of(reset);
+        yield return row with { Kind = FactKind.Reset };
+        if (!IsRestart(reset) && between.Find(IsRestart) is { } restart)
+            yield return _text.Of(restart);
 
-        var restart = between.Find(turn => turn.Input?.Event == EventKind.Start);
-        return restart is null ? [] : [_text.Of(restart) with { Kind = FactKind.Reset }];
+        List<FieldChange> ChangesIn(Turn turn) => FieldChange.In(turn, _fields).FindAll(change => changed.Contains(change.Path));
+
+        bool IsSteady(int path) => _fields.ChangesOf(second.Node, path).Select(moment => _fields.Steps[moment].At)
+            .Count(time => time > since.At && time < second.At) <= ResetsMax;
+
+        static bool IsRestart(Turn turn) => turn.Input?.Event == EventKind.Start;
     }
 
     private Evidence Handling(TracedCall call)

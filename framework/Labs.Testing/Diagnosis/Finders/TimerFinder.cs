@@ -10,10 +10,8 @@ internal static class TimerFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        if (!scene.IsStall || scene.Chain?.Run is not { Expected: { } expected } run)
+        if (!scene.IsStall || scene.Chain?.Run is not { Expected.Wait.Nodes: { } late } run)
             return [];
-        // If the suite names no servers, only those that call each other need timers of their own.
-        var late = expected.Wait?.Nodes is [_, ..] named ? named : [.. scene.Index.Nodes.Where(run.HasPeers)];
         var ends = scene.Index.Events.Where(end => end.Variant is EventVariant.StoppedTimer or EventVariant.LastTimer);
         var idle = ends.Where(end => late.Contains(end.Node)).ToLookup(end => end.Node);
         if (idle.Count == 0)

@@ -82,6 +82,46 @@ public sealed class CallTreeTests
     }
 
     [Test]
+    public void One_request_to_each_server_does_not_read_as_a_resend()
+    {
+        var run = Run(toy =>
+        {
+            toy.Servers[1].Crash();
+            toy.Servers[3].Crash();
+            return toy.LateAsync(toy.Begin(0, async node =>
+            {
+                await Task.WhenAll(Enumerable.Range(0, 4).Select(id => node.Connect($"server/{id}").CallAsync(new Read(), Patience)));
+                await node.Delay(60.Seconds());
+            }));
+        });
+        var scene = Diagnosis.Of(run)!.Scene;
+        var folding = new Folding();
+        var broadcast = folding.ByType(new OperationSteps(scene.Index).Of(scene.Followed!)).Single();
+
+        var row = new StepText(scene.Words, folding).Of(broadcast);
+
+        Assert.That(row.Details, Has.Some.Contains("- to servers 0 and 2: gets Told").And.None.Contains("twice"));
+    }
+
+    [Test]
+    public void A_call_that_still_waits_for_a_busy_client_is_blamed_on_the_scenario([Values] bool stillWaits)
+    {
+        var run = Run(toy =>
+        {
+            var client = new Client(toy.Clients[0]);
+            _ = client.CallAsync(node => stillWaits ? RepeatAsync(node, "first") : node.Delay(Patience));
+            return toy.LateAsync(client.CallAsync(node => RepeatAsync(node, "second")));
+        });
+        var report = new FailureReport("A", "Gets", "liveness", "") { ModelAdvice = new(["raft"], "./lab grade") };
+
+        string text = $"{report.WithEventsOf(new TrialResult(1, Verdict.Failed, run))}";
+
+        Assert.That(text, stillWaits
+            ? Does.Match("client 0 .*busy.*should use a second client").And.Not.Contain("in your raft")
+            : Does.Contain("in your raft").And.Not.Contain("busy"));
+    }
+
+    [Test]
     public void Rounds_are_folded_in_their_order_and_a_waiting_client_names_the_servers_out_of_its_reach()
     {
         var rows = Rows(toy =>
@@ -296,6 +336,11 @@ public sealed class CallTreeTests
     private sealed record Read : IRequest<Told>;
 
     private sealed record Told(bool IsDone);
+
+    private sealed class Client(SimulatedNode node) : NodeHandle(node, "client 0")
+    {
+        public Task CallAsync(Func<INode, Task> operation) => OneAtATimeAsync(() => Node.InvokeAsync(operation));
+    }
 
     private sealed class ToyCluster : Cluster
     {

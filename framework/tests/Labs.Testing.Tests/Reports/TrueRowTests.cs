@@ -109,6 +109,27 @@ public sealed class TrueRowTests
     public void A_turn_does_not_get_the_line_that_has_made_its_reply_earlier() => Assert.That(TurnOfArrival("note").Source, Is.Null);
 
     [Test]
+    public void An_answer_does_not_get_the_line_that_has_made_it_earlier()
+    {
+        var scene = ReportAfter("wait", "note", "wait").Diagnosis!.Scene;
+
+        Assert.That(new ReplyText(scene).Of(scene.Index.Calls.Single(), "Note").Source, Is.Null);
+    }
+
+    [Test]
+    public void A_finished_delay_has_no_mark_if_the_suite_names_no_late_server()
+    {
+        var report = Report(async server =>
+        {
+            await AskAsync(server, "note");
+            await AskAsync(server, "sleep");
+            await Expect.Within(server.World, 5.Seconds(), "the other server", () => Task.FromResult<string?>(null));
+        });
+
+        Assert.That(report.Diagnosis!.Lead, Is.Null);
+    }
+
+    [Test]
     public void A_full_disk_shows_the_last_snapshot_and_the_save_that_went_over_the_limit()
     {
         var small = Rule.AtMost("small", "A", "A server saves at most {} bytes.", 100);
@@ -148,6 +169,8 @@ public sealed class TrueRowTests
         Assert.That(body, Does.Contain("rule     votes: A server votes once."));
         Assert.That(body, Does.Contain("1 fact is left out").And.Contain("./lab replay toy --verbose"));
         Assert.That($"{report}", Does.Contain("crashes").And.Not.Contain("--verbose"));
+        var withSecretSeed = new ReportLayout(report with { Commands = [] }).Timeline(rows: 1);
+        Assert.That(string.Join('\n', withSecretSeed), Does.Contain("1 fact is left out").And.Not.Contain("replay"));
     }
 
     [TestCase("*Read your writes* and **monotonic reads**: a get", "Read your writes and monotonic reads: a get")]

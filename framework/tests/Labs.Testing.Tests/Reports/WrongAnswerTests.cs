@@ -23,6 +23,8 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
         public sealed record Private : IRequest<Entry>;
         public sealed class Store(INode node) : IStore
         {
+            [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
+            public static int Share(int parts) => 12 / parts;
             public static void Serve(INode server) => server.Handle((Private _) => new Entry(default));
             public async Task<string> PutAsync() { await node.Delay(5.Milliseconds()); return "Maybe"; }
             public async Task<int> ReadAsync(string key, long version)
@@ -100,6 +102,8 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
                 if (way == "lazy")
                     return Enumerable.Range(0, 1).Select(zero => 1 / zero); // lazy
                 var server = _node.Connect("toy/0");
+                if (way == "divided")
+                    return Store.Share((await server.CallAsync(new Get(way, 0))).Value.Length - 3);
                 if (way is "retried" or "resent")
                     await server.CallAsync(new Get(way, way == "resent" ? 2 : 1), TimeSpan.FromTicks(1));
                 await _node.Delay(100.Milliseconds());
@@ -174,6 +178,10 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     [Test]
     public void A_call_that_has_thrown_is_not_the_caller_of_later_requests() =>
         Assert.That(AnswerOf(Run(client => GetAsync(client, "thrown"))), Does.Contain("sends Get").And.Not.Contain("called from"));
+
+    [Test]
+    public void An_exception_inside_the_contract_has_the_calls_before_it() =>
+        Assert.That(AnswerOf(Run(client => GetAsync(client, "divided"))), Does.Contain("gets Got(Value=\"old\")"));
 
     [Test]
     public void A_return_is_quoted_with_its_condition() => Assert.That(

@@ -13,6 +13,13 @@ public sealed class KeyFactTests
         public sealed record Set(string Text) : IRequest<Done>;
         public sealed record Done;
 
+        public sealed class Registry : IDisposable
+        {
+            private int _requests;
+            public Registry(INode node) => node.Handle((Set set) => { _requests++; return new Done(); });
+            public void Dispose() { }
+        }
+
         public sealed class Toy : IToy
         {
             private readonly INode _node;
@@ -97,6 +104,25 @@ public sealed class KeyFactTests
         });
 
         Assert.That(report, Does.Contain("it went wrong").And.Not.Contain("_table["));
+    }
+
+    [Test]
+    public void A_service_that_is_asked_last_neither_answers_the_operation_nor_lacks_its_key()
+    {
+        var result = FieldLab.Run(Toy, async trial =>
+        {
+            trial.World.AddGroup("toy", 1, (node, _) => trial.Subject.Create<IDisposable>(node));
+            var store = trial.World.AddGroup("store", 1, (node, _) => trial.Subject.Create<IToy>(node))[0];
+            var client = trial.World.AddClients("client", 1, (node, _) => trial.Subject.Create<IToy>(node))[0];
+            await store.InvokeAsync((IToy toy) => toy.Ask("a"));
+            await OperateWronglyAsync(client, OperationKind.Append, "a");
+            await OperateWronglyAsync(client, OperationKind.Get, "b");
+            trial.World.Fail(FailureKind.Safety, "it went wrong");
+        });
+
+        string report = FailureReport.Of(FieldLab.Scenario, result).ToString();
+
+        Assert.That(report, Does.Not.Contain("absent on toy/0").And.Contain("answers an earlier Set"), report);
     }
 
     private static Task SendAsync(SimulatedNode node, string text) =>

@@ -31,6 +31,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         int life = Node.Incarnation;
         while (IsUp && _locksInUse.Contains((name, holder, life)))
         {
+            using var waiting = NoteWaitingCall();
             await _cluster.PassAsync(10.Milliseconds());
             if (Node.Incarnation != life)
                 throw new NodeDownException(Node.Address);
