@@ -37,46 +37,80 @@ internal sealed class HandoutCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        var (students, bundles) = (Context.PathOf(parsed.GetValue(_students)), PathOf(parsed, _gradescope));
-        var (source, folder) = (PathOf(parsed, _feed), PathOf(parsed, _packages));
-        bool hasHandout = students is not null || bundles is not null;
-        if (!hasHandout && (folder is null || source is not null))
-            throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
+        var targets = TargetsOf(parsed);
         var stated = CourseSettings.Load(Catalog.Course);
         var course = new CourseFiles(Catalog) { Settings = WithOptions(stated, parsed) };
-        var labs = course.Choose(withOptIn: !hasHandout);
-        var earlier = students is null ? null : EarlierHandout.In(students);
-        if (earlier is not null && !earlier.MayEqual(labs)) throw Refusal(parsed, earlier, labs);
-        var report = new HandoutReport(Catalog, course.Settings);
-        var packages = new Lazy<PackageSet>(() => hasHandout ? PackageSet.ForRepository() : PackageSet.ForRelease(course.Of(labs)));
-        IReadOnlyList<SourceFile> given = [];
-        if (hasHandout)
-        {
-            var feed = source is null ? Feed.InRepository(packages.Value) : Feed.Named(source, folder is null ? null : packages.Value);
-            var files = new HandoutFiles(Catalog, course, feed);
-            if (students is not null)
-            {
-                given = files.ForStudents(labs);
-                if (earlier is not null && !earlier.IsSameAs(given)) throw Refusal(parsed, earlier, labs);
-                WriteStudents(students, given, labs, report);
-            }
+        if (targets.HasHandout) WriteHandout(parsed, targets, course, stated);
+        else WriteTool(parsed, targets.Packages!, course);
 
-            if (bundles is not null) WriteBundles(bundles, files, labs, report);
-            if (source is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
-        }
-
-        if (Catalog.Labs().Except(labs).ToList() is [_, ..] others && parsed.GetResult(_labs) is null)
-            Context.Print($"Left out: {string.Join(", ", others)}. To choose the labs, list them in {CourseSettings.FilePath}, or give --labs.");
-        if (students is not null) Context.Print(HintsLine(course.Settings.Hints, stated.Hints));
-        if (folder is not null) WritePackages(folder, packages.Value);
-        if (!hasHandout)
-            Context.Print($"The tool has the labs {string.Join(", ", labs)}, {(course.Settings.Hints ? "with" : "without")} their hints.");
-        if (SuiteBuild.Configuration != "Release")
-            Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
-        if (students is not null) PrintNextSteps(students, given, labs);
         if (course.Warnings.Count > 0) Context.Print("\nCheck before you publish:");
         foreach (string warning in course.Warnings) Context.Print($"  {warning}");
         return ExitStatus.Passed;
+    }
+
+    private Targets TargetsOf(ParseResult parsed)
+    {
+        var students = Context.PathOf(parsed.GetValue(_students));
+        var targets = new Targets(students, PathOf(parsed, _gradescope), PathOf(parsed, _feed), PathOf(parsed, _packages));
+        bool isTool = targets is { Packages: not null, Feed: null };
+        if (!targets.HasHandout && !isTool)
+            throw new InputException("no output folder given; use 'labs handout DIR' or 'labs handout --gradescope DIR'");
+        return targets;
+    }
+
+    private void WriteHandout(ParseResult parsed, Targets targets, CourseFiles course, CourseSettings stated)
+    {
+        var labs = course.Choose(withOptIn: false);
+        var students = StudentsFolderAt(targets.Students, parsed, labs);
+        var report = new HandoutReport(Catalog, course.Settings);
+        var packages = new Lazy<PackageSet>(() => PackageSet.ForRepository());
+        var feed = FeedOf(targets, packages);
+        var files = new HandoutFiles(Catalog, course, feed);
+
+        var given = students is null ? [] : WriteStudents(parsed, students, files, labs, report);
+        if (targets.Bundles is not null) WriteBundles(targets.Bundles, files, labs, report);
+        if (targets.Feed is not null) Context.Print($"Students need the packages of Labs {feed.Version} in the feed {feed.Source}.");
+        PrintLeftOut(parsed, labs);
+        if (students is not null) Context.Print(HintsLine(course.Settings.Hints, stated.Hints));
+        if (targets.Packages is not null) WritePackages(targets.Packages, packages.Value);
+        WarnOfDebugBuild();
+        if (students is not null) PrintNextSteps(students.Path, given, labs);
+    }
+
+    private void WriteTool(ParseResult parsed, UserPath folder, CourseFiles course)
+    {
+        var labs = course.Choose(withOptIn: true);
+        PrintLeftOut(parsed, labs);
+        WritePackages(folder, PackageSet.ForRelease(course.Of(labs)));
+        Context.Print($"The tool has the labs {string.Join(", ", labs)}, {(course.Settings.Hints ? "with" : "without")} their hints.");
+        WarnOfDebugBuild();
+    }
+
+    // A folder with other labs is refused before anything is built.
+    private StudentsFolder? StudentsFolderAt(UserPath? path, ParseResult parsed, IReadOnlyList<string> labs)
+    {
+        if (path is null) return null;
+        var earlier = EarlierHandout.In(path);
+        if (earlier is not null && !earlier.MayEqual(labs)) throw Refusal(parsed, earlier, labs);
+        return new StudentsFolder(path, earlier);
+    }
+
+    private static Feed FeedOf(Targets targets, Lazy<PackageSet> packages)
+    {
+        if (targets.Feed is null) return Feed.InRepository(packages.Value);
+        return Feed.Named(targets.Feed, targets.Packages is null ? null : packages.Value);
+    }
+
+    private void PrintLeftOut(ParseResult parsed, IReadOnlyList<string> labs)
+    {
+        if (Catalog.Labs().Except(labs).ToList() is [_, ..] others && parsed.GetResult(_labs) is null)
+            Context.Print($"Left out: {string.Join(", ", others)}. To choose the labs, list them in {CourseSettings.FilePath}, or give --labs.");
+    }
+
+    private void WarnOfDebugBuild()
+    {
+        if (SuiteBuild.Configuration != "Release")
+            Context.Print("This is a debug build, which is slower and contains paths of this machine. For students, run ./lab handout.");
     }
 
     // An update removes the labs that its handout lacks, so the new one must have the earlier ones, too.
@@ -106,14 +140,19 @@ internal sealed class HandoutCommand(CommandContext context)
         (false, false) => $"The hints are left out, as {CourseSettings.FilePath} says.",
     };
 
-    private void WriteStudents(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs, HandoutReport report)
+    private IReadOnlyList<SourceFile> WriteStudents(
+        ParseResult parsed, StudentsFolder students, HandoutFiles handout, IReadOnlyList<string> labs, HandoutReport report)
     {
+        var (folder, earlier) = students;
+        var files = handout.ForStudents(labs);
+        if (earlier is not null && !earlier.IsSameAs(files)) throw Refusal(parsed, earlier, labs);
         HandoutFolder.Write(folder, files);
         Context.Print(
             $"{folder}: {files.Count:N0} files for students, with the labs {string.Join(", ", labs)}; release {CourseRelease.Of(folder)}.");
         foreach (string line in labs.SelectMany(report.ForStudents)) Context.Print(line);
         var news = report.RecordNews(labs, files);
         if (news.Count > 0) Context.Print($"New since your previous handout: {string.Join(", ", news)}.");
+        return files;
     }
 
     private void PrintNextSteps(UserPath folder, IReadOnlyList<SourceFile> files, IReadOnlyList<string> labs)
@@ -148,4 +187,12 @@ internal sealed class HandoutCommand(CommandContext context)
         OutputFile.WriteAll(folder, packages.Files);
         Context.Print($"{Path.GetFullPath(folder)}: {packages.Files.Count} packages of Labs {packages.Version}.");
     }
+
+    // The places that the command line names. Packages without a handout are the tool for instructors.
+    private sealed record Targets(UserPath? Students, UserPath? Bundles, UserPath? Feed, UserPath? Packages)
+    {
+        public bool HasHandout => Students is not null || Bundles is not null;
+    }
+
+    private sealed record StudentsFolder(UserPath Path, EarlierHandout? Earlier);
 }

@@ -51,52 +51,105 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     protected override int Run(ParseResult parsed)
     {
-        var (trace, html) = (OutputOf(parsed, _trace), OutputOf(parsed, _html));
+        var trace = OutputOf(parsed, _trace);
+        var html = OutputOf(parsed, _html);
         var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
         var scenarios = new ScenarioSource(Catalog, Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
-        var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed, _schedule);
-        var schedule = PathOf(parsed, _schedule) is { } file
-            ? ScheduleInput.Read(file, scenarios, parsed.GetValue(_scenario), parsed.GetValue(_seed))
-            : null;
-        var shrunk = last?.Attempt.Schedule.Keys is null ? null : last.Attempt;
-        var attempt = plan?.Plan.Attempt ?? schedule?.Attempt ?? shrunk;
-        string name = plan?.Plan.Scenario ?? schedule?.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
-        var scenario = scenarios.Find(name);
-        ulong seed = attempt?.Seed ?? last?.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
+        var trial = Choose(parsed, scenarios, last);
+        var scenario = scenarios.Find(trial.Name);
         var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
 
-        var order = attempt is null ? new TrialOrder(scenario.Name, 0, seed) : TrialOrder.For(scenario, attempt);
-        string? field = parsed.GetValue(_field);
-        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
-        var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
-        plan?.Check(graded);
+        var (graded, traced) = Repeat(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
         var report = new ReplayReport(Screen.Open(Context), events, submission) { IsVerbose = parsed.GetValue(_verbose) };
-        string again = plan is not null
-            ? submission.Replay.Plan(plan.Path.Shown)
-            : submission.Replay.For(scenario.Name, seed, parsed.GetValue(_schedule));
-        var place = submission.InTerminal(Catalog).Offering(shrunk is null ? again : submission.Replay.ForLast("replay"));
-        var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(attempt));
-        report.Print(scenario, graded, traced, shown, field);
-        string? doubt = new RecordedTrial(scenario, name, plan?.Plan.Release ?? parsed.GetValue(_release), schedule)
+        var place = submission.InTerminal(Catalog).Offering(CommandFor(parsed, trial, scenario, submission.Replay));
+        var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(trial.Attempt));
+        report.Print(scenario, graded, traced, shown, parsed.GetValue(_field));
+        string? doubt = DoubtAbout(parsed, trial, scenario, graded);
+        PrintDifferences(report, trial, graded, doubt);
+
+        if (trace is not null) WriteTrace(trace, traced, submission);
+        if (html is not null) WritePicture(html, shown, report);
+        shown.Keep(html?.Full);
+        return StatusOf(scenario, graded, traced, doubt);
+    }
+
+    private ChosenTrial Choose(ParseResult parsed, ScenarioSource scenarios, ShownTrial? last)
+    {
+        if (last is not null)
         {
-            IsPlan = plan is not null,
-        }.Doubt(graded, CourseRelease.Of(Catalog.Root));
-        if (plan is not null) report.PrintUnreached(graded);
-        if (schedule is not null) report.PrintComparison(schedule, graded, isOtherRelease: doubt is not null);
-        if (doubt is not null) Context.Print($"\n{doubt}");
-        if (trace is not null)
-            OutputFile.Write(trace, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
-                (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
-        if (html is not null)
-        {
-            OutputFile.Write(html, shown.Page() ?? throw new GraderException($"the picture {html.Shown} could not be made"));
-            report.PrintPicture(html.Shown);
+            bool isShrunk = last.Attempt.Schedule.Keys is not null;
+            return new ChosenTrial(last.Scenario, last.Attempt.Seed, isShrunk ? last.Attempt : null) { IsLastShrunk = isShrunk };
         }
 
-        shown.Keep(html?.Full);
+        var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed, _schedule);
+        if (plan is not null) return new ChosenTrial(plan.Plan.Scenario, plan.Plan.Attempt.Seed, plan.Plan.Attempt) { Plan = plan };
+        if (PathOf(parsed, _schedule) is { } file)
+        {
+            var schedule = ScheduleInput.Read(file, scenarios, parsed.GetValue(_scenario), parsed.GetValue(_seed));
+            return new ChosenTrial(schedule.Scenario, schedule.Attempt.Seed, schedule.Attempt) { Schedule = schedule };
+        }
+
+        return new ChosenTrial(parsed.GetRequiredValue(_scenario)!, parsed.GetRequiredValue(_seed)!.Value, Attempt: null);
+    }
+
+    private (TrialResult Graded, TrialResult Traced) Repeat(ChosenTrial trial, Scenario scenario, LoadedSubmission submission)
+    {
+        var order = trial.Attempt is null ? new TrialOrder(scenario.Name, 0, trial.Seed) : TrialOrder.For(scenario, trial.Attempt);
+        var withEvents = order with { KeepTrace = true, KeepFields = true, Schedule = order.Schedule ?? Schedule.Everything };
+        var (graded, traced) = TrialReplay.Run(submission.Job, order, withEvents, Context.Cancel);
+        trial.Plan?.Check(graded);
+        return (graded, traced);
+    }
+
+    private string CommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, ReplayLine replay)
+    {
+        if (trial.IsLastShrunk) return replay.ForLast("replay");
+        return trial.Plan is { } plan ? replay.Plan(plan.Path.Shown) : replay.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
+    }
+
+    private string? DoubtAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
+    {
+        string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
+        var recorded = new RecordedTrial(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
+        return recorded.Doubt(graded, CourseRelease.Of(Catalog.Root));
+    }
+
+    private void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? doubt)
+    {
+        if (trial.Plan is not null) report.PrintUnreached(graded);
+        if (trial.Schedule is not null) report.PrintComparison(trial.Schedule, graded, isOtherRelease: doubt is not null);
+        if (doubt is not null) Context.Print($"\n{doubt}");
+    }
+
+    private static void WriteTrace(UserPath path, TrialResult traced, LoadedSubmission submission) =>
+        OutputFile.Write(path, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
+            (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
+
+    private static void WritePicture(UserPath path, ShownFailure shown, ReplayReport report)
+    {
+        OutputFile.Write(path, shown.Page() ?? throw new GraderException($"the picture {path.Shown} could not be made"));
+        report.PrintPicture(path.Shown);
+    }
+
+    private static int StatusOf(Scenario scenario, TrialResult graded, TrialResult traced, string? doubt)
+    {
         if (graded.Verdict != Verdict.Passed || !ShownFailure.IsSameRun(scenario, graded, traced)) return ExitStatus.PointsLost;
         return doubt is null ? ExitStatus.Passed : ExitStatus.Undecided;
+    }
+
+    /// <summary>The trial that the command line names: by a seed, by a file, or as the last failure.</summary>
+    /// <param name="Name">The scenario's name as it was given, which may be a former one.</param>
+    /// <param name="Seed">The trial's seed.</param>
+    /// <param name="Attempt">The faults or steps; null if the seed alone decides them.</param>
+    private sealed record ChosenTrial(string Name, ulong Seed, Attempt? Attempt)
+    {
+        public PlanInput? Plan { get; init; }
+
+        public ScheduleFile? Schedule { get; init; }
+
+        /// <summary>Whether it is the last failure after shrinking, which no seed can name.</summary>
+        public bool IsLastShrunk { get; init; }
     }
 }
