@@ -51,75 +51,108 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
 
     protected override int Run(ParseResult parsed)
     {
+        CheckOptions(parsed);
+        var choice = ChoiceOf(parsed);
+        var purpose = PurposeOf(parsed, choice);
+        if (!purpose.TrustsCache) choice = choice with { Catalog = Catalog with { Cache = null } };
+        var saved = ReadSaved(parsed);
+        if (saved is not null) return Verify(parsed, choice with { WithModel = saved.Result.Models }, purpose, saved);
+
+        var request = Request(parsed, OpenLab(parsed), choice, purpose, check: null);
+        return Grade(parsed, request, purpose, check: null);
+    }
+
+    private void CheckOptions(ParseResult parsed)
+    {
         if (parsed.GetValue(_mine) && Inputs.FirstGiven(parsed, [_verify, _seedSecret, _journal, _shard, .. _files.Options]) is { } other)
             throw new InputException($"your own tests give no points, so they have no result for {other.Name}; remove that option or --mine");
         if (parsed.GetValue(_due) && Inputs.FirstGiven(parsed, _part, _mine) is { } selection)
             throw new InputException($"--due and {selection.Name} both select what to grade; remove one of them");
-        var detail = DetailOf(parsed);
+        if (parsed.GetValue(_quiet) && parsed.GetValue(_verbose))
+            throw new InputException("--quiet and --verbose contradict each other; remove one of them");
         _files.Check(parsed);
-        var choice = ChoiceOf(parsed);
-        // An instructor's grade trusts nothing that an earlier command has left.
-        if (Inputs.FirstGiven(parsed, _seedSecret, _requireIsolation, _verify) is not null)
-            choice = choice with { Catalog = Catalog with { Cache = null } };
-        var saved = ReadSaved(parsed);
-        if (saved is not null) choice = choice with { WithModel = saved.Result.Models };
+    }
+
+    private GradePurpose PurposeOf(ParseResult parsed, SubmissionChoice choice)
+    {
+        return new GradePurpose
+        {
+            IsOwnWork = choice.IsOwnWork,
+            RunsOwnTests = parsed.GetValue(_mine),
+            HasSecretSeeds = IsGiven(_seedSecret),
+            RequiresIsolation = IsGiven(_requireIsolation),
+            Verifies = IsGiven(_verify),
+            CountsTrials = IsGiven(_trials, _quiet, _journal, _shard),
+            IsQuiet = parsed.GetValue(_quiet),
+            WritesResult = _files.HasResult(parsed),
+            WritesReport = _files.HasReport(parsed),
+            IsInJobLog = JobLog.IsOn(Context),
+        };
+
+        bool IsGiven(params Option[] options) => Inputs.FirstGiven(parsed, options) is not null;
+    }
+
+    private int Verify(ParseResult parsed, SubmissionChoice choice, GradePurpose purpose, SavedResult saved)
+    {
         var suite = OpenLab(parsed);
-        var check = saved is null ? null : new ResultCheck(saved, suite, Context.Output);
-        check?.CheckHidden();
-        if (check is not null && check.PrintNeededRelease()) return ExitStatus.PointsLost;
-        var request = Request(parsed, suite, choice, check);
-        request = check?.Apply(request) ?? request;
+        var check = new ResultCheck(saved, suite, Context.Output);
+        check.CheckHidden();
+        bool needsOtherRelease = check.PrintNeededRelease();
+        if (needsOtherRelease) return ExitStatus.PointsLost;
+        var request = check.Apply(Request(parsed, suite, choice, purpose, check));
+        return Grade(parsed, request, purpose, check);
+    }
+
+    private int Grade(ParseResult parsed, GradeRequest request, GradePurpose purpose, ResultCheck? check)
+    {
         using var journal = Journal(parsed, request);
         if (journal?.Notice is { } notice) Context.Print(notice);
         request = request with { Journal = journal };
         var console = Screen.Open(Context);
-        var progress = new GradeProgress(console, request, detail);
-        var report = new GradeReport(console, Catalog, request, detail)
-        {
-            Edits = [.. new CourseEdits(Catalog).Lines(suite.Suite.Lab.Name), .. DroppedParts.Gaps(Catalog, suite.Suite)],
-        };
-        // Which failure is found first depends on earlier commands. A log that belongs to a report must begin with the report's first bug.
-        bool isPublished = JobLog.IsOn(Context) || _files.HasReport(parsed);
-        using var run = new GradingRun(request, progress.Finished, isPublished ? null : FirstFailureOf(request, choice, detail, report));
-        if (check is not null && check.PrintOtherReceipt(request, run.Result)) return ExitStatus.PointsLost;
+        var progress = new GradeProgress(console, request, DetailOf(parsed));
+        var report = new GradeReport(console, Catalog, request, DetailOf(parsed)) { Edits = EditsOf(request.Suite.Suite) };
+        using var run = new GradingRun(request, progress.Finished, FirstFailureOf(request, purpose, report));
+        bool hasOtherReceipt = check?.PrintOtherReceipt(request, run.Result) ?? false;
+        if (hasOtherReceipt) return ExitStatus.PointsLost;
+
+        var result = RunTrials(run, progress, report);
+        report.Print(result, Replay);
+        if (!purpose.GivesPoints) return StatusOf(result.Tests.All(test => test.Verdict == TestVerdict.Passed));
+        if (purpose.IsRemembered) new LastGrades(Catalog).Keep(request.Suite, result);
+        if (purpose.StoresEvidence) result = FailureEvidence.Add(result, new StoredFailures(request, Replay));
+        var forStudent = BugOrder.ReportOn(result, request.Suite.Suite.Lab) with { ShowsSeeds = purpose.ShowsSeeds };
+        Publish(parsed, forStudent, request.Submission.Root);
+        return check is null ? StatusOf(result.Score == result.MaxScore) : check.PrintComparison(request, result);
+
+        TrialResult Replay(TrialOrder order) => run.Replay(order, Context.Cancel);
+    }
+
+    private LabResult RunTrials(GradingRun run, GradeProgress progress, GradeReport report)
+    {
         try
         {
             progress.Watch(() => run.Run(Context.Cancel));
+            return run.Result;
         }
         catch (OperationCanceledException)
         {
             report.PrintInterrupted(run.Result);
             throw;
         }
-
-        var result = run.Result;
-        report.Print(result, order => run.Replay(order, Context.Cancel));
-        if (parsed.GetValue(_mine))
-            return result.Tests.All(test => test.Verdict == TestVerdict.Passed) ? ExitStatus.Passed : ExitStatus.PointsLost;
-        if (choice.IsOwnWork && check is null && request.Secret is null)
-            new LastGrades(Catalog).Keep(suite, result);
-        if (JobLog.IsOn(Context) || Inputs.FirstGiven(parsed, [.. _files.Options]) is not null)
-            result = FailureEvidence.Add(result, new StoredFailures(request, order => run.Replay(order, Context.Cancel)));
-        var forStudent = BugOrder.ReportOn(result, suite.Suite.Lab) with { ShowsSeeds = request.Secret is null };
-        Publish(parsed, forStudent, request.Submission.Root);
-        if (check is not null) return check.PrintComparison(request, result);
-        return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private FirstFailure? FirstFailureOf(GradeRequest request, SubmissionChoice choice, GradeDetail detail, GradeReport report)
+    private static int StatusOf(bool hasPassed) => hasPassed ? ExitStatus.Passed : ExitStatus.PointsLost;
+
+    private string[] EditsOf(Suite suite) => [.. new CourseEdits(Catalog).Lines(suite.Lab.Name), .. DroppedParts.Gaps(Catalog, suite)];
+
+    private FirstFailure? FirstFailureOf(GradeRequest request, GradePurpose purpose, GradeReport report)
     {
-        // A secret seed must not get into a picture or another file.
-        if (detail == GradeDetail.Quiet || request.Secret is not null || !FirstFailure.IsUsefulFor(request, choice.IsOwnWork)) return null;
+        if (!purpose.ShowsEarlyFailure || !FirstFailure.IsUsefulFor(request, purpose.IsOwnWork)) return null;
         return new FirstFailure(request, new RememberedSeeds(Catalog.Root)) { Show = report.PrintEarly };
     }
 
-    // With these options, somebody asks for a number of trials, or a script reads their counts.
-    private bool NeedsAllTrials(ParseResult parsed) =>
-        Inputs.FirstGiven(parsed, [_trials, _quiet, _verify, _journal, _shard, _seedSecret, .. _files.Options]) is not null;
-
     private GradeDetail DetailOf(ParseResult parsed) => (parsed.GetValue(_quiet), parsed.GetValue(_verbose)) switch
     {
-        (true, true) => throw new InputException("--quiet and --verbose contradict each other; remove one of them"),
         (true, _) => GradeDetail.Quiet,
         (_, true) => GradeDetail.Verbose,
         _ => GradeDetail.Normal,
@@ -155,7 +188,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
         return string.Join(',', due);
     }
 
-    private GradeRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice choice, ResultCheck? check)
+    private GradeRequest Request(ParseResult parsed, BuiltSuite suite, SubmissionChoice choice, GradePurpose purpose, ResultCheck? check)
     {
         var shard = parsed.GetValue(_shard);
         var models = choice.ModelsOf(suite.Suite.Lab);
@@ -196,8 +229,8 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Secret = secret,
             ReferenceHash = SubmissionCheck.HashOfReferences(choice.Catalog, choice.WithReference),
             Trials = parsed.GetValue(_trials),
-            EndsLostScenarios = !NeedsAllTrials(parsed),
-            EndsOnlyFloods = !choice.IsOwnWork,
+            EndsLostScenarios = purpose.EndsLostScenarios,
+            EndsOnlyFloods = !purpose.IsOwnWork,
             Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory)

@@ -23,6 +23,9 @@ internal sealed class ReportFiles(CommandContext context)
 
     public IEnumerable<Option<string?>> Options => [_json, _markdown, _junit, _classroom, _classroom50, _gradescope];
 
+    /// <summary>Whether the result file is asked for.</summary>
+    public bool HasResult(ParseResult parsed) => parsed.GetValue(_json) is not null;
+
     /// <summary>Whether a file for people or a platform is asked for, and not just the result.</summary>
     public bool HasReport(ParseResult parsed) => Options.Except([_json]).Any(option => parsed.GetValue(option) is not null);
 
