@@ -60,6 +60,10 @@ public sealed class ElectionMarkTests
         Assert.That(Elect(value: null, (1, "stand"), (0, "restart")).Lead?.Text, Is.EqualTo("restarts with an empty disk"));
 
     [Test]
+    public void A_restart_that_loses_the_vote_needs_no_rows_about_counting_votes() =>
+        Assert.That(Elect(value: null, (1, "stand"), (0, "restart")).Shown.Select(row => row.Node), Is.All.EqualTo("toy/0"));
+
+    [Test]
     public void A_restart_that_keeps_the_vote_is_shown_without_the_mark()
     {
         var diagnosis = Elect(value: null, (1, "stand"), (0, "save"), (0, "restart"), (0, "forget"));
