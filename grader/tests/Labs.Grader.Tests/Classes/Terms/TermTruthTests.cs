@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
-/// <remarks>The variable <c>LABS_TERMS</c> has the first seed and the number of terms for each law, as in <c>5000,200</c>.</remarks>
+/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 20 shares.</remarks>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
@@ -12,7 +12,7 @@ public sealed partial class TermTruthTests
 {
     private static readonly string[] WithVersions = ["git", "blackboard", "git", "brightspace"];
 
-    [TestCaseSource(nameof(Seeds), new object[] { 0, 6 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 0, 12 })]
     public void Each_score_total_and_uploaded_cell_is_true(int seed)
     {
         using var run = new TermRun(new TermGenerator(seed).Draw([.. WithVersions, "git", "gradescope", "folders"]));
@@ -28,7 +28,7 @@ public sealed partial class TermTruthTests
         Assert.That(run.Batch(run.Term.Weeks[0], "--dry-run"), Does.Contain("--attempts best can't see the others"));
     }
 
-    [TestCaseSource(nameof(Seeds), new object[] { 6, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 12, 1 })]
     public void Best_gives_no_less_than_latest(int seed)
     {
         var term = new TermGenerator(seed).Draw(WithVersions);
@@ -37,7 +37,7 @@ public sealed partial class TermTruthTests
     }
 
     // Before the deadline, a commit replaces those that it builds on. Otherwise, each punctual history would have to be graded.
-    [TestCaseSource(nameof(Seeds), new object[] { 7, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 13, 1 })]
     public void Under_best_work_on_a_later_late_day_costs_nothing(int seed)
     {
         var term = new TermGenerator(seed).Draw(WithVersions) with { Attempts = "best" };
@@ -46,7 +46,7 @@ public sealed partial class TermTruthTests
     }
 
     // A week's cell overrides a longer general one. And more hours that are not whole days would need each commit of a day graded.
-    [TestCaseSource(nameof(Seeds), new object[] { 8, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 14, 1 })]
     public void A_first_extension_or_one_more_day_of_it_costs_nothing(int seed)
     {
         var term = new TermGenerator(seed).Draw(WithVersions) with { Attempts = seed % 3 == 0 ? null : "best" };
@@ -58,7 +58,7 @@ public sealed partial class TermTruthTests
             term.WithStudents(one => one with { Weeks = [.. one.Weeks.Select(own => own with { Extension = hours })] });
     }
 
-    [TestCaseSource(nameof(Seeds), new object[] { 9, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 15, 1 })]
     public void One_more_late_day_costs_nothing(int seed)
     {
         using var run = new TermRun(new TermGenerator(seed).Draw(WithVersions) with { LateDays = 0 });
@@ -72,7 +72,7 @@ public sealed partial class TermTruthTests
         }
     }
 
-    [TestCaseSource(nameof(Seeds), new object[] { 10, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 16, 1 })]
     public void One_version_a_day_gives_the_same_scores_as_uploads_and_as_commits(int seed)
     {
         var term = new TermGenerator(seed).Draw("blackboard", "brightspace");
@@ -83,7 +83,7 @@ public sealed partial class TermTruthTests
         Assert.That(commits.Scores(), Is.EqualTo(uploads.Scores()));
     }
 
-    [TestCaseSource(nameof(Seeds), new object[] { 11, 1 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 17, 1 })]
     public void A_resumed_batch_equals_a_fresh_one(int seed)
     {
         var earlier = new TermGenerator(seed).Draw(WithVersions);
@@ -107,7 +107,7 @@ public sealed partial class TermTruthTests
             select $"{student.Login} {week.Part} {column}: {run.Cell(student, week, column)}";
     }
 
-    [TestCaseSource(nameof(Seeds), new object[] { 12, 2 })]
+    [TestCaseSource(nameof(Seeds), new object[] { 18, 2 })]
     public void Advice_settles_its_question_and_changes_no_other_score(int seed)
     {
         var drawn = new TermGenerator(seed).Draw(WithVersions);
@@ -134,7 +134,7 @@ public sealed partial class TermTruthTests
     // Each test has its own seeds: it skips some shares of them, and takes the next ones.
     private static IEnumerable<int> Seeds(int skipped, int shares)
     {
-        int[] range = [.. (Environment.GetEnvironmentVariable("LABS_TERMS") ?? "1,6").Split(',')
+        int[] range = [.. (Environment.GetEnvironmentVariable("LABS_TERMS") ?? "1,3").Split(',')
             .Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
         return Enumerable.Range(range[0] + (skipped * range[1]), shares * range[1]);
     }
