@@ -53,9 +53,12 @@ internal sealed record Team(Student[] Members, History[] Histories, bool HasCopy
 /// <summary>A student. Extensions are in hours, and null stands for an empty cell.</summary>
 internal sealed record Student(int Id, StudentWeek[] Weeks)
 {
-    public string Login => $"s{(char)('a' + Id)}{Id}";
+    private static readonly string[] Givens = ["Ana", "Ben", "Cleo", "Dirk", "Eva", "Finn", "Gül", "Hao"];
+    private static readonly string[] Families = ["Roth", "Okafor", "Silva", "Novak", "Tanaka", "Weiss"];
 
-    public string Name => $"{((string[])["Ana", "Ben", "Cleo", "Dirk", "Eva", "Finn", "Gül", "Hao"])[Id]} Roth";
+    public string Login => $"s{Id:00}x";
+
+    public string Name => $"{Givens[Id % Givens.Length]} {Families[Id / Givens.Length]}";
 
     public int? GeneralExtension { get; init; }
 

@@ -5,12 +5,17 @@ internal sealed class TermGenerator(int seed)
 {
     private readonly Random _random = new(seed);
 
+    /// <summary>The number of teams, unless they hand in clones.</summary>
+    public int UploadingTeams { get; init; } = 4;
+
     /// <summary>Draws the term, for one of some platforms.</summary>
     public Term Draw(params string[] platforms)
     {
         string platform = platforms[seed % platforms.Length];
         Week[] weeks = [.. Enumerable.Range(0, _random.Next(2, 4)).Select(DrawWeek)];
-        Team[] teams = [.. Enumerable.Range(0, 4).Select(team => DrawTeam(team, platform, weeks))];
+        // Rare features meet only in large classes, but each clone costs several processes.
+        int size = platform == "git" ? 4 : UploadingTeams;
+        Team[] teams = [.. Enumerable.Range(0, size).Select(team => DrawTeam(team, platform, weeks))];
         return new Term(seed, platform, _random.OneOf("best", "best", "latest", null, null), _random.OneOf(0, 1, 2, 3, 5), weeks, teams);
     }
 

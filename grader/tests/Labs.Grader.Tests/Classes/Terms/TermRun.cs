@@ -8,6 +8,7 @@ namespace Labs.Grader.Tests.Terms;
 internal sealed class TermRun : IDisposable
 {
     private readonly Dictionary<string, List<string>> _graded = [];
+    private readonly Dictionary<(Week?, string), string[]> _columns = [];
 
     public TermRun(Term term)
     {
@@ -67,6 +68,7 @@ internal sealed class TermRun : IDisposable
             Variable = name => name == "LABS_ROOT" ? Releases.Root : null,
         };
         _graded[week.Part] = [];
+        _columns.Clear();
         var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, _graded[week.Part]) };
         var parsed = new RootCommand { batch.Make() }.Parse(arguments);
         int status = parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
@@ -78,6 +80,7 @@ internal sealed class TermRun : IDisposable
     public string Course(int lateDays)
     {
         Term = Term with { LateDays = lateDays };
+        _columns.Clear();
         string[] arguments = ["course", "course.csv", "--out", "course", "--late-days", $"{lateDays}", "--grade-file", "export.csv"];
         var outcome = LabsProcess.RunWith([("LABS_ROOT", Releases.Root)], Folder.Path, arguments);
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
@@ -88,11 +91,8 @@ internal sealed class TermRun : IDisposable
     public int VersionsGraded(Student student, Week week) => _graded[week.Part].Count(Cell(student, week, "student").Equals);
 
     /// <summary>Returns a student's cell in the gradebook of a week, or in the totals.</summary>
-    public string Cell(Student student, Week? week, string column)
-    {
-        string table = Folder.Read(week is null ? "course/totals.csv" : $"{week.Part}/gradebook.csv");
-        return SampleGradebook.Column(table, column)[Array.IndexOf(SampleGradebook.Column(table, "login"), student.Login)];
-    }
+    public string Cell(Student student, Week? week, string column) =>
+        Column(week, column)[Array.IndexOf(Column(week, "login"), student.Login)];
 
     /// <summary>Returns a student's final score in a week, or the total; null if there is none.</summary>
     public decimal? Score(Student student, Week? week)
@@ -107,4 +107,11 @@ internal sealed class TermRun : IDisposable
         .ToDictionary();
 
     public void Dispose() => Folder.Dispose();
+
+    private string[] Column(Week? week, string name)
+    {
+        string file = week is null ? "course/totals.csv" : $"{week.Part}/gradebook.csv";
+        if (!_columns.ContainsKey((week, name))) _columns[(week, name)] = SampleGradebook.Column(Folder.Read(file), name);
+        return _columns[(week, name)];
+    }
 }

@@ -15,7 +15,9 @@ public sealed partial class TermTruthTests
     [TestCaseSource(nameof(Seeds), new object[] { 0, 12 })]
     public void Each_score_total_and_uploaded_cell_is_true(int seed)
     {
-        using var run = new TermRun(new TermGenerator(seed).Draw([.. WithVersions, "git", "gradescope", "folders"]));
+        var generator = new TermGenerator(seed) { UploadingTeams = 24 };
+
+        using var run = new TermRun(generator.Draw([.. WithVersions, "git", "gradescope", "folders"]));
 
         TermCheck.AssertTrue(run);
     }
