@@ -69,7 +69,10 @@ internal sealed class CloneHistory
 
         // An older branch is usually one that was abandoned.
         bool isAbandoned = Head.First.LabSources is not null && latest.At < Head.First.At;
-        return isAbandoned ? null : latest;
+
+        // A squash leaves its branch behind. If the squash is undone, that branch only looks newer than the restored sources.
+        bool isSquashed = _bySources[latest.Sources].Any(commit => commit.Branch is null && commit.At > latest.At);
+        return isAbandoned || isSquashed ? null : latest;
     }
 
     /// <summary>Returns the sources of a commit.</summary>

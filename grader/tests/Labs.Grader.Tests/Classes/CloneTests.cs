@@ -50,6 +50,26 @@ public sealed class CloneTests
         Assert.That(state.Note, Is.EqualTo(note));
     }
 
+    [TestCase("03", null)]
+    [TestCase("06", "work")]
+    public void A_branch_is_not_later_work_once_it_was_squashed_and_undone(string dayOfBranch, string? later)
+    {
+        using var folder = new ScratchFolder();
+        Run(folder.Path, $$"""
+            {{Commits}}
+            commit() {
+              echo $1 > labs/first/src/Lab.cs
+              GIT_COMMITTER_DATE=2026-10-$2T08:00:00+02:00 git -c user.name=Ana -c user.email=a commit --quiet --all --message $1
+            }
+            git checkout --quiet -b work && commit more {{dayOfBranch}}
+            git checkout --quiet main && commit more 04 && commit first 05
+            """);
+
+        var state = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
+
+        Assert.That(state.LaterBranch, Is.EqualTo(later));
+    }
+
     [TestCase("git clone --quiet --separate-git-dir elsewhere . other")]
     [TestCase("git worktree add --quiet other")]
     [TestCase("git clone --quiet --depth 1 \"file://$PWD\" other")]
