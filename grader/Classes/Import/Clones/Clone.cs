@@ -61,7 +61,7 @@ internal static class Clone
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
         state = state with { At = history.Head.First.At, Snapshot = history.Head };
-        if (history.LaterWork() is not { } later)
+        if (history.LaterWork().FirstOrDefault() is not { } later)
             return state;
 
         return state with

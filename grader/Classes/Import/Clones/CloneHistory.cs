@@ -60,19 +60,19 @@ internal sealed class CloneHistory
         return continuedLater.Select(SnapshotOf).Union(unmerged);
     }
 
-    /// <summary>Returns the latest commit of another branch if that is later work on the lab; otherwise null.</summary>
-    public GitCommit? LaterWork()
+    /// <summary>Lists the commits of other branches that are later work on the lab, the latest first.</summary>
+    public IEnumerable<GitCommit> LaterWork()
     {
-        var latest = _commits.Find(commit => commit is { Branch: not null, LabSources: not null } && IsChange(commit));
-        if (latest is null || SnapshotOf(latest) == Head)
-            return null;
-
-        // An older branch is usually one that was abandoned.
-        bool isAbandoned = Head.First.LabSources is not null && latest.At < Head.First.At;
-
-        // A squash leaves its branch behind. If the squash is undone, that branch only looks newer than the restored sources.
-        bool isSquashed = _bySources[latest.Sources].Any(commit => commit.Branch is null && commit.At > latest.At);
-        return isAbandoned || isSquashed ? null : latest;
+        // A commit comes before its parents, so one pass finds all commits that a squash includes.
+        HashSet<string> included = [];
+        foreach (var commit in _commits.Where(commit => commit.Branch is not null))
+        {
+            bool isWork = commit.LabSources is not null && IsChange(commit);
+            if (included.Contains(commit.Id) || (isWork && IsTakenOver(commit)))
+                included.UnionWith(commit.Parents);
+            else if (isWork && !IsAbandoned(commit))
+                yield return commit;
+        }
     }
 
     /// <summary>Returns the sources of a commit.</summary>
@@ -100,6 +100,13 @@ internal sealed class CloneHistory
     private IEnumerable<GitCommit> ParentsOf(GitCommit commit) => commit.Parents.Select(id => _byId[id]);
 
     private bool IsChange(GitCommit commit) => ParentsOf(commit).All(parent => parent.Sources != commit.Sources);
+
+    // A squash leaves its branch behind. If the squash is undone, that branch only looks newer than the restored sources.
+    private bool IsTakenOver(GitCommit ofBranch) =>
+        SnapshotOf(ofBranch) == Head || _bySources[ofBranch.Sources].Any(commit => commit.Branch is null && commit.At > ofBranch.At);
+
+    // An older branch is usually one that was abandoned.
+    private bool IsAbandoned(GitCommit ofBranch) => Head.First.LabSources is not null && ofBranch.At < Head.First.At;
 
     private Snapshot NewSnapshot(List<GitCommit> same, Dictionary<string, DateTimeOffset> latestChanges)
     {

@@ -22,8 +22,8 @@ internal sealed class CommitVersions(
         ? [checkedOut]
         : VersionsOf(commits.Decided).Where(version => IsChosen(version.Git));
 
-    /// <summary>The later work on another branch; none for most clones.</summary>
-    public IEnumerable<WorkVersion> Later => History.LaterWork() is { } later ? VersionsOf([History.SnapshotOf(later)]) : [];
+    /// <summary>The later work on other branches; none for most clones.</summary>
+    public IEnumerable<WorkVersion> Later => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
 
     private CloneHistory History => commits.History;
 
