@@ -134,6 +134,28 @@ public sealed class RunJudgeTests
         Assert.That(kernel.Trace.ToList().Select(happened => happened.Event), Is.EqualTo([EventKind.Story, EventKind.Failure]));
     }
 
+    [Test]
+    public void A_failure_names_each_client_for_which_a_call_still_waits()
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
+        var clients = world.AddGroup("client", 5, (_, _) => new object());
+        var calls = world.Kernel.Judge.QueuedCalls;
+        using var ofSecond = calls.Add(clients[1]);
+        using var ofFirst = calls.Add(clients[0]);
+        using var alsoOfFirst = calls.Add(clients[0]);
+        using var ofCrashed = calls.Add(clients[2]);
+        using var ofRestarted = calls.Add(clients[3]);
+        clients[2].Crash();
+        clients[3].Crash();
+        clients[3].Start();
+        calls.Add(clients[4]).Dispose();
+
+        Cause(world.Kernel.Judge, "a timeout");
+
+        var notes = world.Kernel.Trace.ToList().Where(happened => happened.Variant == EventVariant.QueuedCall);
+        Assert.That(notes.Select(note => note.Value), Is.EqualTo([clients[0].Address, clients[1].Address]));
+    }
+
     // A proven bug lowers the steps of its thread, which here is that of other tests.
     [TearDown]
     public void RestoreSteps() => StepBudget.Grant(null, long.MaxValue);

@@ -38,6 +38,27 @@ public sealed class DeadlineTests
         Assert.That((deadline.DaysLate(at), deadline.ScoreOf(85, at)), Is.EqualTo((days, (decimal)score)));
     }
 
+    [Test]
+    public void Shared_late_days_add_to_the_free_days()
+    {
+        var deadline = Deadline.Read($"{Due}, 10 points a day, 1 free day").WithLateDays(2);
+
+        var fourthDay = Moment.Parse("2026-10-19 12:00").In(deadline.Zone);
+
+        Assert.That(deadline.ScoreOf(85, fourthDay), Is.EqualTo(75));
+    }
+
+    [TestCase("10% a day", 0)]
+    [TestCase("1% an hour", 10)]
+    public void A_late_period_has_an_hour_only_if_the_penalty_is_by_the_hour(string penalty, int hour)
+    {
+        var deadline = Deadline.Read($"{Due}, {penalty}");
+
+        var at = Moment.Parse("2026-10-16 09:00").In(deadline.Zone);
+
+        Assert.That(deadline.LatePeriodOf(at), Is.EqualTo(new LatePeriod(1, hour)));
+    }
+
     [TestCase("2026-10-24 23:59 Europe/Berlin", "2026-10-25 23:59 +01:00", 1)]
     [TestCase("2026-10-24 23:59 Europe/Berlin", "2026-10-26 00:00 +01:00", 2)]
     [TestCase("2026-10-24 23:59 +02:00", "2026-10-25 23:59 +01:00", 2)]
