@@ -50,19 +50,26 @@ internal sealed class SharedFilesTests
     public async Task A_file_can_be_replaced_while_another_process_reads_it()
     {
         var files = new SharedFiles(_directory);
-        files.Write("out", "0");
-        var writing = Task.Run(() =>
+        files.Write("out", "whole");
+        var seen = new List<string?>();
+        var reading = Task.Run(async () =>
         {
-            for (int i = 0; i < 50; i++)
+            while (seen.Count < 100)
             {
-                files.Write("draft", "0");
-                files.Rename("draft", "out");
+                seen.Add(files.Read("out"));
+                await Task.Delay(1);
             }
         });
 
-        for (; !writing.IsCompleted; await Task.Delay(1)) Assert.That(files.Read("out"), Is.EqualTo("0"));
+        do
+        {
+            files.Write("draft", "whole");
+            files.Rename("draft", "out");
+        }
+        while (!reading.IsCompleted);
+        await reading;
 
-        await writing;
+        Assert.That(seen, Has.Exactly(100).EqualTo("whole"));
     }
 
     [Test]

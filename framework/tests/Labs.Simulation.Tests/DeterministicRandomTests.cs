@@ -117,15 +117,28 @@ internal sealed class DeterministicRandomTests
     }
 
     [Test]
-    public void Fractions_are_spread_from_zero_to_one_and_never_reach_one()
+    public void Fractions_are_spread_from_zero_to_one()
     {
         var random = new DeterministicRandom(1);
         var doubles = Enumerable.Range(0, 10_000).Select(_ => random.NextDouble()).ToList();
         var singles = Enumerable.Range(0, 10_000).Select(_ => random.NextSingle()).ToList();
 
-        Assert.That(doubles, Has.All.InRange(0.0, 1.0).And.All.Not.EqualTo(1.0));
-        Assert.That(singles, Has.All.InRange(0.0f, 1.0f).And.All.Not.EqualTo(1.0f));
+        Assert.That(doubles, Has.All.InRange(0.0, 1.0));
+        Assert.That(singles, Has.All.InRange(0.0f, 1.0f));
         Assert.That((doubles.Average(), singles.Average()), Is.EqualTo((0.5, 0.5f)).Within(0.02));
+    }
+
+    [Test]
+    public void The_largest_fraction_is_below_one()
+    {
+        // The first word of this seed has all bits set, so a conversion that rounds up would give 1.
+        const ulong Seed = 0x1B224C3D76E778F7;
+        var word = new byte[8];
+        new DeterministicRandom(Seed).NextBytes(word);
+
+        Assert.That(word, Has.All.EqualTo(0xFF));
+        Assert.That(new DeterministicRandom(Seed).NextDouble(), Is.EqualTo(Math.BitDecrement(1.0)));
+        Assert.That(new DeterministicRandom(Seed).NextSingle(), Is.EqualTo(MathF.BitDecrement(1.0f)));
     }
 
     private static void AssertRange<T>(Func<T> draw, long min, long max)

@@ -62,6 +62,7 @@ public sealed class InspectTests
                     Assert.That(node.Inspect((Servant s) => s.Node.Id + s.Node.GroupSize), Is.EqualTo(1));
                 await world.Tester.Delay(1.Milliseconds());
             });
+            Assert.That(result.Failure, Is.Null);
             events.Add(result.Events);
             hash.Add(result.TraceHash);
         }
