@@ -87,8 +87,9 @@ public sealed class SubmitFaultScenarios
 
     /// <summary>Five clients get only right answers while bare majorities take turns, mostly without the last leader (5.4).</summary>
     /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each. Usual bugs: a caller still waits
-    /// when the leadership has ended; a new caller replaces an old one at the same index, and the old one gets no answer.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    /// when the leadership has ended; a new caller replaces an old one at the same index, and the old one gets no answer; a server
+    /// knows its commands by its own id or a counter, and not by their term, although it may have led before.</remarks>
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.12.0")]
     public async Task Alternating_majorities_give_right_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
@@ -96,6 +97,7 @@ public sealed class SubmitFaultScenarios
         {
             cluster.ConnectBareMajority(random);
         });
+        await TwiceElectedLeader.ReplaceOwnEntriesAsync(cluster, cluster.RandomFor(0));
     }
 
     /// <summary>Clients get only right answers while links fail in one direction, mostly those of a leader (5.2).</summary>
