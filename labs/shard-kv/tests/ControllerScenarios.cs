@@ -7,8 +7,9 @@ public sealed class ControllerScenarios
 {
     /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again. So
     /// does a recovery.</summary>
-    /// <remarks>6.5840: TestJoinLeave5B. Usual bug: the controller gives up, but stores the new configuration anyway.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.10.0")]
+    /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; a recovery
+    /// returns or drops the plan after a timeout.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.12.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(2, 3);
@@ -33,6 +34,7 @@ public sealed class ControllerScenarios
         }
 
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
+        await LongRecovery.RunAsync(cluster, cluster.RandomFor(4));
         await cluster.ConcludeAsync();
     }
 
