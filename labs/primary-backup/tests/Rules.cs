@@ -21,7 +21,7 @@ internal static class Rules
     public static readonly Rule NextServers = Rule.Safety(
         "next-servers",
         "A",
-        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings. You may choose whether a dead primary without a backup gets one, and whether a dead backup is replaced in one view or in two.",
+        "The backup becomes the primary if the primary is dead, and an idle server that is alive becomes the backup, both in the same view. If primary and backup are dead, nothing changes until one of them pings. You may choose whether a dead primary without a backup gets one, whether a dead backup is replaced in one view or in two, and whether a backup must ping with the view's number before it is promoted.",
         "wrong-view") with
     {
         LoosenedIn = "1.11.0",
@@ -50,7 +50,7 @@ internal static class Rules
         2500.Milliseconds(),
         "no-view") with
     {
-        LoosenedIn = "1.11.0",
+        LoosenedIn = "1.12.0",
     };
 
     // ---- Part B --------------------------------------------------------------------------------------------------------------

@@ -5,7 +5,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 public sealed class SearchScenarios
 {
     /// <summary>Each view follows the rules, in whatever order servers ping, acknowledge, fall silent and restart.</summary>
-    [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 4, 4, 2, 2, 1], AddedIn = "1.2.0", ChangedIn = "1.10.0")]
+    [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 4, 4, 2, 2, 1], AddedIn = "1.2.0", ChangedIn = "1.12.0")]
     public Task Search_in_views(ViewCluster cluster) => new ViewSearch(cluster).RunAsync();
 
     /// <summary>Operations are linearizable under any faults, and return when the faults end, unless crashes have stopped the

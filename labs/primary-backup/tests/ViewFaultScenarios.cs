@@ -13,8 +13,8 @@ public sealed class ViewFaultScenarios
     /// can't acknowledge.</summary>
     /// <remarks>Usual bugs: a ping with the number of an older view counts as an acknowledgement; the service changes the view because time
     /// has passed; it plans the next view while it waits for an acknowledgement, and doesn't look again when that arrives; it takes a late
-    /// ping with view 0 for a restart.</remarks>
-    [Scenario(Part = "A", ChangedIn = "1.8.0")]
+    /// ping with view 0 for a restart; a late ping with an older number takes the acknowledgement back.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.12.0")]
     public async Task A_primary_stays_while_its_pings_arrive(ViewCluster cluster)
     {
         var (primary, backup, idle) = (cluster.Servers[0], cluster.Servers[1], cluster.Servers[2]);
@@ -45,8 +45,15 @@ public sealed class ViewFaultScenarios
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
         primary.IsPinging = true;
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
+        var arrival = await DelayPingsAsync(cluster, primary, Rules.NextView.Limit + 1.Seconds());
         primary.Thaw();
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has been pinging again for seconds", Rules.Reason);
+
+        // The primary falls silent, and its last pings to arrive are those from before its acknowledgement.
+        await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= arrival - Pace.Ping);
+        primary.IsPinging = false;
+        await cluster.PassAsync(3 * Pace.Ping);
+        await cluster.BecomesAsync(backup, null);
     }
 
     /// <summary>A primary whose pings don't arrive counts as dead, and becomes the backup when it is heard again.</summary>
@@ -177,6 +184,16 @@ public sealed class ViewFaultScenarios
         var after = await cluster.ViewAsync();
         Rules.Reason.Check(
             after == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(after)}, although only the first pings were late");
+    }
+
+    // Delays the next two pings of a server, and returns the time from which they can arrive.
+    private static async Task<TimeSpan> DelayPingsAsync(ViewCluster cluster, Pinger server, TimeSpan delay)
+    {
+        var arrival = cluster.World.Now + delay;
+        cluster.Network.SetLatency(server.Node, cluster.ViewService, delay, delay);
+        await cluster.PassAsync(2 * Pace.Ping);
+        cluster.Network.Heal();
+        return arrival;
     }
 
     private static bool IsAlive(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }

@@ -131,13 +131,19 @@ internal sealed class ViewSearch : PlanSearch
     private string? DueChange(View view)
     {
         var alive = _all.Where(server => server.IsPinging).ToList();
-        var (primary, isBackupAlive) = (alive.Find(server => server.Id == view.Primary), alive.Exists(server => server.Id == view.Backup));
+        var primary = alive.Find(server => server.Id == view.Primary);
+        var backup = alive.Find(server => server.Id == view.Backup);
         if (view.Number == 0)
             return "a server pings";
         if (primary is null)
-            return isBackupAlive && _cluster.Watch.Lives.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
+        {
+            // A view service may wait until the backup, too, has pinged with the view's number.
+            bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.Frozen >= view.Number);
+            return isBackupReady && _cluster.Watch.Lives.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
+        }
+
         if (view.Backup is not null)
-            return isBackupAlive ? null : "the backup is dead";
+            return backup is null ? "the backup is dead" : null;
         return alive.Count > 1 && (primary.IsAcknowledging || _cluster.Watch.Lives.IsAcknowledged(view)) ? "an idle server is alive" : null;
     }
 
