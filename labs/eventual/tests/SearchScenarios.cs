@@ -12,7 +12,7 @@ public sealed class SearchScenarios
     public Task Search_in_puts(EventualCluster cluster) => new StoreSearch(cluster, clients: 0).RunAsync();
 
     /// <summary>Sessions keep their four guarantees, and a session that stays with its server is never told that it is behind.</summary>
-    [Scenario(Part = "C", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 2, 4], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 2, 4], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.12.0")]
     public Task Search_in_sessions(EventualCluster cluster) => new StoreSearch(cluster, clients: 3).RunAsync();
 
     /// <summary>A write replaces exactly what its client has read, even if two writes have the same text.</summary>

@@ -65,6 +65,9 @@ internal sealed class StoreSearch : ReplicaSearch
         }
 
         var client = Dice.Pick(_clients);
+        // A slow session would otherwise be busy for most of the plan, and begin hardly any operation during the faults.
+        if (!IsReady(client))
+            Time.Wait(Rules.Answer.Limit);
         // Several operations in a row make one put depend on another.
         for (int left = Dice.OneOf(1, 2, 2, 3); left > 0 && IsReady(client); left--)
         {
