@@ -279,7 +279,9 @@ public sealed class SnapshotFaultScenarios
         var last = await cluster.AgreeAsync(cluster.Except(cutOff));
         cluster.Reconnect(cutOff);
         await cluster.CommittedAsync(last, Rules.CatchUp, cluster.Servers, "a former leader to apply the command that it missed");
-        await Demand.ShortLogsAsync(cluster, [cutOff]);
+        await Demand.ShortLogsAsync(cluster, [cutOff], server =>
+            $"{server} had uncommitted entries beyond the leader's snapshot, with another term at the snapshot's last index; "
+            + "does it compare these terms, discard its whole log, and save that (figure 13, step 7)?");
     }
 
     // The leader restarts, and a follower takes part in the next election while its service creates a snapshot. The follower crashes when

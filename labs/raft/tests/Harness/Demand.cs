@@ -86,14 +86,18 @@ internal static class Demand
     }
 
     /// <summary>Checks all that these servers have on their disks, except for a snapshot of the usual size.</summary>
-    public static async Task ShortLogsAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among)
+    public static Task ShortLogsAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among) =>
+        ShortLogsAsync(cluster, among, server => $"does {server} save a shorter log after each snapshot, its own or the leader's?");
+
+    /// <summary>Checks the same, and ends a failure's message with the given advice.</summary>
+    internal static async Task ShortLogsAsync(RaftCluster cluster, IReadOnlyList<RaftServer> among, Func<RaftServer, string> advice)
     {
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
         var check = new SavedStateCheck(cluster)
         {
             Count = (state, snapshot) => state + Math.Max(0, snapshot - SnapshotBytes),
-            Advice = server => $"does {server} save a shorter log after each snapshot, its own or the leader's?",
+            Advice = advice,
         };
         await check.RunAsync(among);
     }
