@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics;
 using System.IO.Hashing;
 using Labs.Framework;
@@ -10,13 +9,6 @@ namespace Labs.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageCodec
 {
-    // A buffer that grew beyond this is not kept for the next message.
-    private const int KeptMax = 1 << 20;
-
-    // A getter of a student's record may encode something while the record is being written, so the buffer is taken, not shared.
-    [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _spare;
-
     /// <summary>Encodes a record whose runtime type is exactly <typeparamref name="T"/>.</summary>
     /// <exception cref="MessageException">The type or the value can't be sent. The text names the member and the fix.</exception>
     public static byte[] Encode<T>(T value)
@@ -80,17 +72,14 @@ public static class MessageCodec
 
     private static byte[] Encode<T>(Shape<T> shape, T value, out long size)
     {
-        var buffer = _spare ?? new ArrayBufferWriter<byte>(1024);
-        _spare = null;
-        buffer.ResetWrittenCount();
+        var buffer = SpareBuffer.Take();
         var writer = new ContentWriter(buffer);
         shape.Write(ref writer, value);
         writer.Flush();
         size = writer.Size;
         byte[] bytes = GC.AllocateUninitializedArray<byte>(buffer.WrittenCount);
         buffer.WrittenSpan.CopyTo(bytes);
-        if (buffer.Capacity <= KeptMax)
-            _spare = buffer;
+        SpareBuffer.Keep(buffer);
         return bytes;
     }
 

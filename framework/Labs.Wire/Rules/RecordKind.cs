@@ -6,8 +6,7 @@ internal sealed class RecordKind
     private RecordKind(TypeView type, TypeView record)
     {
         Type = type;
-        bool needsNamespace = type.Namespace != record.Namespace && type.Namespace.Length > 0;
-        string[] path = needsNamespace ? [type.Namespace, .. PathOf(type)] : PathOf(type);
+        string[] path = PathOf(type, record);
         Name = string.Join(".", path);
 
         string[] ofRecord = PathOf(record);
@@ -41,6 +40,15 @@ internal sealed class RecordKind
         }
 
         return [.. kinds.OrderBy(kind => kind.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Returns the <see cref="Name"/> that a type has as a kind of an abstract record.</summary>
+    public static string NameOf(TypeView type, TypeView record) => string.Join(".", PathOf(type, record));
+
+    private static string[] PathOf(TypeView type, TypeView record)
+    {
+        bool needsNamespace = type.Namespace != record.Namespace && type.Namespace.Length > 0;
+        return needsNamespace ? [type.Namespace, .. PathOf(type)] : PathOf(type);
     }
 
     private static string[] PathOf(TypeView? type) => type is null ? [] : [.. PathOf(type.Outer), SourceName.Declared(type)];

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Text;
+using System.Text.Json;
 using Labs.Framework;
 
 namespace Labs.Wire.Tests;
@@ -10,13 +12,18 @@ internal sealed class HostileBytesTests
     // The codes of MessagePack that are followed by a length of 32 bits: binary, extension, string, array and map.
     private static readonly byte[] LengthCodes = [0xC6, 0xC9, 0xDB, 0xDD, 0xDF];
 
+    // Pieces that keep JSON valid, or nearly so.
+    private static readonly string[] JsonPieces =
+        ["null", "0", "-1", "1e999", "0.5", "true", "\"\"", "\"x\"", "\"\\uD800\"", "[]", "[[]]", "[null]", "{}", "{\"$type\":1}", "[0,0,0]"];
+
     // The first use of a type builds its shape, which takes memory whatever the bytes are.
     [OneTimeSetUp]
     public void BuildShapes()
     {
         var source = new EverythingSource(0);
         for (int i = 0; i < 20; i++)
-            MessageCodec.Decode<Everything>(MessageCodec.Encode(source.Next()));
+            LabCodec.Decode<Everything>(LabCodec.Encode(source.Next()));
+        LabCodec.Decode<Tree>(LabCodec.Encode(new Tree(1, [])));
     }
 
     [Test]
@@ -29,8 +36,34 @@ internal sealed class HostileBytesTests
             random.NextBytes(bytes);
             Decode<Tree>(bytes);
             Decode<Everything>(bytes);
+            Decode(bytes, LabCodec.Decode<Everything>);
         }
     }
+
+    [Test]
+    public void Corrupted_JSON_gives_a_value_or_a_MessageException([Range(1, 8)] int seed)
+    {
+        var random = new Random(seed);
+        var source = new EverythingSource(seed);
+        int refused = 0;
+        for (int i = 0; i < 250; i++)
+        {
+            byte[] bytes = LabCodec.Encode(source.Next());
+            if (random.Next(3) == 0)
+                Change(ref bytes, random);
+            else
+                bytes = WithOtherValue(bytes, random);
+            refused += Decode(bytes, LabCodec.Decode<Everything>) is null ? 1 : 0;
+        }
+
+        Assert.That(refused, Is.InRange(50, 249));
+    }
+
+    [TestCase("{\"Value\":1,\"Children\":[", "more than 200 records are nested inside each other")]
+    [TestCase("[", "it found a list in place of a Tree")]
+    public void Nested_JSON_has_the_same_depth_limit(string level, string reason) => Assert.That(
+        () => LabCodec.Decode<Tree>(string.Concat(Enumerable.Repeat(level, 100_000))),
+        Throws.TypeOf<MessageException>().With.Message.Contains(reason));
 
     [Test]
     public void Corrupted_messages_give_a_value_or_a_MessageException([Range(1, 8)] int seed)
@@ -104,13 +137,16 @@ internal sealed class HostileBytesTests
     }
 
     private static T? Decode<T>(byte[] bytes)
+        where T : class => Decode(bytes, MessageCodec.Decode<T>);
+
+    private static T? Decode<T>(byte[] bytes, Func<ReadOnlyMemory<byte>, T> decode)
         where T : class
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
         T? value = null;
         try
         {
-            value = MessageCodec.Decode<T>(bytes);
+            value = decode(bytes);
         }
         catch (MessageException)
         {
@@ -120,6 +156,24 @@ internal sealed class HostileBytesTests
         long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
         Assert.That(allocated, Is.LessThan(200_000 + (100 * bytes.Length)));
         return value;
+    }
+
+    // Replaces a random value, with all that it contains.
+    private static byte[] WithOtherValue(byte[] json, Random random)
+    {
+        var reader = new Utf8JsonReader(json);
+        int at = random.Next(json.Length);
+        while (reader.BytesConsumed <= at
+            || reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject)
+        {
+            if (!reader.Read())
+                return json[..at];
+        }
+
+        int start = (int)reader.TokenStartIndex;
+        reader.Skip();
+        byte[] piece = Encoding.UTF8.GetBytes(JsonPieces[random.Next(JsonPieces.Length)]);
+        return [.. json[..start], .. piece, .. json[(int)reader.BytesConsumed..]];
     }
 
     private static void Change(ref byte[] bytes, Random random)

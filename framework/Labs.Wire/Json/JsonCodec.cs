@@ -1,0 +1,92 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
+using Labs.Framework;
+using MessagePack;
+
+namespace Labs.Wire;
+
+/// <summary>The work of <see cref="LabCodec"/>, which finds this class by its name. FORMAT.md describes the JSON.</summary>
+/// <remarks>A value goes through its <see cref="Shape{T}"/>, and only its MessagePack is translated. So it is refused, and copied, exactly
+/// like a member of a message.</remarks>
+internal sealed class JsonCodec : IValueCodec
+{
+    public byte[] Encode<T>(T value)
+    {
+        var buffer = ToJson(value);
+        byte[] bytes = buffer.WrittenSpan.ToArray();
+        SpareBuffer.Keep(buffer);
+        return bytes;
+    }
+
+    public string EncodeToString<T>(T value)
+    {
+        var buffer = ToJson(value);
+        string text = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        SpareBuffer.Keep(buffer);
+        return text;
+    }
+
+    public T Decode<T>(ReadOnlyMemory<byte> bytes)
+    {
+        var translator = TranslatorOf<T>();
+        if (bytes.IsEmpty)
+            throw Refusal<T>("this", "the input is empty");
+        var buffer = SpareBuffer.Take();
+        try
+        {
+            var json = new JsonSource(bytes.Span);
+            var target = new PackTarget(buffer);
+            json.Next();
+            translator.FromJson(ref json, ref target);
+            json.End();
+            target.Content.Flush();
+            var pack = new MessagePackReader(buffer.WrittenMemory);
+            return Shape.OfPart<T>().Read(ref pack);
+        }
+        catch (ContentException problem)
+        {
+            throw Refusal<T>(Shown(bytes), problem.Message);
+        }
+        finally
+        {
+            SpareBuffer.Keep(buffer);
+        }
+    }
+
+    public T Decode<T>(string? text)
+    {
+        if (text is null)
+            throw Refusal<T>("this", "the input is null");
+        byte[] bytes = new byte[Encoding.UTF8.GetByteCount(text)];
+        var status = Utf8.FromUtf16(text, bytes, out _, out _, replaceInvalidSequences: false);
+        return status == OperationStatus.Done ? Decode<T>(bytes) : throw Refusal<T>(Shown(text), "the input is not valid Unicode");
+    }
+
+    /// <summary>Describes a value as reports do, cut to a short length.</summary>
+    public static string Shown<T>(T value)
+    {
+        var text = new StringBuilder();
+        Shape.OfPart<T>().Describe(value, text);
+        return text.ToString();
+    }
+
+    private static ArrayBufferWriter<byte> ToJson<T>(T value)
+    {
+        var translator = TranslatorOf<T>();
+        var pack = new MessagePackReader(MessageCodec.EncodePart(value));
+        var buffer = SpareBuffer.Take();
+        translator.ToJson(ref pack, new JsonTarget(buffer));
+        return buffer;
+    }
+
+    private static MessageException Refusal<T>(string input, string reason) =>
+        new($"LabCodec can't decode {input} as {TypeName.WithArticle(typeof(T))}: {reason}; pass exactly what was encoded from this type.");
+
+    private static Translator TranslatorOf<T>() => Found<T>.Translator ??= TranslatorBuilder.Build(typeof(T));
+
+    private static class Found<T>
+    {
+        internal static Translator? Translator { get; set; }
+    }
+}

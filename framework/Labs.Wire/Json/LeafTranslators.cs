@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Numerics;
+using System.Reflection;
+using System.Text;
+using System.Text.Json;
+using MessagePack;
+
+namespace Labs.Wire;
+
+/// <summary>The translators of simple values, such as numbers and strings.</summary>
+internal static class LeafTranslators
+{
+    /// <summary>A translator that leaves the MessagePack to the type's shape.</summary>
+    internal abstract class OfValue<T>() : Translator(typeof(T))
+        where T : struct
+    {
+        private readonly Shape<T> _shape = Shape.OfPart<T>();
+
+        protected T ValueOf(ref MessagePackReader pack) => _shape.Read(ref pack);
+
+        protected override void Write(ref MessagePackReader pack, JsonTarget json) => Format(ValueOf(ref pack), json);
+
+        protected override void Read(ref JsonSource json, ref PackTarget pack) =>
+            _shape.Write(ref pack.Content, Parse(in json) ?? throw json.NotA(Type));
+
+        protected abstract void Format(T value, JsonTarget json);
+
+        /// <summary>Returns the value of the current token; null if it isn't one.</summary>
+        protected abstract T? Parse(in JsonSource json);
+    }
+
+    internal sealed class Boolean : OfValue<bool>
+    {
+        protected override void Format(bool value, JsonTarget json) => json.Append(value ? "true"u8 : "false"u8);
+
+        protected override bool? Parse(in JsonSource json) =>
+            json.Token is JsonTokenType.True or JsonTokenType.False ? json.Token == JsonTokenType.True : null;
+    }
+
+    /// <summary>The translator of an integer or a <c>decimal</c>.</summary>
+    internal sealed class Digits<T> : OfValue<T>
+        where T : struct, INumber<T>
+    {
+        private const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;
+
+        public override void ToName(ref MessagePackReader pack, JsonTarget json) => json.AppendQuoted(ValueOf(ref pack));
+
+        protected override void Format(T value, JsonTarget json) => json.AppendPlain(value);
+
+        protected override T? Parse(in JsonSource json) =>
+            json.MayBeNumber && T.TryParse(json.Text(), Style, CultureInfo.InvariantCulture, out var value) ? value : null;
+    }
+
+    internal sealed class Real<T> : OfValue<T>
+        where T : struct, IFloatingPointIeee754<T>
+    {
+        protected override void Format(T value, JsonTarget json)
+        {
+            if (T.IsFinite(value))
+                json.AppendPlain(value);
+            else
+                json.AppendQuoted(value);
+        }
+
+        protected override T? Parse(in JsonSource json)
+        {
+            if (!json.IsString && !json.MayBeNumber)
+                return null;
+            bool isParsed = T.TryParse(json.Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
+            return isParsed && T.IsFinite(value) != json.IsString ? value : null;
+        }
+    }
+
+    internal sealed class Character : OfValue<char>
+    {
+        // UTF-8 has no half of a surrogate pair.
+        protected override void Format(char value, JsonTarget json)
+        {
+            if (char.IsSurrogate(value))
+                json.AppendPlain((int)value);
+            else
+                json.AppendString(Encoding.UTF8.GetBytes([value]));
+        }
+
+        protected override char? Parse(in JsonSource json)
+        {
+            if (json.IsString)
+                return Encoding.UTF8.GetString(json.Text()) is [var only] ? only : null;
+            bool isCode = ushort.TryParse(json.MayBeNumber ? json.Text() : [], CultureInfo.InvariantCulture, out ushort code);
+            return isCode && char.IsSurrogate((char)code) ? (char)code : null;
+        }
+    }
+
+    internal sealed class Enumeration<T> : OfValue<T>
+        where T : struct, Enum
+    {
+        private readonly Dictionary<T, byte[]> _names = [];
+        private readonly Dictionary<string, T> _values = new(StringComparer.Ordinal);
+
+        // If a value has two names, ToString doesn't promise which one it returns.
+        public Enumeration()
+        {
+            foreach (var field in typeof(T).GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(field => field.MetadataToken))
+            {
+                var value = (T)field.GetValue(null)!;
+                _names.TryAdd(value, Encoding.UTF8.GetBytes(field.Name));
+                _values.Add(field.Name, value);
+            }
+        }
+
+        public override void ToName(ref MessagePackReader pack, JsonTarget json)
+        {
+            var value = ValueOf(ref pack);
+            json.AppendString(_names.GetValueOrDefault(value) ?? DigitsOf(value));
+        }
+
+        protected override void Format(T value, JsonTarget json)
+        {
+            if (_names.TryGetValue(value, out byte[]? name))
+                json.AppendString(name);
+            else
+                json.Append(DigitsOf(value));
+        }
+
+        protected override T? Parse(in JsonSource json)
+        {
+            if (!json.IsString && !json.MayBeNumber)
+                return null;
+            string text = Encoding.UTF8.GetString(json.Text());
+            if (_values.TryGetValue(text, out var named))
+                return named;
+            bool isNumber = json.MayBeNumber && text is ['-' or (>= '0' and <= '9'), ..];
+            return isNumber && Enum.TryParse(text, out T value) ? value : null;
+        }
+
+        // An enum's own format would use the minus sign of the current culture.
+        private static byte[] DigitsOf(T value) =>
+            Encoding.UTF8.GetBytes(Convert.ToDecimal(value, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture));
+    }
+
+    internal sealed class Time : OfValue<TimeSpan>
+    {
+        protected override void Format(TimeSpan value, JsonTarget json) => json.AppendQuoted(value, "c");
+
+        protected override TimeSpan? Parse(in JsonSource json)
+        {
+            // Without a colon, .NET would take any number for days.
+            string text = json.IsString ? Encoding.UTF8.GetString(json.Text()) : "";
+            bool isParsed = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var value);
+            return isParsed && text.Contains(':', StringComparison.Ordinal) ? value : null;
+        }
+    }
+
+    internal sealed class Identifier : OfValue<Guid>
+    {
+        protected override void Format(Guid value, JsonTarget json) => json.AppendQuoted(value, "D");
+
+        protected override Guid? Parse(in JsonSource json) => json.IsString && Guid.TryParse(json.Text(), out var value) ? value : null;
+    }
+
+    internal sealed class Text() : Translator(typeof(string))
+    {
+        protected override void Write(ref MessagePackReader pack, JsonTarget json) =>
+            json.AppendString(pack.ReadStringSequence().GetValueOrDefault().FirstSpan);
+
+        protected override void Read(ref JsonSource json, ref PackTarget pack) =>
+            pack.Writer.WriteString(json.IsString ? json.Text() : throw json.NotA(Type));
+    }
+
+    /// <summary>The translator of any type that is sent as bytes.</summary>
+    internal sealed class Bytes(Type type) : Translator(type)
+    {
+        protected override void Write(ref MessagePackReader pack, JsonTarget json) =>
+            json.AppendBase64(pack.ReadBytes().GetValueOrDefault().FirstSpan);
+
+        protected override void Read(ref JsonSource json, ref PackTarget pack)
+        {
+            json.Expect(JsonTokenType.String, Type);
+            var text = json.Text();
+            byte[] bytes = new byte[Base64.GetMaxDecodedFromUtf8Length(text.Length)];
+            var status = Base64.DecodeFromUtf8(text, bytes, out _, out int length);
+            if (status != OperationStatus.Done)
+                throw json.NotA(Type);
+            pack.Writer.Write(bytes.AsSpan(0, length));
+        }
+    }
+
+    internal sealed class Nullable(Type type, Translator inner) : Translator(type)
+    {
+        protected override void Write(ref MessagePackReader pack, JsonTarget json) => inner.ToJson(ref pack, json);
+
+        protected override void Read(ref JsonSource json, ref PackTarget pack) => inner.FromJson(ref json, ref pack);
+    }
+}
