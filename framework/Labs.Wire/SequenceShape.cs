@@ -88,7 +88,8 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         return value switch
         {
             List<T> list => CollectionsMarshal.AsSpan(list),
-            T[] array => array,
+            // A Span would refuse an array of one kind.
+            T[] array => new ReadOnlySpan<T>(array),
             _ => Enumerate(value, isSending),
         };
     }

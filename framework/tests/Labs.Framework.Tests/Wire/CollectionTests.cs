@@ -36,6 +36,31 @@ internal sealed class CollectionTests
     }
 
     [Test]
+    public void An_interface_of_a_list_can_hold_any_collection_of_one_kind()
+    {
+        Command.Get[] gets = [new("b"), new("a")];
+
+        Check<IEnumerable<Command>>(gets, gets.ToList(), gets.ToHashSet(), gets.Select(get => get), gets.ToImmutableArray());
+        Check<IReadOnlyCollection<Command>>(gets, gets.ToList(), gets.ToHashSet(), new Queue<Command.Get>(gets));
+        Check<IReadOnlyList<Command>>(gets, gets.ToList(), gets.AsReadOnly(), gets.ToImmutableArray(), gets.ToImmutableList());
+        Check<ICollection<Command>>(gets, new Collection<Command>(gets));
+        Check<IList<Command>>(gets, new Collection<Command>(gets));
+        Check<Command[]>(gets, [.. gets]);
+        Assert.That(Copy<IReadOnlyList<Command>>(Array.Empty<Command.Get>()), Is.Empty);
+
+        void Check<T>(params T[] collections)
+            where T : IEnumerable<Command>
+        {
+            foreach (var items in collections)
+            {
+                Assert.That(Copy(items).ToList(), Is.EqualTo(gets));
+                Assert.That(LabCodec.Decode<T>(LabCodec.Encode(items)).ToList(), Is.EqualTo(gets));
+                Assert.That(Content.Describe(new Has<T>(items)), Does.Contain("[Command.Get { Key = \"b\" }, Command.Get"));
+            }
+        }
+    }
+
+    [Test]
     public void A_set_keeps_its_order_after_a_removal()
     {
         HashSet<string> set = ["a", "b", "c"];
