@@ -10,6 +10,9 @@ internal sealed class JsonLosses
     private const int DepthMax = 12;
     private const int TypesMax = 256;
 
+    // LabCodec also refuses fields, stacks and the like, so these losses have their own advice.
+    private const string UseLabCodec = "use LabCodec.Encode and LabCodec.Decode instead";
+
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
     private readonly List<string> _losses = [];
     private readonly DeclaredTypes _declared;
@@ -35,7 +38,7 @@ internal sealed class JsonLosses
         if (type is IArrayTypeSymbol array)
             Value(array.ElementType, member, "contains", depth + 1);
         else if (type is INamedTypeSymbol { IsTupleType: true })
-            _losses.Add($"{member} {verb} a tuple, which comes back from JSON empty; use a record with named members instead.");
+            _losses.Add($"{member} {verb} a tuple, which comes back from JsonSerializer empty; {UseLabCodec}.");
         else if (type is INamedTypeSymbol named && JsonTypes.IsFromBaseLibrary(named))
             LibraryType(named, member, verb, depth);
         else if (type is INamedTypeSymbol collection && JsonTypes.Element(collection) is { } element)
@@ -47,11 +50,11 @@ internal sealed class JsonLosses
     private void LibraryType(INamedTypeSymbol type, string member, string verb, int depth)
     {
         if (_isRead && type is { IsGenericType: true, Name: "Stack" or "ImmutableStack" or "IImmutableStack" })
-            _losses.Add($"{member} {verb} a stack, which comes back from JSON in reverse order; use a List instead.");
+            _losses.Add($"{member} {verb} a stack, which comes back from JsonSerializer in reverse order; use a List instead.");
         bool hasCompositeKeys = type.Arity == 2 && JsonTypes.Element(type)?.Name == "KeyValuePair"
             && type.TypeArguments[0] is { IsTupleType: true } or { IsRecord: true };
         if (hasCompositeKeys)
-            _losses.Add($"{member} has a tuple or a record as its key, which JSON can't write; use a List of records with the key's parts and the value instead.");
+            _losses.Add($"{member} has a tuple or a record as its key, which JsonSerializer can't write; {UseLabCodec}.");
         foreach (var argument in type.TypeArguments.Skip(hasCompositeKeys ? 1 : 0))
             Value(argument, member, type.Name == "Nullable" ? verb : "contains", depth + 1);
     }
@@ -72,7 +75,7 @@ internal sealed class JsonLosses
             if (_isRead && member is IPropertySymbol property && !IsSet(property, type, members))
             {
                 string fix = SuggestedFix.ForSetter(property.SetMethod is not null);
-                _losses.Add($"{NameOf(member)} has no public setter, so JSON doesn't read it back; {fix}.");
+                _losses.Add($"{NameOf(member)} has no public setter, so JsonSerializer doesn't read it back; {fix}.");
             }
 
             Value((member as IPropertySymbol)?.Type ?? ((IFieldSymbol)member).Type, NameOf(member), "is", depth + 1);
@@ -85,15 +88,15 @@ internal sealed class JsonLosses
         var listed = type.GetAttributes().Where(one => one.AttributeClass?.Name == "JsonDerivedTypeAttribute")
             .Select(one => one.ConstructorArguments).Where(arguments => arguments.Length > 0).ToList();
         string name = JsonTypes.Name(type);
+        string fix = type is { IsRecord: true, IsAbstract: true } ? UseLabCodec : $"make {name} an abstract record, and {UseLabCodec}";
         if (listed.Count == 0 && _declared.DerivedFrom(type).OrderBy(kind => kind.IsAbstract).FirstOrDefault() is { } derived)
-            _losses.Add(
-                $"{derived.Name} derives from {name}, but JSON keeps only the members of {name}; write [JsonDerivedType(typeof({derived.Name}), \"{derived.Name}\")] before {type.Name}, for each kind.");
+            _losses.Add($"{derived.Name} derives from {name}, but JsonSerializer keeps only the members of {name}; {fix}.");
         foreach (var arguments in listed)
         {
             if (arguments[0].Value is not INamedTypeSymbol kind || SymbolEqualityComparer.Default.Equals(kind, type))
                 continue;
             if (_isRead && arguments.Length == 1)
-                _losses.Add($"JSON doesn't say which {name} is a {kind.Name}; give it a name, as in [JsonDerivedType(typeof({kind.Name}), \"{kind.Name}\")].");
+                _losses.Add($"JsonSerializer doesn't write which {name} is a {kind.Name}; {fix}.");
             OwnType(kind, isDeclared: false, depth + 1);
         }
     }
@@ -109,8 +112,8 @@ internal sealed class JsonLosses
             return;
         string name = $"{JsonTypes.Name(field.ContainingType)}.{own}";
         _losses.Add(shown is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
-            ? $"{name} is a field, but JSON keeps only properties; {SuggestedFix.ForField(field.IsReadOnly)}."
-            : $"{name} is not public, so JSON leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].");
+            ? $"{name} is a field, but JsonSerializer keeps only properties; {SuggestedFix.ForField(field.IsReadOnly)}."
+            : $"{name} is not public, so JsonSerializer leaves it out; make it a public property, or mark it [JsonInclude] or [JsonIgnore].");
     }
 
     private static bool IsWritten(ISymbol member) => !JsonTypes.IsIgnored(member)

@@ -50,7 +50,7 @@ public static class Rules
         "{0} can't be converted to JSON here, because it can expose the state of the process: use records of numbers, strings and lists, "
         + "name their type in the call, and use JsonElement instead of object");
 
-    /// <summary>A request, a reply or a saved state that the codec would refuse.</summary>
+    /// <summary>A request, a reply, a saved state or a value for <c>LabCodec</c> that the codec would refuse.</summary>
     public static readonly DiagnosticDescriptor UnsendableType = Warning("LABS007", "A type that can't be sent or saved");
 
     /// <summary>A value passed to System.Text.Json that doesn't come back as it was.</summary>

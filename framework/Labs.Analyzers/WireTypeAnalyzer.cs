@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Warns of all requests, replies and saved states that the codec would refuse, by the codec's own rules.</summary>
+/// <summary>Warns of all messages, saved states and values for <c>LabCodec</c> that the codec would refuse, by its own rules.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
@@ -37,8 +37,10 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
 
         messages.AddRange(Known(Arguments(uses, "Labs.Framework.IPersister")));
         messages.AddRange(Known(Arguments(uses, "Labs.Framework.IFifoLinks")).SelectMany(WithKinds));
-        foreach (var (type, use) in messages.GroupBy(message => message.Type, (_, same) => same.First()))
+        foreach (var (type, use) in FirstUses(messages))
             CheckOf(type, use).Message(type);
+        foreach (var (type, use) in FirstUses(Known(Arguments(uses, "Labs.Framework.LabCodec"))))
+            CheckOf(type, use).Part(type);
         return found;
 
         IEnumerable<(TypeView, Location)> Known(IEnumerable<(ITypeSymbol Type, Location Use)> roots) =>
@@ -52,6 +54,9 @@ public sealed class WireTypeAnalyzer : DiagnosticAnalyzer
                 found.Add(Diagnostic.Create(Rules.UnsendableType, place ?? use, problem));
         });
     }
+
+    private static IEnumerable<(TypeView Type, Location Use)> FirstUses(IEnumerable<(TypeView Type, Location Use)> uses) =>
+        uses.GroupBy(use => use.Type, (_, same) => same.First());
 
     // A link sends each kind of an abstract record as a message of its own.
     private static IEnumerable<(TypeView, Location)> WithKinds((TypeView Type, Location Use) message) =>

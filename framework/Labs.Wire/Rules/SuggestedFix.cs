@@ -3,6 +3,8 @@ namespace Labs.Wire;
 /// <summary>Explains why a type can't be serialized, and what to write instead.</summary>
 internal static class SuggestedFix
 {
+    private const string Generic = "System.Collections.Generic.";
+    private const string GroupId = "System.Linq.IGrouping`2";
     private const string SeveralKinds = "to send one of several kinds, derive them from an abstract record";
 
     /// <summary>Returns the end of a sentence that begins with the member's name: <c>is a DateTime, which can't be serialized; send ...
@@ -28,7 +30,22 @@ internal static class SuggestedFix
     public static TypeView? ElementOf(TypeView type) =>
         type is { Sort: TypeSort.Array } or { Id: "System.Memory`1" or "System.ReadOnlyMemory`1" }
             ? type.Arguments[0]
-            : type.As("System.Collections.Generic.IEnumerable`1")?.Arguments[0];
+            : type.As(Generic + "IEnumerable`1")?.Arguments[0];
+
+    /// <summary>Returns the collection that behaves most like a refused one, and keeps its order.</summary>
+    public static WireForm ReplacementOf(TypeView collection, TypeView element)
+    {
+        // A builder is declared inside its collection.
+        bool isSorted = collection.Hierarchy.Any(level =>
+            level.IsFromBaseLibrary && (level.Outer ?? level).MetadataName.Contains("Sorted"));
+        // An OrderedDictionary is a list, too. A Dictionary would lose its order after a removal.
+        bool isDictionary = collection.As(Generic + "IReadOnlyDictionary`2") is not null && collection.As(Generic + "IList`1") is null;
+        if ((isDictionary && element.Id == WireForms.PairId) || element.Id == GroupId)
+            return isSorted ? WireForm.SortedDictionary : WireForm.Dictionary;
+        if (collection.As(Generic + "ISet`1") is not null)
+            return isSorted ? WireForm.SortedSet : WireForm.HashSet;
+        return WireForm.List;
+    }
 
     private static string Reason(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
     {
@@ -40,7 +57,7 @@ internal static class SuggestedFix
         _ when type.As("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
         _ when IsTask(type) => "; await it and send its result instead",
         _ when type.As("System.Exception") is not null => "; send its message as a string instead",
-        _ when type.As("System.Collections.IEnumerable") is not null => Collection(ElementOf(type)),
+        _ when type.As("System.Collections.IEnumerable") is not null => $"; send {Collection(type)} instead",
         _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
         _ => Own(type),
     };
@@ -49,12 +66,20 @@ internal static class SuggestedFix
         type.Id is "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask`1"
         || type.As("System.Threading.Tasks.Task") is not null;
 
-    private static string Collection(TypeView? element) => element switch
+    private static string Collection(TypeView type)
     {
-        null => "; send an array or a List of a named type instead",
-        { Id: WireForms.PairId } => $"; send a Dictionary<{element.Arguments[0]}, {element.Arguments[1]}> instead",
-        _ => $"; send a List<{element}> or {SourceName.WithArticle($"{element}[]")} instead",
-    };
+        if (ElementOf(type) is not { } element)
+            return "an array or a List of a named type";
+        if (type.As(GroupId) is { } group)
+            return $"a tuple ({group.Arguments[0]}, List<{element}>)";
+        return ReplacementOf(type, element) switch
+        {
+            WireForm.List => $"a List<{element}> or {SourceName.WithArticle($"{element}[]")}",
+            var form when element.Id == GroupId => $"a {form}<{element.Arguments[0]}, List<{element.Arguments[1]}>>",
+            var form when WireForms.IsDictionary(form) => $"a {form}<{element.Arguments[0]}, {element.Arguments[1]}>",
+            var form => $"a {form}<{element}>",
+        };
+    }
 
     private static string Own(TypeView type) => type.Sort switch
     {

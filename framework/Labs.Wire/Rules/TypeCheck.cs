@@ -91,10 +91,11 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     {
         if (type is { IsFromBaseLibrary: false, Sort: not TypeSort.Array } || SuggestedFix.ElementOf(type) is not { } element)
             return;
-        if (element.Id == WireForms.PairId)
-            Items(WireForm.Dictionary, element.Arguments, member);
-        else if (type.Arguments.Contains(element))
-            Part(element, member, "contains");
+        var form = SuggestedFix.ReplacementOf(type, element);
+        if (WireForms.IsDictionary(form))
+            Items(form, element.Arguments, member);
+        else if (type.Arguments.Contains(element) || element.Id == WireForms.PairId)
+            Items(form, [element], member);
     }
 
     private void Items(WireForm form, IReadOnlyList<TypeView> arguments, Func<string> member)

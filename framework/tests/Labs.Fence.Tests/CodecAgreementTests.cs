@@ -22,6 +22,7 @@ internal sealed class CodecAgreementTests
         "Func<int>", "Task", "ValueTask<int>", "IOException", "IComparable", "JsonElement", "System.Numerics.BigInteger",
         "ISet<int>", "IReadOnlySet<int>", "ICollection<int>", "IReadOnlyCollection<int>", "IImmutableList<int>", "ImmutableSortedSet<int>",
         "ImmutableSortedDictionary<int, int>", "ImmutableHashSet<int>", "Stack<int>", "(int, byte[])", "(int, DateTime)", "ValueTuple",
+        "SortedList<int, int>", "ILookup<int, int>",
         "ValueTuple<int>", "ValueTuple<int, int, int, int, int, int, int, int>", "Tuple<int, int, int, int, int, int, int, Tuple<int>>",
     ];
 
@@ -53,6 +54,9 @@ internal sealed class CodecAgreementTests
         ("public record S(HashSet<K> All); public abstract record K; record A(K Next) : K;", null),
         ("public record S(HashSet<K> All); public abstract record K; record A(byte[] B) : K;", "a byte[] is compared by reference"),
         ("public record S(HashSet<S> All);", "compared by reference"),
+        ("public record S(HashSet<(int, byte[])> All);", "a byte[] is compared by reference"),
+        ("public record S(Dictionary<Tuple<int, (string, ReadOnlyMemory<byte>)?>, int> All);", "a ReadOnlyMemory<byte> is compared by"),
+        ("public record S(SortedSet<(int, byte[])> All);", "a byte[] has no order"),
         ("public record S(HashSet<K> All); public sealed record K(byte[] B) { public bool Equals(K? k) => true; }", null),
         ("public record S(HashSet<K> All); public record struct K(byte[] B) { public bool Equals(K k) => true; }", null),
         ("public record S(HashSet<K> All); public record struct K(byte[] B);", "compared by reference"),
@@ -159,6 +163,25 @@ internal sealed class CodecAgreementTests
         Assert.That(refusals.Values.Count(refusal => refusal is not null), Is.GreaterThan(140));
     }
 
+    [Test]
+    public void The_compiler_and_LabCodec_take_exactly_the_types_that_a_member_can_have()
+    {
+        string[] pieces =
+        [
+            .. Types.Select(type => $"public record Has({type} Value); class Server {{ void M() => LabCodec.Encode(default({type})); }}"),
+            .. KindsAndKeys.Select(piece => $"{piece.Code} public record Has(S Value); class Server {{ S M() => LabCodec.Decode<S>(\"\"); }}"),
+        ];
+        var corpus = new Corpus(new WireTypeAnalyzer(), pieces, piece => piece);
+        foreach (string piece in pieces)
+        {
+            var message = corpus.TypeOf(piece, "Has");
+            string? refusal = Refusal(() => EncodeDefault(message.GetProperty("Value")!.PropertyType));
+
+            Assert.That(refusal is null, Is.EqualTo(Refusal(() => ShapeOf(message)) is null), piece);
+            Assert.That(Disagreement(piece, refusal, corpus), Is.Empty);
+        }
+    }
+
     [TestCaseSource(nameof(KindsAndKeys))]
     public void Kinds_and_keys_are_refused_only_if_their_copies_would_differ((string Code, string? Refusal) piece) => Assert.That(
         Refusal(() => ShapeOf(Saved.Value.TypeOf(piece.Code, "S"))), piece.Refusal is null ? Is.Null : Does.Contain(piece.Refusal));
@@ -215,6 +238,9 @@ internal sealed class CodecAgreementTests
 
     private static object? ShapeOf(Type type) =>
         typeof(Shape).GetMethod(nameof(Shape.Of))!.MakeGenericMethod(type).Invoke(null, BindingFlags.DoNotWrapExceptions, null, null, null);
+
+    private static object? EncodeDefault(Type type) => typeof(LabCodec).GetMethod(nameof(LabCodec.Encode))!.MakeGenericMethod(type)
+        .Invoke(null, BindingFlags.DoNotWrapExceptions, null, [null], null);
 
     private static string? Refusal(Func<object?> use)
     {

@@ -52,7 +52,7 @@ internal sealed class JsonWarningTests
         class Data { public int Version; public int Term { get; private set; } }
         class Server
         {
-            byte[] A() => JsonSerializer.SerializeToUtf8Bytes((1, "a")); // <- The value is a tuple, which comes back from JSON empty; use a record
+            byte[] A() => JsonSerializer.SerializeToUtf8Bytes((1, "a")); // <- The value is a tuple, which comes back from JsonSerializer empty; use LabCodec
             string B(Entry e) => JsonSerializer.Serialize(e); // <- Entry.Pairs contains a tuple
             string C(Data d) => JsonSerializer.Serialize(d); // <- Data.Version is a field
             Data? D(JsonElement e) => e.Deserialize<Data>(); // <- Data.Version is a field <- Data.Term has no public setter
@@ -75,7 +75,7 @@ internal sealed class JsonWarningTests
         record Endless<T>(Endless<List<T>> A, Endless<T[]> B);
         class Server
         {
-            string A(Command c) => JsonSerializer.Serialize(c); // <- Put derives from Command, but JSON keeps only the members of Command; write [JsonDerivedType(typeof(Put), "Put")] before Command
+            string A(Command c) => JsonSerializer.Serialize(c); // <- Put derives from Command, but JsonSerializer keeps only the members of Command; use LabCodec
             string B(Endless<int> e) => JsonSerializer.Serialize(e);
         }
         """,

@@ -10,6 +10,7 @@ internal sealed class SuggestedFixTests
 {
     private const string Saves = "void Keep(S s) => node.Persister.Save(s);";
     private const string Reads = "S? Read(string s) => System.Text.Json.JsonSerializer.Deserialize<S>(s);";
+    private const string ReadsWithLabCodec = "S? Read(string s) => «System.Text.Json.JsonSerializer.Deserialize|LabCodec.Decode»<S>(s);";
     private const string Includes = "[System.Text.Json.Serialization.JsonInclude]";
     private const string Derived = "System.Text.Json.Serialization.JsonDerivedType";
 
@@ -45,7 +46,13 @@ internal sealed class SuggestedFixTests
         Member("LABS007", "make one public", $"record S {{ «private|public» S() {{ }} }} {Saves}"),
         Member("LABS007", "make the others static methods", $"record S(int N) {{ public «S(bool b) : this(1) {{ }}|static S Of(bool b) => new(1);» }} {Saves}"),
         Member("LABS007", "send a List<int>", $"record S(«Stack|List»<int> Seen); {Saves}"),
-        Member("LABS007", "send a Dictionary<string, int>", $"record S(«SortedList|Dictionary»<string, int> Seen); {Saves}"),
+        Member("LABS007", "send a SortedDictionary<string, int>", $"record S(«SortedList|SortedDictionary»<string, int> Seen); {Saves}"),
+        Member("LABS007", "send a SortedSet<int>", $"record S(«ImmutableSortedSet<int>.Builder|SortedSet<int>» Seen); {Saves}"),
+        Member("LABS007", "send a HashSet<int>", $"class Seen : HashSet<int>; record S(«Seen|HashSet<int>» All); {Saves}"),
+        Member("LABS007", "send a Dictionary<string, int>", $"class Table : Dictionary<string, int>; record S(«Table|Dictionary<string, int>» All); {Saves}"),
+        Member("LABS007", "send a List<KeyValuePair<int, int>>", $"record S(«OrderedDictionary<int, int>|List<KeyValuePair<int, int>>» All); {Saves}"),
+        Member("LABS007", "send a Dictionary<int, List<string>>", $"record S(«ILookup<int, string>|Dictionary<int, List<string>>» All); {Saves}"),
+        Member("LABS007", "send a tuple (int, List<string>)", $"record S(List<«IGrouping<int, string>|(int, List<string>)»> All); {Saves}"),
         Member("LABS007", "send a TimeSpan or a long", $"record S(«DateTime|TimeSpan» At); {Saves}"),
         Member("LABS007", "send an array of arrays", $"record S(int«[,]|[][]» Cells); {Saves}"),
         Member("LABS007", "send its message as a string", $"record S(«Exception|string» Error); {Saves}"),
@@ -64,10 +71,13 @@ internal sealed class SuggestedFixTests
         Member("LABS008", "write '{ get; init; }'", $"class S {{ public List<int> L {{ get; «|init; »}} = []; }} {Reads}"),
         Member("LABS008", "mark it [JsonInclude]", $"class S {{ «|{Includes} »internal int N; }} {Reads}"),
         Member("LABS008", "use a List instead", $"record S(«Stack|List»<int> All); {Reads}"),
-        Member("LABS008", "use a record with named members", $"record S(«(int, int)|Pong» Last); {Reads}"),
-        Member("LABS008", "use a List of records", $"record S(«Dictionary<(long, int), int>|List<Pong>» Last); {Reads}"),
-        Member("LABS008", "use a List of records", $"record S(«Dictionary<Pong, int>|List<Pong>» Last); {Reads}"),
-        Member("LABS008", "JsonDerivedType(typeof(Get), \"Get\")", $"«|[{Derived}(typeof(Get), \"Get\")] »record S; record Get : S; {Reads}"),
+        Member("LABS008", "; use LabCodec", $"record S((int, int) Last); {ReadsWithLabCodec}"),
+        Member("LABS008", "; use LabCodec", $"record S(Dictionary<(long, int), int> Last); {ReadsWithLabCodec}"),
+        Member("LABS008", "; use LabCodec", $"record S(Dictionary<Pong, int> Last); {ReadsWithLabCodec}"),
+        Member("LABS008", "; use LabCodec", $"abstract record S; record Get : S; {ReadsWithLabCodec}"),
+        Member("LABS008", "; use LabCodec", $"[{Derived}(typeof(Get))] abstract record S; record Get : S; {ReadsWithLabCodec}"),
+        Member("LABS008", "make S an abstract record, and use LabCodec", $"«|abstract »record S; record Get : S; {ReadsWithLabCodec}"),
+        Member("LABS008", "make S an abstract record, and use LabCodec", $"«interface|abstract record» S; record Get : S; {ReadsWithLabCodec}"),
 
         Statement("LABS009", "await Task.WhenAll(...)", "«|await Task.WhenAll(»node.Others.Select(p => p.CallAsync(new Ping(1, \"\")))«|)»;"),
         Statement("LABS009", "await Task.WhenAll(...)", "var calls = from p in node.Others select WorkAsync(); «|await Task.WhenAll(calls);»"),

@@ -95,6 +95,24 @@ internal sealed class WireWarningTests
         }
         """,
         """
+        abstract record Command; // The values for LabCodec.
+        record Put(DateTime At) : Command; // <- Put.At is a DateTime
+        class Table { public int Size { get; set; } }
+        class Machine
+        {
+            object A() => LabCodec.Encode((1, new Dictionary<(int, string), HashSet<long>>())) ?? LabCodec.Encode("text");
+            Command B(byte[] bytes) => LabCodec.Decode<Command>(bytes);
+            string C() => LabCodec.EncodeToString(new Table()); // <- The value is a Table, a class that isn't a record
+            byte[] D(object value) => LabCodec.Encode(value); // <- The value is an object
+            T Read<T>(string text) => LabCodec.Decode<T>(text);
+            object E() => Read<List<Half>>(""); // <- The value contains a Half
+        }
+        """,
+        """
+        static class LabCodec { public static T Encode<T>(T value) => value; } // A student's own class of that name.
+        class Machine { DateTime A() => LabCodec.Encode(DateTime.MinValue); }
+        """,
+        """
         record Typo(Lisst<int> Log, List<Entyr> More) : IRequest<Replly>; // The compiler reports these.
         class Server(INode node) { void M() { node.Persister.Load<Staet>(); node.Persister.Save(); node.Others[0].CallAsync(); } }
         """,
