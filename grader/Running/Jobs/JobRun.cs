@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
-using Labs.Reporting;
 using Labs.Runtime;
 using Labs.Simulation;
 using Labs.Testing;
@@ -161,7 +160,7 @@ internal sealed class JobRun : IDisposable
                 return;
             }
 
-            if (report.Printed is { } text) _print($"{_addresses[node].Replace('/', ' ')} prints: {PlainText.Line(text)}");
+            if (report.Printed is { } text) _print($"{_addresses[node].Replace('/', ' ')} prints: {PrintedLines.Safe(text)}");
             process.Failure = report.Failure ?? process.Failure;
             process.IsReady |= report.IsReady;
             process.HasEndedJob |= report.HasEndedJob;

@@ -23,7 +23,7 @@ internal static class NodeSide
         // The inbox ends this process if the command dies.
         var inbox = new OrderInbox<NodeOrder>(side.Incoming);
         var outbox = new ReportOutbox(side.Outgoing);
-        Console.SetOut(new PrintedLines(outbox));
+        Console.SetOut(new PrintedLines(outbox.Send));
         try
         {
             Run(job, inbox, outbox);

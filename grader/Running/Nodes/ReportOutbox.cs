@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using Labs.Grader.Processes;
+using Labs.Reporting;
 using Labs.Runtime;
 
 namespace Labs.Grader.Running;
@@ -42,11 +43,17 @@ internal sealed class ReportOutbox
 }
 
 /// <summary>A writer that sends the output of the student's code to the command, line by line.</summary>
-internal sealed class PrintedLines(ReportOutbox outbox) : TextWriter
+internal sealed class PrintedLines(Action<NodeReport> send) : TextWriter
 {
     private const int LineMax = 1000;
 
+    // An invisible character is printed as its number.
+    private const int EscapeMax = 10;
+
     private readonly StringBuilder _line = new();
+
+    /// <summary>Makes a piece safe to print, and keeps all of it.</summary>
+    public static string Safe(string piece) => PlainText.Line(piece, most: EscapeMax * LineMax);
 
     /// <inheritdoc/>
     public override Encoding Encoding => Encoding.UTF8;
@@ -54,13 +61,15 @@ internal sealed class PrintedLines(ReportOutbox outbox) : TextWriter
     /// <inheritdoc/>
     public override void Write(char value)
     {
-        if (value != '\n' && _line.Length < LineMax)
-        {
-            _line.Append(value);
-            return;
-        }
+        // A piece ends neither inside a character nor inside a line's end.
+        bool isFull = _line.Length >= LineMax && !char.IsSurrogatePair(_line[^1], value) && (value != '\r' || _line[^1] == '\r');
+        if (value == '\n' || isFull) Send();
+        if (value != '\n') _line.Append(value);
+    }
 
-        outbox.Send(new NodeReport(Printed: _line.ToString().TrimEnd('\r')));
+    private void Send()
+    {
+        send(new NodeReport(Printed: _line.ToString().TrimEnd('\r')));
         _line.Clear();
     }
 }

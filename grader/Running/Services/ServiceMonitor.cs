@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
@@ -28,7 +27,7 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Applies a report to its process.</summary>
     public void Take(string name, NodeProcess process, NodeReport report)
     {
-        if (report.Printed is { } text) print($"{name} prints: {PlainText.Line(text)}");
+        if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
         process.Failure = report.Failure ?? process.Failure;
         process.CutOff = report.CutOff ?? process.CutOff;
         process.IsReady |= report.IsReady;
