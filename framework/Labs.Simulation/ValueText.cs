@@ -2,7 +2,6 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
-using System.Text.Unicode;
 using Labs.Wire;
 
 namespace Labs.Simulation;
@@ -14,10 +13,8 @@ internal sealed class ValueText(bool mayRunCode)
     public const string Null = "null";
 
     private const int DepthMax = 4;
-    private const int BytesMax = 220;
 
-    // This leaves room for the words that give the whole length.
-    private const int CutBytesLength = 200;
+    private static readonly Notation Buffers = new(TextMax: 200, BytesMax: 200, JsonMax: 200);
 
     private static readonly Type[] Containers =
     [
@@ -56,19 +53,8 @@ internal sealed class ValueText(bool mayRunCode)
         return field.FieldType == type.GenericTypeArguments[0] ? new[] { field.GetValue(value) } : field.GetValue(value);
     }
 
-    private static string TextOf(ReadOnlySpan<byte> bytes)
-    {
-        string text = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, BytesMax)]);
-        if (bytes.IsEmpty || !Utf8.IsValid(bytes) || text.Any(letter => char.IsControl(letter) && !char.IsWhiteSpace(letter)))
-            return $"{bytes.Length} bytes";
-        // JSON has no quotes around it in messages either.
-        string quoted = text[0] == '{' ? text : $"\"{text}\"";
-        return bytes.Length > BytesMax ? $"{Ellipsis.AtEnd(quoted, CutBytesLength)} of {bytes.Length} bytes" : quoted;
-    }
-
-    // A JSON object is shown with its fields, as it is in bytes.
-    private static string Quote(string text) =>
-        text is ['{', '"', .., '}'] ? text : $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    private static bool IsSet(Type type) =>
+        type.GetInterfaces().Any(known => known.IsGenericType && known.GetGenericTypeDefinition() == typeof(IReadOnlySet<>));
 
     private string Write(object? value)
     {
@@ -84,20 +70,21 @@ internal sealed class ValueText(bool mayRunCode)
             case null:
                 _text.Append(Null);
                 break;
-            case bool flag:
-                _text.Append(flag ? "true" : "false");
+            // What a student shows as a string is a label, and needs no quotes.
+            case string { Length: > 0 } text when mayRunCode && depth == 0:
+                _text.Append(text);
                 break;
-            case string text when !mayRunCode:
-                _text.Append(Quote(text));
-                break;
-            case string text:
-                _text.Append(depth == 0 && text.Length > 0 ? text : $"\"{text}\"");
+            case string or char or bool or TimeSpan or DateTime or DateTimeOffset:
+                _text.Append(Notation.OfScalar(value));
                 break;
             case byte[] bytes:
-                _text.Append(TextOf(bytes));
+                _text.Append(Buffers.Short(bytes));
                 break;
             case ReadOnlyMemory<byte> bytes:
-                _text.Append(TextOf(bytes.Span));
+                _text.Append(Buffers.Short(bytes.Span));
+                break;
+            case Memory<byte> bytes:
+                _text.Append(Buffers.Short(bytes.Span));
                 break;
             case Task task:
                 _text.Append(task.IsCompleted ? "completed" : "pending");
@@ -105,6 +92,9 @@ internal sealed class ValueText(bool mayRunCode)
             case not null when !mayRunCode && !IsData(value.GetType()):
             case not IFormattable when depth == DepthMax:
                 _text.Append("...");
+                break;
+            case IEnumerable members when IsSet(value.GetType()):
+                AppendAll('{', members.Cast<object?>().Select(member => ("", member)), '}', depth);
                 break;
             case IEnumerable elements:
                 AppendAll('[', elements.Cast<object?>().Select(element => ("", element)), ']', depth);

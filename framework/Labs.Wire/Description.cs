@@ -6,14 +6,11 @@ namespace Labs.Wire;
 internal sealed class Description(StringBuilder text)
 {
     private const int LengthMax = 400;
-    private const int TextMax = 64;
-    private const int BytesMax = 32;
-    private const int JsonMax = 140;
-
-    // A cut must save more than the words that give the whole length.
-    private const int SavingMin = 20;
     private const int ItemsMax = 8;
     private const int LastItems = 3;
+
+    private static readonly Notation Leaves = new(TextMax: 64, BytesMax: 32, JsonMax: 140);
+
     private readonly int _end = text.Length + LengthMax;
 
     /// <summary>Whether the text is longer than allowed, so that any more would be cut off.</summary>
@@ -21,51 +18,11 @@ internal sealed class Description(StringBuilder text)
 
     public void Append(string part) => text.Append(part);
 
-    public void AppendText(string value)
-    {
-        bool isCut = value.Length > TextMax + SavingMin;
-        text.Append('"');
-        foreach (char c in isCut ? value[..TextMax] : value)
-            AppendEscaped(c);
-        text.Append('"');
-        if (isCut)
-            text.Append("... ").Append(value.Length).Append(" characters");
-    }
+    public void AppendText(string value) => text.Append(Leaves.Short(value));
 
-    public void AppendCharacter(char value)
-    {
-        text.Append('\'');
-        AppendEscaped(value);
-        text.Append('\'');
-    }
+    public void AppendCharacter(char value) => text.Append(Notation.Of(value));
 
-    public void AppendBytes(ReadOnlySpan<byte> bytes)
-    {
-        // Commands are often JSON, which needs no quotes, and can be searched if nothing is escaped.
-        var start = bytes[..Math.Min(bytes.Length, JsonMax + SavingMin)];
-        if (start is [(byte)'{', ..] && IsPrintable(start))
-        {
-            string json = Encoding.ASCII.GetString(start);
-            text.Append(start.Length == bytes.Length ? json : $"{Ellipsis.AtEnd(json, JsonMax)} of {bytes.Length} bytes");
-            return;
-        }
-
-        var head = bytes.Length > BytesMax + SavingMin ? bytes[..BytesMax] : bytes;
-        if (IsPrintable(head))
-        {
-            text.Append('"');
-            foreach (byte b in head)
-                AppendEscaped((char)b);
-            text.Append('"');
-        }
-        else
-        {
-            text.Append("0x").Append(Convert.ToHexString(head));
-        }
-
-        if (bytes.Length > head.Length)
-            text.Append("... ").Append(bytes.Length).Append(" bytes");
-    }
+    public void AppendBytes(ReadOnlySpan<byte> bytes) => text.Append(Leaves.Short(bytes));
 
     public void AppendItems<T>(ReadOnlySpan<T> items, Shape<T> shape)
     {
@@ -118,17 +75,5 @@ internal sealed class Description(StringBuilder text)
         string cut = Ellipsis.AtEnd(text.ToString(start, text.Length - start), LengthMax);
         text.Length = start;
         text.Append(cut);
-    }
-
-    private static bool IsPrintable(ReadOnlySpan<byte> bytes) => bytes.IndexOfAnyExceptInRange((byte)' ', (byte)'~') < 0;
-
-    private void AppendEscaped(char c)
-    {
-        if (c is '"' or '\\')
-            text.Append('\\').Append(c);
-        else if (char.IsControl(c) || char.IsSurrogate(c))
-            text.Append("\\u").Append(((int)c).ToString("X4"));
-        else
-            text.Append(c);
     }
 }

@@ -144,12 +144,7 @@ internal static class LeafShapes
 
         internal override TimeSpan Read(ref MessagePackReader reader) => new(reader.ReadInt64());
 
-        internal override void Describe(TimeSpan value, Description text)
-        {
-            bool isLong = value.Ticks is >= TimeSpan.TicksPerSecond or <= -TimeSpan.TicksPerSecond;
-            decimal count = (decimal)value.Ticks / (isLong ? TimeSpan.TicksPerSecond : TimeSpan.TicksPerMillisecond);
-            text.Append(count.ToString("0.#######", CultureInfo.InvariantCulture) + (isLong ? " s" : " ms"));
-        }
+        internal override void Describe(TimeSpan value, Description text) => text.Append(Notation.Of(value));
     }
 
     internal sealed class Identifier : Shape<Guid>

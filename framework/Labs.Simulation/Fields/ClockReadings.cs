@@ -23,11 +23,15 @@ internal sealed class ClockReadings(SimulatedNode node)
     /// <summary>Describes a value as a virtual time; returns null if it is not a time of this node's clock.</summary>
     public string? Describe(object value) => value switch
     {
-        long number when TimeOf(number) is { } time => $"time {FieldText.Seconds(time)}",
+        long number when TimeOf(number) is { } time => Moment(time),
         DateTimeOffset date => DescribeDate(date.UtcDateTime),
         DateTime date => DescribeDate(date),
         _ => null,
     };
+
+    // A moment has the digits of a timeline's first column, so that a reader can find it there.
+    private static string Moment(TimeSpan time) =>
+        FormattableString.Invariant($"time {time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
 
     private TimeSpan? TimeOf(long number)
     {
@@ -44,6 +48,6 @@ internal sealed class ClockReadings(SimulatedNode node)
         var ahead = date - node.Clock.TimeOfDay.UtcDateTime;
         if (ahead.Duration() > TimeSpan.FromDays(2))
             return null;
-        return $"time {FieldText.Seconds(node.World.Now + ahead)} ({date:HH:mm:ss.fff})";
+        return $"{Moment(node.World.Now + ahead)} ({date:HH:mm:ss.fff})";
     }
 }

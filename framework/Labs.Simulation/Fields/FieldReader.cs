@@ -123,7 +123,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             return Leaf(place, "(too many values, left out)", isCut: true);
 
         var parts = new PartList(place.Before);
-        string text = layout.Name;
+        string text = layout.Summary;
         _ancestors.Add(value);
         AddFields(parts, place, value, layout);
         if (layout.Collection is { } collection)

@@ -4,12 +4,11 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
-using System.Text.Unicode;
 using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Formats the values that have no parts. It runs only code of the base library.</summary>
+/// <summary>Fits the values that have no parts into a field's text. It runs only code of the base library.</summary>
 internal static partial class FieldText
 {
     /// <summary>The text of each item of a set, whose name is its value.</summary>
@@ -33,16 +32,7 @@ internal static partial class FieldText
     public static bool IsBuffer(Type type) =>
         type == typeof(byte[]) || type == typeof(ReadOnlyMemory<byte>) || type == typeof(Memory<byte>);
 
-    public static string OfScalar(object value) => value switch
-    {
-        string text => Quote(text),
-        char letter => Quote(letter.ToString()),
-        true => "true",
-        false => "false",
-        TimeSpan time => Seconds(time),
-        DateTime or DateTimeOffset => ((IFormattable)value).ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
-        _ => Shorten(Convert.ToString(value, CultureInfo.InvariantCulture) ?? ""),
-    };
+    public static string OfScalar(object value) => value is string text ? Quote(text) : SafeText.Of(Shorten(Notation.OfScalar(value)));
 
     /// <summary>Returns the name of the item that has a scalar as its key or index.</summary>
     public static string OfKey(object key) => $"[{OfScalar(key)}]";
@@ -50,24 +40,20 @@ internal static partial class FieldText
     /// <summary>Formats bytes as the text that they encode, or else as hexadecimal digits.</summary>
     public static string OfBytes(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty)
-            return "0 bytes";
-        if (IsText(bytes))
-            return $"'{SafeText.OfValue(Shorten(Encoding.UTF8.GetString(bytes)))}'";
+        if (Notation.IsText(bytes))
+            return Quote(Encoding.UTF8.GetString(bytes));
         if (2 * bytes.Length <= FieldLimits.Characters)
-            return $"0x{Convert.ToHexStringLower(bytes)}";
-        string head = Convert.ToHexStringLower(bytes[..(Head / 2)]);
-        string tail = Convert.ToHexStringLower(bytes[^(Tail / 2)..]);
-        return $"0x{head}{Gap(2L * bytes.Length, bytes)}{tail}";
+            return Notation.Binary(bytes);
+        return $"{Notation.Binary(bytes[..(Head / 2)])}{Gap(2L * bytes.Length, bytes)}{Notation.Digits(bytes[^(Tail / 2)..])}";
     }
 
     /// <summary>Formats a command or a snapshot. Long words, such as encoded data, are cut, so that the other values still fit.</summary>
     public static string OfCommand(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty || !IsText(bytes))
+        if (!Notation.IsText(bytes))
             return OfBytes(bytes);
         string text = LongWord().Replace(Encoding.UTF8.GetString(bytes), word => $"{word.Value[..4]}...");
-        return $"'{SafeText.OfValue(Ellipsis.AtEnd(text, FieldLimits.Characters))}'";
+        return Quote(Ellipsis.AtEnd(text, FieldLimits.Characters));
     }
 
     /// <summary>Returns the content of a buffer.</summary>
@@ -84,13 +70,10 @@ internal static partial class FieldText
     }
 
     /// <summary>Returns the summary of a value with parts if it names a kind, such as <c>Command.Put</c>; otherwise empty.</summary>
-    /// <remarks>Two kinds of an abstract record may have the same members, so their names must be shown.</remarks>
+    /// <remarks>Two kinds of a record or a class may have the same members, so their names must be shown.</remarks>
     public static string KindIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
 
-    public static string Quote(string text) => $"\"{SafeText.OfValue(Shorten(text))}\"";
-
-    public static string Seconds(TimeSpan time) =>
-        string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
+    public static string Quote(string text) => SafeText.Of(Notation.Of(Shorten(text)));
 
     public static string Items(int count) => count switch
     {
@@ -109,8 +92,6 @@ internal static partial class FieldText
 
     private static string Gap(long length, ReadOnlySpan<byte> whole) =>
         $"...({length - Head - Tail} more, hash {(uint)MessageCodec.Hash(whole):x8})...";
-
-    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 
     [GeneratedRegex(@"(?![0-9]{1,40}\b)[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();

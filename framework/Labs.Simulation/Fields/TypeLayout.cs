@@ -6,7 +6,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
 using Labs.Framework;
-using Labs.Wire;
 
 namespace Labs.Simulation;
 
@@ -18,6 +17,9 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         typeof(ImmutableArray<>), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>), typeof(ReadOnlySet<>), typeof(Collection<>),
         typeof(TaskCompletionSource), typeof(TaskCompletionSource<>),
     ];
+
+    /// <summary>The text of a value with parts. If it may be one of several kinds, that names both, as in <c>Role.Leading</c>.</summary>
+    public string Summary { get => field ?? Name; private init; }
 
     /// <summary>The fields to read, those of base classes first. A wrapper has one.</summary>
     public InstanceField[] Fields { get; private init; } = [];
@@ -99,13 +101,10 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             return new(LayoutKind.SingleItem, "list") { Fields = InstanceField.Of(type) };
 
         List<InstanceField> fields = [];
-        string name = NameOf(type);
         var ancestor = type;
         while (IsOpen(ancestor, own))
         {
             fields.InsertRange(0, InstanceField.Of(ancestor));
-            if (ancestor.IsAbstract && ReflectedType.Of(ancestor).IsRecord)
-                name = $"{NameOf(ancestor)}.{NameOf(type)}";
             ancestor = ancestor.BaseType!;
         }
 
@@ -115,14 +114,24 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             fields.Add(wrapped);
         var collection = KnownCollection.For(ancestor);
         bool isOwn = own.Contains(type.Assembly);
-        return new(LayoutKind.Composite, name)
+        return new(LayoutKind.Composite, NameOf(type))
         {
+            Summary = FamilyOf(type, own) is { } family ? $"{NameOf(family)}.{NameOf(type)}" : NameOf(type),
             Fields = [.. fields],
             Collection = collection,
             IsOwn = isOwn,
             ImplementsContract = isOwn && type.IsClass && type.GetInterfaces().Any(IsOfContract),
             IsReadOnly = collection is null && fields.TrueForAll(field => field.IsReadOnly),
         };
+    }
+
+    // Returns the outermost base type that a student may see, or else one of the student's own interfaces.
+    private static Type? FamilyOf(Type type, IReadOnlyList<Assembly> own)
+    {
+        Type? family = null;
+        for (var ancestor = type.BaseType!; IsOpen(ancestor, own); ancestor = ancestor.BaseType!)
+            family = ancestor;
+        return family ?? type.GetInterfaces().Where(known => own.Contains(known.Assembly)).MinBy(NameOf, StringComparer.Ordinal);
     }
 
     private static LayoutKind KindOfClosedType(Type type)

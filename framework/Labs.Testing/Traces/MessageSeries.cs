@@ -56,6 +56,6 @@ internal static partial class MessageSeries
         return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : Marked(values) ?? Varies;
     }
 
-    [GeneratedRegex("""\$type="\w*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex("""\$type="[^"]*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Name();
 }

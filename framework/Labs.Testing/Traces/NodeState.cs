@@ -43,7 +43,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
             return "absent";
         var parts = PartsOf(path);
         if (parts.Count == 0)
-            return Shorten(text, Math.Max(length, LengthMin));
+            return Shorten(text is ['{' or '[', ..] ? ShortText.Whole(text) : text, Math.Max(length, LengthMin));
 
         if (History.IsItem(parts[^1]))
         {
@@ -62,18 +62,21 @@ internal sealed record NodeState(FieldHistory History, string Node, int Moment)
         return $"{FieldText.KindIn(text)}({string.Join(", ", members)})";
     }
 
+    /// <summary>Whether a path is a member of a set, which has no value besides its name.</summary>
+    public bool IsMember(int path) => TextOf(path) == FieldText.Member;
+
     /// <summary>Writes an item of a collection with its key or index.</summary>
     public string DescribeItem(int item, int length = UsualLength)
     {
         string name = History.Paths[item].Name;
-        return TextOf(item) == FieldText.Member ? name.Trim('[', ']') : $"{name}={Describe(item, length)}";
+        return IsMember(item) ? name[1..^1] : $"{name}={Describe(item, length)}";
     }
 
     // The end of a text stays, because that is where appends go.
     private static string Shorten(string text, int length) => text switch
     {
         _ when text.Length <= length + SavingMin => text,
-        ['\'', '{', .., '\''] => $"'{ContentText.Short(text[1..^1], length / 3, length / 2)}'",
+        ['{', .., '}'] or ['[', .., ']'] => ContentText.Short(text, length / 3, length / 2),
         _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
     };
 }

@@ -75,7 +75,7 @@ internal static partial class ShortText
             return value;
         if (value.StartsWith('[') && value.EndsWith(']'))
             return CutList(RecordText.Items(value), length);
-        if (value.StartsWith('{') && value.EndsWith(" bytes", StringComparison.Ordinal))
+        if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
             return Cut(value[..(value.LastIndexOf('}') + 1)], length);
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));

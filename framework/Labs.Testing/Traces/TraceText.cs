@@ -1,5 +1,6 @@
 using System.Globalization;
 using Labs.Simulation;
+using Labs.Wire;
 
 namespace Labs.Testing;
 
@@ -37,11 +38,7 @@ public static class TraceText
     }
 
     /// <summary>Formats a duration without losing precision, such as <c>5 s</c>, <c>1.5 s</c> or <c>150 ms</c>.</summary>
-    public static string Seconds(TimeSpan time)
-    {
-        decimal milliseconds = time.Ticks / (decimal)TimeSpan.TicksPerMillisecond;
-        return milliseconds is < 1000 and > 0 ? Invariant($"{milliseconds:0.####} ms") : Invariant($"{milliseconds / 1000:0.#######} s");
-    }
+    public static string Seconds(TimeSpan time) => Notation.Of(time);
 
     /// <summary>Describes the difference between two texts, such as <c>"a b" instead of "a c"</c>. Long texts are cut to the part around
     /// the first difference.</summary>
@@ -58,10 +55,10 @@ public static class TraceText
     {
         ArgumentNullException.ThrowIfNull(text);
         if (text.Length <= ExcerptMax + "...  ...".Length)
-            return $"\"{Plain(text)}\"";
+            return Plain(Notation.Of(text));
         int start = Math.Clamp(at - (ExcerptMax / 2), 0, text.Length - ExcerptMax);
         int end = start + ExcerptMax;
-        return $"\"{(start > 0 ? "... " : "")}{Plain(text[start..end])}{(end < text.Length ? " ..." : "")}\"";
+        return Plain(Notation.Of($"{(start > 0 ? "... " : "")}{text[start..end]}{(end < text.Length ? " ..." : "")}"));
     }
 
     /// <summary>Makes a student's text safe to print, as one line without control characters.</summary>

@@ -35,6 +35,7 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textOf, Source
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textOf(change.Value))),
+            ["member"] = textOf(FieldText.Member),
             ["fullAt"] = log.FullAt?.TotalSeconds,
             ["focus"] = textOf(scene.Words.In(focus ?? "")),
         };

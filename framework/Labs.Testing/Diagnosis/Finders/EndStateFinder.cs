@@ -92,7 +92,7 @@ internal sealed class EndStateFinder(FailureScene scene)
     // Returns a number, or the length of a list or table that both servers use; null for other values.
     private decimal? SizeOf(NodeState state, int path)
     {
-        int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && state.TextOf(item) != FieldText.Member);
+        int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsMember(item));
         return items > 0 ? items : FieldChange.NumberIn(state, path);
     }
 

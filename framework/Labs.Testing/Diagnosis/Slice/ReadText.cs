@@ -15,9 +15,13 @@ internal sealed class ReadText(FieldHistory fields)
         var needed = reads.Where(read => !fields.IsItem(read.Path) || !whole.Contains(fields.Paths[read.Path].Parent));
         var members = needed.GroupBy(ListOf).Take(MembersMax);
         var shown = members.SelectMany(alike => alike.Take(AlikeMax).OrderBy(read => read.Path)).ToList();
-        var texts = shown.Select(read => $"{fields.NameOf(read.Path)} = {read.State.Describe(read.Path)}");
+        var texts = shown.Select(TextOf);
         return ($"reads {string.Join("; ", texts)}", shown.ConvertAll(read => read.Path));
     }
+
+    private string TextOf(FieldRead read) => read.State.IsMember(read.Path)
+        ? $"{read.State.DescribeItem(read.Path)} in {fields.NameOf(fields.Paths[read.Path].Parent)}"
+        : $"{fields.NameOf(read.Path)} = {read.State.Describe(read.Path)}";
 
     // Numbers in the same member of several items are shown together.
     private string ListOf(FieldRead read)

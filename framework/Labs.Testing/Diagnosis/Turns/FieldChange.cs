@@ -11,6 +11,8 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
 
     private FieldHistory Fields => Before.History;
 
+    private string Container => Fields.NameOf(Fields.Paths[Path].Parent);
+
     /// <summary>Whether the value is only a Boolean, a time or a task.</summary>
     public bool IsFlag => Fields.Paths[Path] is { IsTime: true } or { IsWait: true } || After.TextOf(Path) is "true" or "false";
 
@@ -62,9 +64,9 @@ internal sealed record FieldChange(int Path, NodeState Before, NodeState After)
         if (!Before.Has(Path) && After.IsNullOrAbsent(Path) && !Fields.IsItem(Path) && Before.Has(Fields.Paths[Path].Parent))
             return $"{name}: {FieldText.Unread} -> {after}";
         if (!Before.Has(Path))
-            return after == FieldText.Member ? $"adds {name}" : $"adds {name} = {after}";
+            return After.IsMember(Path) ? $"adds {After.DescribeItem(Path)} to {Container}" : $"adds {name} = {after}";
         if (!After.Has(Path))
-            return before == FieldText.Member ? $"removes {name}" : $"removes {name} = {before}";
+            return Before.IsMember(Path) ? $"removes {Before.DescribeItem(Path)} from {Container}" : $"removes {name} = {before}";
         bool showsOnlyCount = after == After.TextOf(Path);
         return $"{name}: {before} -> {after}{(showsOnlyCount ? NewItem() : "")}";
     }

@@ -17,6 +17,7 @@
  * @property {number[]} count The number of a step's changes in the next two columns.
  * @property {number[]} path
  * @property {number[]} value The new text; -1 if the path is gone.
+ * @property {number} member The text of each member of a set.
  * @property {number | null} fullAt The time after which only the end of the run was recorded.
  * @property {number} focus The node that the failure is about.
  */

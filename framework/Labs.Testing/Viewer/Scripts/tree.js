@@ -178,8 +178,11 @@ class FieldTree {
     const text = history.valueAt(node, path, selected);
     const parts = history.partsOf(path).filter(part => history.valueAt(node, part, selected) !== null);
     if (!parts.length) return text;
-    const shown = parts.slice(0, PreviewPartsMax).map(part => `${history.nameOf(part)}=${history.valueAt(node, part, selected)}`);
+    const isSet = history.valueAt(node, parts[0], selected) === history.texts[history.columns.member];
+    const shown = parts.slice(0, PreviewPartsMax)
+      .map(part => isSet ? history.nameOf(part).slice(1, -1) : `${history.nameOf(part)}=${history.valueAt(node, part, selected)}`);
     if (parts.length > PreviewPartsMax) shown.push('…');
+    if (isSet) return `{${shown.join(', ')}}`;
     const isKind = text?.includes('.');
     return isKind || history.nameOf(parts[0]).startsWith('[') ? `${text}: ${shown.join(', ')}` : shown.join(', ');
   }

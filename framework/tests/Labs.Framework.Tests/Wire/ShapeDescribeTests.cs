@@ -31,7 +31,7 @@ internal sealed class ShapeDescribeTests
     public void Strings_are_quoted(string? text, string expected) => AssertMember(text, expected);
 
     [Test]
-    public void Unprintable_characters_are_escaped() => AssertMember("line\nnext\uD800", "\"line\\u000Anext\\uD800\"");
+    public void Unprintable_characters_are_escaped() => AssertMember("line\nnext\uD800", "\"line\\nnext\\u{d800}\"");
 
     [Test]
     public void Long_strings_are_truncated() => AssertMember(new string('x', 100), "\"" + new string('x', 64) + "\"... 100 characters");
@@ -90,7 +90,7 @@ internal sealed class ShapeDescribeTests
     {
         AssertMember(true, "true");
         AssertMember('a', "'a'");
-        AssertMember('\n', "'\\u000A'");
+        AssertMember('\n', "'\\n'");
         AssertMember(DayOfWeek.Friday, "Friday");
         AssertMember((DayOfWeek)77, "77");
         AssertMember(1.5, "1.5");

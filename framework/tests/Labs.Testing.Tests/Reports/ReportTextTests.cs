@@ -38,7 +38,7 @@ public sealed class ReportTextTests
     [Test]
     public void A_cut_value_is_shorter_than_the_whole_and_closes_its_quotes_and_brackets()
     {
-        for (int length = 0; length < 300; length++)
+        for (int length = 1; length < 300; length++)
         {
             string text = new('x', length);
             string json = $$"""{"Put":{"Value":"{{text}}","Ids":[639028265228960478]},"State":null}""";

@@ -82,7 +82,7 @@ public sealed class FieldRecordingTests
     [TestCase("Toy._inbox = channel with 2 items")]
     [TestCase("Toy._outbox = channel with 2 items")]
     [TestCase("Toy._done = pending task")]
-    [TestCase("Toy._entry.Command = 'b'")]
+    [TestCase("Toy._entry.Command = \"b\"")]
     [TestCase("Toy._heard = time 2.000 s")]
     [TestCase("Toy._deadline = time 2.300 s")]
     [TestCase("Toy._long[999] = 999")]
