@@ -9,6 +9,9 @@ namespace Labs.Simulation;
 internal sealed partial class Kernel
 #pragma warning restore CA1001
 {
+    private const string InEndlessLoop = "is stuck in a loop that never ends, so virtual time doesn't advance; "
+        + "fix its condition, or await node.Delay in it if it should continue";
+
     private const int StackBytes = 16 * 1024 * 1024;
 
     /// <summary>The size of the stack that a submission may use.</summary>
@@ -226,7 +229,7 @@ internal sealed partial class Kernel
     }
 
     /// <summary>Parks the current thread, and ends the run or continues it on another thread.</summary>
-    public void Park(string what, bool isStackFull)
+    public void Park(bool isStackFull)
     {
         var overrun = StepBudget.Overrun;
         DetachThread(steps: 0);
@@ -246,6 +249,7 @@ internal sealed partial class Kernel
         }
         else
         {
+            string what = isStackFull ? $"filled its stack: {Recursion.Describe(frames)}; end the recursion" : InEndlessLoop;
             string details = isStackFull ? StudentFrames.Describe(frames) : Loops.Finder.DescribeOn(frames);
             Judge.FailInEndlessLoop($"{Current?.Node.Address ?? "the submission"} {what}", details);
             _ended.Set();

@@ -107,18 +107,15 @@ public static class StepBudget
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void UsedUp(bool isInLoop)
     {
-        const string What = "is stuck in a loop that never ends, so virtual time doesn't advance; "
-            + "fix its condition, or await node.Delay in it if it should continue";
         if (ParkedThread.Unwinding is { } thread)
             thread.Step(canThrow: isInLoop);
         else if (_kernel is { } kernel)
-            kernel.Park(What, isStackFull: false);
+            kernel.Park(isStackFull: false);
         // A thread without a kernel has left the simulation, which is reported separately.
         else
             _left = long.MaxValue;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void StackUsedUp() =>
-        _kernel?.Park("filled its stack: a method calls itself without end; end the recursion", isStackFull: true);
+    private static void StackUsedUp() => _kernel?.Park(isStackFull: true);
 }

@@ -11,7 +11,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
-        scene => scene.Chain?.Links ?? [],
+        scene => (scene.Chain?.Links ?? []).Select(new TurnText(scene).WithChanges),
         TimerFinder.Find,
         ExceptionFinder.Find,
         TrafficFinder.Find,

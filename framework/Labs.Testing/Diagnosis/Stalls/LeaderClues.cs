@@ -42,8 +42,9 @@ internal sealed class LeaderClues(StalledRun run, Wording words)
             return [message, fact with { Text = $"gets that message, and {fact.Text}", Input = news }];
         }
 
+        // What the server does next may have nothing to do with it. Only the fields that its turn has changed can give a line.
         if (change.Node == leader)
-            return [fact with { Text = $"{does} by itself{remark}" }];
+            return [fact with { Text = $"{does} by itself{remark}", Source = null, IsOfTurn = true }];
         return [fact, .. LastRequest(change, leader)];
     }
 

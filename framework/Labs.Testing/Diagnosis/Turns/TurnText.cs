@@ -35,6 +35,17 @@ internal sealed class TurnText(FailureScene scene)
         Input = turn.Input,
     };
 
+    /// <summary>Adds its changes and their line to a link of a chain of waits, if the link stands for a whole turn.</summary>
+    public Evidence WithChanges(Evidence link)
+    {
+        if (!link.IsOfTurn)
+            return link;
+        var turn = Of(scene.Turns.Of(link.Event));
+        if (turn.Changes.Count == 0)
+            return link with { IsOfTurn = false };
+        return link with { Changes = turn.Changes, Paths = turn.Paths, Source = turn.Source };
+    }
+
     /// <summary>Describes one step of a turn. If the step has executed a command, that says more than the turn's message.</summary>
     public Evidence OfStep(int moment, IEnumerable<string> details, IReadOnlyList<int> paths)
     {

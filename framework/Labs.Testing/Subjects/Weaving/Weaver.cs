@@ -117,6 +117,8 @@ internal sealed class Weaver(ModuleDefinition target)
 
         // A suite calls these methods. Their frames must show in stack traces, which decide whose exception it is.
         method.NoInlining |= method.IsVirtual;
+        // The report of an endless recursion names its methods, and must be the same whatever the JIT compiler has optimized.
+        method.NoInlining |= body.Instructions.Any(MayRecurse);
         body.SimplifyMacros();
         _loops.Weave(body);
         CheckBeforeJson(body);
@@ -184,6 +186,14 @@ internal sealed class Weaver(ModuleDefinition target)
             _ => null,
         };
     }
+
+    /// <summary>Whether an instruction calls a delegate, or a method of the submission that can call others.</summary>
+    private static bool MayRecurse(Instruction use) => use.Operand switch
+    {
+        MethodDefinition own => !own.HasBody || !(IsTrivialAccessor(own) || IsEmptyConstructor(own)),
+        MethodReference other => other.Name == nameof(Action.Invoke) || other.DeclaringType.GetElementType() is TypeDefinition,
+        _ => false,
+    };
 
     /// <summary>Whether a method is an accessor of an automatic property. These contain no calls or loops, and the JIT can inline them only
     /// if no call is added.</summary>
