@@ -7,6 +7,8 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
 {
     private const int OthersMax = 5;
 
+    private readonly FailureWords _words = report.WordsOf(bug.Test, bug.Failure);
+
     /// <summary>Describes a failure without the other scenarios that have it.</summary>
     public FailureText(StudentReport report, TestResult test, TrialFailure failure)
         : this(report, new FailureGroup(test, failure, []))
@@ -31,7 +33,14 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
     /// <summary>The name of the scenario that is shown.</summary>
     public string Scenario => bug.Test.Name;
 
-    private string Reason => StudentReport.ReasonLine(bug.Failure);
+    /// <inheritdoc cref="FailureWords.Model"/>
+    public (string Purpose, string Command)? Model => _words.Model;
+
+    private string Reason => StudentReport.SafeLine(_words.Reason);
+
+    // A timeline ends with the rule, and with the limit that its check has applied.
+    private IEnumerable<string> Links =>
+        (Timeline.Length > 0 ? _words.Page : _words.Rule.Concat(_words.Page)).Select(StudentReport.SafeLine);
 
     private string Trial =>
         report.ShowsSeeds ? $"  trial {bug.Failure.Trial}, seed {Hex.Format(bug.Failure.Seed)}" : $"  trial {bug.Failure.Trial}";
@@ -46,17 +55,21 @@ internal sealed class FailureText(StudentReport report, FailureGroup bug)
     }
 
     /// <summary>Returns what is wrong and where, without the timeline.</summary>
-    public IEnumerable<string> Brief() => [Reason, .. Code(), .. Others()];
+    public IEnumerable<string> Brief() => [Reason, .. Code(), .. Links, .. Others()];
 
-    /// <summary>Returns all lines except the command.</summary>
-    public IEnumerable<string> Whole() => [Reason, .. Timeline, .. Code(), Trial, .. Others()];
+    /// <summary>Returns all lines except the commands.</summary>
+    public IEnumerable<string> Whole() => [Reason, .. Timeline, .. Code(), .. Links, Trial, .. Others()];
 
-    /// <summary>Returns the command as a line; none if the seed is secret.</summary>
-    public IEnumerable<string> CommandLine() => Command is { } command ? [$"  {command}"] : [];
+    /// <summary>Returns the commands as lines. There is none with a secret seed.</summary>
+    public IEnumerable<string> CommandLines()
+    {
+        if (Command is { } replay) yield return $"  {replay}";
+        if (Model is var (purpose, command)) yield return $"  {purpose}: {command}";
+    }
 
     private IEnumerable<string> Code()
     {
-        var innermost = bug.Failure.IsUnwritten ? null : bug.Failure.Place;
+        var innermost = bug.Failure.Place;
         for (var place = innermost; place is not null; place = place.Caller)
         {
             string relation = place == innermost ? "at" : "called from";

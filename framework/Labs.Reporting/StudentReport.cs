@@ -8,6 +8,9 @@ public sealed record StudentReport(LabResult Result)
 {
     private const int RefusalMax = 4000;
 
+    // A result has up to 500 characters of a reason, and as many of its cause.
+    private const int LineMax = 1100;
+
     /// <summary>The reason why the submission was not run; null if it was.</summary>
     public string? Refusal => Result.Refusal;
 
@@ -50,6 +53,9 @@ public sealed record StudentReport(LabResult Result)
 
     /// <summary>The bugs, in the order in which to fix them; null to list them by scenario and <see cref="CauseOf"/>.</summary>
     internal IReadOnlyList<FailureGroup>? Order { get; init; }
+
+    /// <summary>The source of the words; null to show only the kinds and the reasons that the result stores.</summary>
+    internal IReportWords? Words { get; init; }
 
     /// <summary>The titles of the lab's parts, by their letters.</summary>
     internal IReadOnlyDictionary<string, string> PartTitles { get; init; } = new Dictionary<string, string>();
@@ -136,14 +142,27 @@ public sealed record StudentReport(LabResult Result)
     /// <summary>Returns one failure of each kind in a scenario, as lines. The one with a timeline comes first.</summary>
     internal IEnumerable<string> FailureLines(TestResult test) => OfEachKind(test)
         .Select(failure => new FailureText(this, test, failure))
-        .SelectMany(text => text.Whole().Concat(text.CommandLine()));
+        .SelectMany(text => text.Whole().Concat(text.CommandLines()));
+
+    /// <summary>Returns the advice, each with the command that repeats its trial; null if its seed is secret.</summary>
+    internal IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
+        from advice in Words?.AdviceIn([.. Result.Shown.Tests.Where(test => !IsConcealed(test))]) ?? []
+        select (advice.Lines.Select(SafeLine).ToArray(), ShowsSeeds ? Replay(advice.Scenario, advice.Seed) : null);
 
     /// <summary>Returns the command that repeats a failed trial in the student's repository.</summary>
-    internal string Replay(TestResult test, TrialFailure failure) =>
-        PlainText.Line(ReplayCommand.For("replay", Result.Lab, test.Name, failure.Seed, Result.Framework));
+    internal string Replay(TestResult test, TrialFailure failure) => Replay(test.Name, failure.Seed);
+
+    internal FailureWords WordsOf(TestResult test, TrialFailure failure) =>
+        Words?.Of(test, failure) ?? new FailureWords($"{failure.Kind}: {failure.Reason}");
 
     /// <summary>Returns the kind and the reason of a failure in one line.</summary>
-    internal static string ReasonLine(TrialFailure failure) => PlainText.Line($"{failure.Kind}: {failure.Reason}");
+    internal string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordsOf(test, failure).Reason);
+
+    internal static string SafeLine(string text) => PlainText.Line(text, LineMax);
+
+    private string Replay(string scenario, ulong seed) => PlainText.Line(
+        ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework)
+        + string.Concat(Result.Models.Select(lab => $" --with-model {lab}")));
 
     private bool IsConcealed(TestResult test) => test.IsHidden && !ShowsHidden;
 

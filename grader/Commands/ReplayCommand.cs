@@ -30,7 +30,9 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     private readonly Option<string?> _field = Inputs.Value(
         "--field", "NAME", "Print only the changes of this field or key of your code, such as _table, _table.k1 or k1, and faults");
 
-    private readonly Option<int?> _last = Inputs.Count("--last", "Print only the last N lines of events", 1_000_000);
+    private readonly Option<int?> _last = Inputs.Count(
+        "--last", "Print only the last N lines of events (default: all, but in a terminal the last few up to the failure)", 1_000_000);
+
     private readonly Option<bool> _verbose = Inputs.Flag("--verbose", "Print all evidence of the failure, with its events and code");
 
     protected override Symbol[] Symbols =>
@@ -54,7 +56,8 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var trace = OutputOf(parsed, _trace);
         var html = OutputOf(parsed, _html);
         var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
-        var scenarios = new ScenarioSource(Catalog, Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
+        var suite = Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab));
+        var scenarios = new ScenarioSource(Catalog, suite, Context.Cancel);
         var trial = Choose(parsed, scenarios, last);
         var scenario = scenarios.Find(trial.Name);
         var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
@@ -62,7 +65,12 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var (graded, traced) = Repeat(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
-        var report = new ReplayReport(Screen.Open(Context), events, submission) { IsVerbose = parsed.GetValue(_verbose) };
+        var report = new ReplayReport(Screen.Open(Context), events, submission)
+        {
+            IsVerbose = parsed.GetValue(_verbose),
+            Rules = suite.Suite.Rules,
+            IsOnScreen = Context.WindowWidth is not null,
+        };
         var place = submission.InTerminal(Catalog).Offering(CommandFor(parsed, trial, scenario, submission.Replay));
         var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(trial.Attempt));
         report.Print(scenario, graded, traced, shown, parsed.GetValue(_field));
@@ -71,6 +79,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
         if (trace is not null) WriteTrace(trace, traced, submission);
         if (html is not null) WritePicture(html, shown, report);
+        report.PrintReminder();
         shown.Keep(html?.Full);
         return StatusOf(scenario, graded, traced, doubt);
     }
@@ -116,11 +125,11 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         return recorded.Doubt(graded, CourseRelease.Of(Catalog.Root));
     }
 
-    private void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? doubt)
+    private static void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? doubt)
     {
         if (trial.Plan is not null) report.PrintUnreached(graded);
         if (trial.Schedule is not null) report.PrintComparison(trial.Schedule, graded, isOtherRelease: doubt is not null);
-        if (doubt is not null) Context.Print($"\n{doubt}");
+        if (doubt is not null) report.PrintDoubt(doubt);
     }
 
     private static void WriteTrace(UserPath path, TrialResult traced, LoadedSubmission submission) =>

@@ -75,10 +75,6 @@ internal sealed record GradeRequest : GradeSettings
     public override int TrialsOf(Scenario scenario) =>
         TrialsByScenario is not null && scenario.Plan is null ? TrialsByScenario[scenario.Name] : base.TrialsOf(scenario);
 
-    /// <summary>Derives the seed of a trial.</summary>
-    public ulong SeedOf(Scenario scenario, int trial) =>
-        Secret?.SeedOf(scenario.SeedName, trial) ?? Seeds.Derive(BaseSeed, scenario.SeedName, trial);
-
     /// <summary>The settings that determine a trial's result, as one line.</summary>
     /// <remarks>Gradings with the same identity can share trials.</remarks>
     public string Identity => string.Join(

@@ -146,8 +146,7 @@ internal sealed class GradingRun : IDisposable
         Enumerable.Range(0, _request.TrialsOf(scenario))
             .Select(trial => new TrialOrder(scenario.Name, trial, _request.SeedOf(scenario, trial))
             {
-                // Advice for the student comes from the first trial, even if it passes.
-                Probing = trial == 0 ? Probing.Always : Probing.AfterFailure,
+                Probing = ProbeRule.OfTrial(trial),
             });
 
     private Scenario ScenarioOf(int index) => _scenarios[_queue.Orders[index].Scenario];

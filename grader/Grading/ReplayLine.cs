@@ -30,6 +30,10 @@ internal sealed record ReplayLine(string Lab, string? Submission, IReadOnlyList<
     // Commands name the release of Labs if they may be run on another machine or much later.
     private bool NamesRelease { get; init; } = true;
 
+    /// <summary>Returns a writer of commands for report files, which are the same on each system and for each folder.</summary>
+    public static ReplayLine InFiles(Lab lab, IReadOnlyList<string> models, IReadOnlyList<string> references) =>
+        new ReplayLine(lab.Name, Submission: null, references) { Launcher = "./lab" }.On(lab, models);
+
     /// <summary>Returns a writer of commands that use these models of a lab.</summary>
     public ReplayLine On(Lab lab, IReadOnlyList<string> models) => this with
     {

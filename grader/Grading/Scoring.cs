@@ -17,8 +17,7 @@ internal static class Scoring
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] counted = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
-        var state = trials.Select(trial => trial.Result).Where(result => result.Verdict == Verdict.Passed)
-            .Select(result => result.Run.Explanation?.Violation).OfType<Violation>().FirstOrDefault();
+        var state = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
             Name = scenario.Name,
@@ -39,10 +38,8 @@ internal static class Scoring
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],
             Advice = state is null ? null : PlainText.Line($"{state}"),
-            AdvisedState = state is null ? null : new CheckFinding { Text = Line(state.Text), See = state.See, Rule = state.Rule },
-            AdvisedRule = trials.FirstOrDefault(trial => trial.Result.Run.Advice is not null) is (var number, { Run.Advice: { } advice })
-                ? new CheckFinding { Text = Line(advice.Text), See = advice.See, Rule = advice.Rule, Trial = number }
-                : null,
+            AdvisedState = state is null ? null : FindingOf(state),
+            AdvisedRule = trials.Select(AdvisedRuleIn).OfType<CheckFinding>().FirstOrDefault(),
             VirtualTime = TimeSpan.FromTicks(counted.Sum(result => result.Run.VirtualTime.Ticks)),
             Rpcs = counted.Sum(result => result.Run.Calls),
             Events = counted.Sum(result => result.Run.Events),
@@ -52,6 +49,11 @@ internal static class Scoring
     /// <summary>Whether another run of the trial would give the same figures.</summary>
     public static bool IsRepeatable(TrialResult result) =>
         !HostEnded.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
+
+    private static CheckFinding? AdvisedRuleIn((int Trial, TrialResult Result) trial) =>
+        Advice.RuleIn(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
+
+    private static CheckFinding FindingOf(Violation found) => new() { Text = Line(found.Text), See = found.See, Rule = found.Rule };
 
     private static TestVerdict ForReports(Verdict verdict) => verdict switch
     {
@@ -63,17 +65,17 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, ReplayLine replay)
     {
         var failure = result.Run.Failure;
-        var found = (failure?.Violation ?? new(result.Run.Inconclusive ?? "")).WithTexts(Line);
+        var found = ReasonWords.Of(result.Run);
         return new TrialFailure
         {
             Trial = trial,
             Seed = result.Seed,
             Kind = failure is null ? "inconclusive" : FailureReport.Word(failure.Kind),
-            Reason = Line(failure?.Reason ?? result.Run.Inconclusive ?? ""),
-            Text = found.Text,
+            Reason = Line(found.ToString()),
+            Text = Line(found.Text),
             See = found.See,
             Rule = found.Rule,
-            Cause = found.Cause is { } cause ? new CheckFinding { Text = cause.Text, See = cause.See, Rule = cause.Rule } : null,
+            Cause = found.Cause is { } cause ? FindingOf(cause) : null,
             Place = failure?.Place is { } place
                 ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
                 : null,

@@ -9,6 +9,9 @@ namespace Labs.Grader.Terminal;
 /// <param name="last">The number of lines at the end to write; null for all.</param>
 internal sealed class EventLines(string? servers, int? last)
 {
+    /// <summary>Whether the user has chosen servers or a number of lines.</summary>
+    public bool HasFilter => servers is not null || last is not null;
+
     /// <summary>Formats the events.</summary>
     /// <param name="trace">The events.</param>
     /// <param name="diagnosis">The explanation of the run's failure, whose events are never combined; null if there is none.</param>

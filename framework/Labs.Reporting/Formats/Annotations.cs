@@ -29,7 +29,7 @@ public static partial class Annotations
         {
             var text = new FailureText(report, bug);
             string whole = PlainText.Lines(string.Join('\n', text.Whole()), CharactersMax);
-            string[] lines = [report.Outcome(bug.Test), whole, .. text.CommandLine()];
+            string[] lines = [report.Outcome(bug.Test), whole, .. text.CommandLines()];
             Write(output, PlaceOf(bug.Failure), folder, TitleOf(bug.Test), string.Join('\n', lines));
         }
 

@@ -43,7 +43,7 @@ public static class ClassroomFile
     {
         if (report.Refusal is { } refusal) return PlainText.Line($"not run: {refusal}");
         string outcome = report.Outcome(test);
-        return test.Failures is [var first, ..] ? $"{outcome}; {StudentReport.ReasonLine(first)}" : outcome;
+        return test.Failures is [var first, ..] ? $"{outcome}; {report.ReasonLine(test, first)}" : outcome;
     }
 
     private static string Status(StudentReport report, bool isPassed)

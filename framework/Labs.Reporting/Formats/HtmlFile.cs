@@ -41,6 +41,7 @@ public static class HtmlFile
         if (report.Refusal is null) AddParts(page, report);
         else page.Add($"<p>The submission was not run.</p>\n<pre>{report.RefusalText:lines}</pre>");
         foreach (var bug in report.BugTexts()) AddBug(page, bug);
+        foreach (var advice in report.AdviceTexts()) AddBlock(page, TextFile.LinesOf(advice));
         foreach (string note in report.Notes) page.Add($"<p>{note}</p>");
         AddTable(page, report);
 
@@ -62,12 +63,12 @@ public static class HtmlFile
         if (bug.IsFirst)
         {
             page.Add($"<h2>{bug.Heading}</h2>");
-            AddBlock(page, bug.Whole().Concat(bug.CommandLine()));
+            AddBlock(page, bug.Whole().Concat(bug.CommandLines()));
         }
         else
         {
             page.Add($"<h3>{bug.Heading}</h3>");
-            AddBlock(page, bug.Brief().Concat(bug.CommandLine()));
+            AddBlock(page, bug.Brief().Concat(bug.CommandLines()));
             if (bug.Timeline.Length > 0)
                 page.Add($"<details><summary>Timeline</summary>\n<pre>{string.Join('\n', bug.Timeline):lines}</pre>\n</details>");
         }

@@ -72,7 +72,7 @@ public static class JUnitFile
         new(element, new XAttribute("message", message), new XAttribute("type", kind), text);
 
     private static string Message(StudentReport report, TestResult test) =>
-        test.Failures is [var first, ..] ? StudentReport.ReasonLine(first) : report.Outcome(test);
+        test.Failures is [var first, ..] ? report.ReasonLine(test, first) : report.Outcome(test);
 
     private static string Kind(TestResult test) => test.Failures is [var first, ..] ? PlainText.Line(first.Kind) : "failed";
 

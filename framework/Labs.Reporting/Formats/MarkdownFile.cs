@@ -19,7 +19,7 @@ public static class MarkdownFile
     {
         string head = Head(report);
         string notes = string.Concat(report.Notes.Select(note => $"Note: {Inline(note)}\n\n"));
-        string end = notes + Folded("All scenarios", Table(report)) + Receipt(report);
+        string end = Advice(report) + notes + Folded("All scenarios", Table(report)) + Receipt(report);
         int left = BytesMax - Encoding.UTF8.GetByteCount(head + end) - 200;
         stream.Write(Encoding.UTF8.GetBytes(head + Bugs(report, left) + end));
     }
@@ -55,14 +55,23 @@ public static class MarkdownFile
 
     private static string Section(FailureText bug)
     {
-        // Unlike a block, code in a paragraph wraps, and is still copied as one line.
-        string command = bug.Command is null ? "" : $"To repeat it: {Code(bug.Command)}\n\n";
+        string model = bug.Model is var (purpose, onModel) ? $"Note: {Inline(purpose)}: {Code(onModel)}\n\n" : "";
+        string command = Repeat(bug.Command) + model;
         string picture = bug.Picture is null ? "" : $"[The run as a picture]({bug.Picture}), to open in a browser\n\n";
         if (bug.IsFirst) return $"## {Inline(bug.Heading)}\n\n{Fence(bug.Whole())}{command}{picture}";
 
         string more = bug.Timeline.Length == 0 ? command : Folded("Timeline", Fence(bug.Timeline) + command);
         return $"#### {Inline(bug.Heading)}\n\n{Fence(bug.Brief())}{more}{picture}";
     }
+
+    private static string Advice(StudentReport report)
+    {
+        string blocks = string.Concat(report.AdviceTexts().Select(advice => Fence(advice.Lines) + Repeat(advice.Command)));
+        return blocks.Length == 0 ? "" : $"## Advice\n\n{blocks}";
+    }
+
+    // Unlike a block, code in a paragraph wraps, and is still copied as one line.
+    private static string Repeat(string? command) => command is null ? "" : $"To repeat it: {Code(command)}\n\n";
 
     private static string Table(StudentReport report)
     {

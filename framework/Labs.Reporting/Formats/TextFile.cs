@@ -16,20 +16,25 @@ public static class TextFile
         stream.Write(Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n"));
     }
 
-    /// <summary>Returns the parts, the bugs and the notes, each after an empty line.</summary>
+    /// <summary>Returns the parts, the bugs, the advice and the notes, each after an empty line.</summary>
     /// <remarks>Only the first bug has its timeline. The caller lists the scenarios afterwards, with the other timelines.</remarks>
     internal static IEnumerable<string> Overview(StudentReport report) =>
     [
         .. Paragraph(report.Parts.Select(part => $"{part.Heading}, {part.Points}: {part.Outcome}")),
         .. report.BugTexts().SelectMany(bug => Paragraph([bug.Heading, .. LinesOf(bug).Select(line => $"  {line}")])),
+        .. report.AdviceTexts().SelectMany(advice => Paragraph(LinesOf(advice))),
         .. Notes(report),
     ];
 
+    /// <summary>Returns the lines of a piece of advice, and its command.</summary>
+    internal static string[] LinesOf((string[] Lines, string? Command) advice) =>
+        advice.Command is null ? advice.Lines : [.. advice.Lines, $"  {advice.Command}"];
+
     private static IEnumerable<string> LinesOf(FailureText bug)
     {
-        if (bug.IsFirst) return [.. bug.Whole(), .. bug.CommandLine()];
+        if (bug.IsFirst) return [.. bug.Whole(), .. bug.CommandLines()];
         string[] pointer = bug.Timeline.Length == 0 ? [] : ["  its timeline is below, with the scenario"];
-        return [.. bug.Brief(), .. pointer, .. bug.CommandLine()];
+        return [.. bug.Brief(), .. pointer, .. bug.CommandLines()];
     }
 
     private static IEnumerable<string> Notes(StudentReport report) => Paragraph(report.Notes.Select(note => $"Note: {note}"));

@@ -55,10 +55,13 @@ internal sealed class Wording(RunIndex index)
         : $"waits from now on for {What(wait)}";
 
     /// <summary>Gives the nodes and records in a text of the suite the same notation as in evidence.</summary>
-    public string In(string text)
+    public string In(string text) => In(text, _onlyGroup);
+
+    /// <inheritdoc cref="In(string)"/>
+    public static string In(string text, string? onlyGroup)
     {
         bool hasRecord = text.Contains(" { ", StringComparison.Ordinal);
-        return NodeNames.In(hasRecord ? RecordText.Compact(text) : text, _onlyGroup);
+        return NodeNames.In(hasRecord ? RecordText.Compact(text) : text, onlyGroup);
     }
 
     /// <summary>Says what a wait of a node's code is for.</summary>

@@ -39,7 +39,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
             output.WriteLine("This run differed from the one that was shown. Has your code, a test or the course changed since?");
         return result.Verdict == Verdict.Passed ? null : FailureReport.Of(scenario, result) with
         {
-            Handout = $"labs/{lab}/README.md",
+            Handout = ReportPlace.HandoutOf(lab),
             PathFor = place.PathFor,
             Picture = isSame ? trial.Picture : null,
         };

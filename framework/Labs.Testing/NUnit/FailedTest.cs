@@ -7,7 +7,7 @@ namespace Labs.Testing;
 internal sealed record FailedTest(Scenario Scenario, List<TrialResult> Results, int Planned)
 {
     /// <summary>The trial to report. One that names a line of code is the easiest to fix.</summary>
-    public TrialResult Shown { get; } =
+    public TrialResult Shown { get; init; } =
         Results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(Scenario, result).HasLine)
         ?? Results.Find(result => result.Verdict == Verdict.Failed)
         ?? Results.Find(result => result is { Verdict: Verdict.Inconclusive, UncheckedCause: not UncheckedCause.Limit })

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Repeats a failed trial with its events, within the time and the memory of <c>dotnet test</c>.</summary>
+/// <summary>Repeats a failed trial with its probe or its events, within the time and the memory of <c>dotnet test</c>.</summary>
 /// <param name="subject">The submission.</param>
 /// <param name="trialLimit">The wall-clock limit of a trial, of which a replay gets a quarter.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
@@ -18,15 +18,25 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
         return mayBeSpoiled ? Try(scenario, failed, keepsFields: false) : withFields;
     }
 
-    private TrialResult Try(Scenario scenario, TrialResult failed, bool keepsFields)
+    /// <summary>Adds the first wrong state to a failure, if the student's probe shows one within the limits.</summary>
+    public TrialResult Explain(Scenario scenario, TrialResult failed)
+    {
+        if (!failed.Run.CanBeExplained || TrialBatch.HasMetHostLimit(failed))
+            return failed;
+        var probed = Within(trialLimit, failed.Seed, cancel => TrialRunner.Explain(scenario, subject, failed, new() { Cancel = cancel }));
+        return probed.Run.TraceHash == failed.Run.TraceHash ? probed : failed;
+    }
+
+    private TrialResult Try(Scenario scenario, TrialResult failed, bool keepsFields) =>
+        Within(trialLimit / 4, failed.Seed, cancel => TrialRunner.Replay(scenario, subject, failed, keepsFields, cancel));
+
+    private static TrialResult Within(TimeSpan limit, ulong seed, Func<CancellationToken, TrialResult> run)
     {
         using var source = new CancellationTokenSource();
         var cancel = source.Token;
-        var replay = new TrialBatch([failed.Seed], seed => TestHeap.Guard(seed, Replay), trialLimit / 4, VerdictRule.AllMustPass).Run()[0];
+        var result = new TrialBatch([seed], _ => TestHeap.Guard(seed, () => run(cancel)), limit, VerdictRule.AllMustPass).Run()[0];
         // The batch only abandons an overdue run, which would go on filling the heap.
         source.Cancel();
-        return replay;
-
-        TrialResult Replay() => TrialRunner.Replay(scenario, subject, failed, keepsFields, cancel);
+        return result;
     }
 }

@@ -56,6 +56,7 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
         TextOf = code => SourceExcerpts.LinesOf(code.File).ElementAtOrDefault(code.Line - 1),
         CommandsFor = (scenario, report) => [report.IsUnwritten ? Command("watch", lab.Name) : ReplayCommand(lab, scenario, report.Seed)],
         ModelAdviceFor = scenario => ModelAdvice(lab, scenario),
+        ShrinkCommand = Command("shrink", lab.Name),
         Folder = Root,
         Root = Root,
         Models = Models,
@@ -91,7 +92,8 @@ internal sealed record SuitePlace(string Subject, IReadOnlyList<string> Below, s
     /// <summary>Returns a file's path, relative to the root if it is in the repository.</summary>
     public string PathFor(string path) => Relative(Root, path);
 
-    private string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
+    /// <summary>Returns the command that repeats a trial.</summary>
+    public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
     {
         string trial = scenario.Plan is { } plan
             ? $"{lab.Name} --plan {ShellWord.Quote(plan.Path)}"

@@ -19,11 +19,13 @@ internal sealed class SuiteSession
     private readonly Subject _subject;
     private readonly RememberedSeeds? _remembered;
     private readonly DebugSession? _debug;
+    private readonly LimitedReplay _replay;
     private readonly TestFailures _failures;
     private readonly TestSummary _summary;
     private readonly LastTestRuns? _lastRuns;
     private readonly TestedSources? _sources;
     private readonly Dictionary<Scenario, TestOutcome> _outcomes = [];
+    private readonly List<Advice> _advice = [];
     private bool _isHeapTaken;
 
     private SuiteSession(Assembly assembly)
@@ -39,7 +41,8 @@ internal sealed class SuiteSession
         _subject = _place.Load(weave: !isDebugging);
         _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, RunNotes.Writer) : null;
-        _failures = new TestFailures(_place.ForReports(_suite.Lab), new LimitedReplay(_subject, _settings.TimeLimit));
+        _replay = new LimitedReplay(_subject, _settings.TimeLimit);
+        _failures = new TestFailures(_place.ForReports(_suite.Lab), _replay);
         _summary = new TestSummary(_suite, _place, _settings, tested.IsMine);
         if (_place is { IsOwnWork: true, Root: { } root } && !tested.IsMine)
         {
@@ -94,7 +97,7 @@ internal sealed class SuiteSession
     {
         if (_sources is not null)
             _lastRuns?.Keep(_sources, _suite.Scenarios, _outcomes, isSeedChosen: _settings.Seed is not null);
-        var lines = _summary.Lines(_outcomes, _failures);
+        var lines = _summary.Lines(_outcomes, _failures, _advice);
         if (_isHeapTaken)
             lines = lines.Append(HeapIsTaken);
         RunNotes.WriteLast(string.Join('\n', lines), HasFailed);
@@ -130,15 +133,17 @@ internal sealed class SuiteSession
     private TestOutcome RunTrials(Scenario scenario, TestResult test)
     {
         bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
-        List<ulong> seeds = [.. Plan(scenario).Take(isOnce ? 1 : int.MaxValue)];
+        List<ulong> ofGrade = [.. SeedsOf(scenario)];
+        List<ulong> seeds = [.. RememberedOf(scenario).Union(ofGrade).Take(isOnce ? 1 : int.MaxValue)];
         var rule = VerdictRule.OfDebugging(scenario);
         bool hasLeftovers = TestHeap.HasLeftovers();
-        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed), _settings.TimeLimit, rule).Run();
+        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed, ofGrade.IndexOf(seed)), _settings.TimeLimit, rule).Run();
         bool hasPassed = rule.Judge(TrialTally.Of(results)) == Verdict.Passed;
         if (!hasPassed && hasLeftovers && results.Exists(TrialBatch.HasMetHostLimit))
             return GiveUp(test);
 
         Remember(scenario, results);
+        _advice.AddRange(Advice.In(scenario, results));
         if (hasPassed)
         {
             Pass(results, test);
@@ -148,14 +153,19 @@ internal sealed class SuiteSession
         var failed = new FailedTest(scenario, results, seeds.Count);
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return LeaveOut(scenario, test);
-        _failures.Add(failed, test);
+        _failures.Add(failed with { Shown = _replay.Explain(scenario, failed.Shown) }, test);
         return failed.Shown.IsUnwritten() ? TestOutcome.Unwritten : TestOutcome.Failed;
     }
 
-    private TrialResult RunTrial(Scenario scenario, ulong seed)
+    // A remembered seed that a grade doesn't have gets the number -1.
+    private TrialResult RunTrial(Scenario scenario, ulong seed, int number)
     {
         var watch = Stopwatch.StartNew();
-        var options = new TrialOptions { IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull() };
+        var options = new TrialOptions
+        {
+            Probing = ProbeRule.OfTrial(number, explainsLater: true),
+            IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),
+        };
         return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));
     }
 
@@ -191,12 +201,13 @@ internal sealed class SuiteSession
         return TestOutcome.Unwritten;
     }
 
-    /// <summary>Lists the seeds to run. Those that failed last time come first, unless a certain seed was requested.</summary>
-    private IEnumerable<ulong> Plan(Scenario scenario)
+    private IEnumerable<ulong> SeedsOf(Scenario scenario)
     {
-        int count = _settings.Trials ?? scenario.Trials;
         ulong start = _settings.Seed ?? Seeds.OfLab(_suite.Lab.Name);
-        var known = _settings.Seed is null ? _remembered?.Of(_suite.Lab.Name, scenario.SeedName) ?? [] : [];
-        return known.Concat(Enumerable.Range(0, count).Select(trial => Seeds.Derive(start, scenario.SeedName, trial))).Distinct();
+        return Enumerable.Range(0, _settings.Trials ?? scenario.Trials).Select(trial => Seeds.Derive(start, scenario.SeedName, trial));
     }
+
+    /// <summary>Lists the seeds that failed last time, and so run first. There are none if a certain seed was requested.</summary>
+    private IEnumerable<ulong> RememberedOf(Scenario scenario) =>
+        _settings.Seed is null ? _remembered?.Of(_suite.Lab.Name, scenario.SeedName) ?? [] : [];
 }

@@ -23,6 +23,9 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     /// <summary>The whole report of the failure to fix first; null if no test has failed.</summary>
     public FailureReport? First { get; private set; }
 
+    /// <summary>A report without events for each failed scenario.</summary>
+    public IReadOnlyList<FailureReport> All => _all;
+
     /// <summary>Fails a test with the whole report of a run without events.</summary>
     public static void Fail(TestResult test, FailureReport report) =>
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
@@ -60,7 +63,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 
         ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
         if (alike is null)
-            test.SetResult(ResultState.Failure, $"{brief.Kind}: {brief.ReasonText}\nRun this test alone for its whole report.");
+            test.SetResult(ResultState.Failure, $"{brief.Headline}\nRun this test alone for its whole report.");
         else if (brief.IsUnwritten)
             test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
         else
@@ -98,6 +101,6 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLine()));
         _reported.Add(brief);
         if (comesFirst)
-            First = shown.Report;
+            First = shown.Report with { ShrinkCommand = shown.ShrinkCommand };
     }
 }

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The end of a <c>dotnet test</c>: the result of each part, the settings, and what to do next.</summary>
+/// <summary>The end of a <c>dotnet test</c>: advice, the result of each part, the settings, and what to do next.</summary>
 /// <param name="suite">The scenarios.</param>
 /// <param name="place">The folders of the submission and the repository.</param>
 /// <param name="settings">The run's settings.</param>
@@ -17,11 +17,12 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     /// <summary>Returns the lines, with the most important ones last.</summary>
     /// <param name="outcomes">The scenarios that NUnit was asked to run.</param>
     /// <param name="failures">The run's failures.</param>
-    public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures)
+    /// <param name="advice">What the trials have shown without failing.</param>
+    public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
     {
-        List<string> lines = [];
+        List<string> lines = [.. AdviceLines(advice, failures)];
         if (failures.Others() is [_, ..] others)
-            lines.AddRange(["For later:", .. others.Select(line => Worded(line, failures.First)), ""]);
+            lines.AddRange(["For later:", .. others, ""]);
 
         var parts = outcomes.GroupBy(pair => pair.Key.Part, pair => pair.Value)
             .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part]))
@@ -40,14 +41,15 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         return lines;
     }
 
-    // Names the nodes as the whole report does.
-    private static string Worded(string text, FailureReport? report) => report?.Diagnosis?.Scene.Words.In(text) ?? text;
+    private IEnumerable<string> AdviceLines(List<Advice> advice, TestFailures failures) => new AdviceLayout(suite.Rules)
+        .Blocks(advice, failures.All)
+        .Select(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)))
+        .SelectMany(lines => lines.SelectMany(line => line.Wrap(RowWidth)).Append(""));
 
     private IEnumerable<string> StartLines(FailureReport first)
     {
         yield return $"Start here: {first.Title} (part {first.Part})";
-        string reason = first.IsUnwritten ? first.ReasonText : $"{first.Kind}: {Worded(first.ReasonText, first)}";
-        foreach (string row in new ReportLine("  ", reason).Wrap(RowWidth))
+        foreach (string row in new ReportLine("  ", first.Headline).Wrap(RowWidth))
             yield return row;
         if (CodePlace.In(first.Details) is { } code)
             yield return $"  {place.PathFor(code.File)}:{code.Line}";
@@ -60,6 +62,8 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
 
         yield return "Its whole report is above. To run only this test:";
         yield return $"  {_commands.ForScenario(first.Scenario, suite.Scenarios.Select(scenario => scenario.Name))}";
+        if (first.ShrinkCommand is { } shrink)
+            yield return $"To find a shorter run: {shrink}";
         if (first.Picture is not { } picture)
             yield break;
         yield return $"To list its events: {place.Command("replay", suite.Lab.Name)}";

@@ -70,8 +70,8 @@ public sealed class FailureOverview(IReadOnlyList<FailureReport> failures)
     private static string[] Describe(FailureReport[] alike)
     {
         var failure = alike[0];
-        string what = $"     {failure.Kind}{(failure.HasLine ? $" at {PlaceOf(failure)}" : "")}: ";
-        string reason = failure.ReasonText;
+        string what = failure.HasLine ? $"     {failure.Kind} at {PlaceOf(failure)}: " : "     ";
+        string reason = failure.HasLine ? failure.ReasonText : failure.Headline;
         // Only the reason is cut, because a path must stay whole.
         int room = Math.Max(WidthMax / 3, WidthMax - what.Length);
         return

@@ -78,6 +78,9 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
     /// <summary>The reason on one line, without the references to the handout.</summary>
     public string ReasonText => TraceText.Plain(Violation.WithoutLinks());
 
+    /// <inheritdoc cref="ReasonWords.Headline"/>
+    internal string Headline => TraceText.Plain(ReasonWords.Headline(Kind, Violation));
+
     /// <summary>Converts the path of a handout's page into one that the reader can open.</summary>
     internal Func<string, string> PagePathFor { get; init; } = static path => path;
 
@@ -185,7 +188,7 @@ public sealed partial record FailureReport(string Part, string Scenario, string 
         var (run, failure) = (result.Run, result.Run.Failure);
         return new FailureReport(scenario.Part, scenario.Name, failure is null ? Undecided : Word(failure.Kind), "")
         {
-            Violation = failure?.Violation ?? new Violation(run.Inconclusive ?? ""),
+            Violation = ReasonWords.Of(run),
             Seed = result.Seed,
             Details = failure?.Details ?? "",
             At = failure is { Kind: FailureKind.Hang or FailureKind.Memory or FailureKind.Worker } ? null : failure?.At ?? run.VirtualTime,

@@ -1,5 +1,3 @@
-using Labs.Simulation;
-
 namespace Labs.Testing;
 
 /// <summary>The advice to run a failed scenario on the suite's models, because the bug may be in a lower lab.</summary>
@@ -8,18 +6,18 @@ namespace Labs.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ModelAdvice(IReadOnlyList<string> Labs, string Command)
 {
-    /// <summary>Returns the line for a report; empty if the report points at another lab, or at the scenario.</summary>
-    internal string For(FailureReport report)
+    /// <summary>Returns the words before the command; null if the report points at another lab, or at the scenario.</summary>
+    internal string? PurposeFor(FailureReport report)
     {
         if (report.Diagnosis?.Scene.MayBeFaultOfScenario == true)
-            return "";
+            return null;
         string labs = string.Join(" and ", Labs);
         if (!report.IsUnwritten)
-            return $"the bug may be in your {labs}; to test without it: {Command}";
-        string[] folders = CodePlace.In(report.Details)?.File.Split('/', '\\') ?? [];
+            return $"the bug may be in your {labs}; to test without it";
+        string[] folders = report.Places is [var innermost, ..] ? innermost.File.Split('/', '\\') : [];
         // The repository itself may be in a folder such as raft/src.
         int sources = Array.LastIndexOf(folders, "src");
         bool isBelow = sources > 0 && Labs.Contains(folders[sources - 1]);
-        return isBelow ? $"to go on without your {labs}: {Command}" : "";
+        return isBelow ? $"to go on without your {labs}" : null;
     }
 }

@@ -7,7 +7,6 @@ namespace Labs.Testing;
 internal sealed class ReportLayout(FailureReport report)
 {
     private const int DetailsMax = 8;
-    private const string NotWritten = "not written yet";
 
     /// <summary>The words before the title, such as <c>Start here: </c>.</summary>
     public string Prefix { get; init; } = "";
@@ -20,6 +19,19 @@ internal sealed class ReportLayout(FailureReport report)
     {
         List<ReportLine> head = [new("", $"{Prefix}{report.Title} (part {report.Part})", LineStyle.Title), .. Reason(), .. Count()];
         return [.. head, .. Body(RowLimit.Rows - RowsOf(head))];
+    }
+
+    /// <summary>Returns the reason.</summary>
+    public ReportLine[] Reason()
+    {
+        string reason = report.Headline;
+        if (!report.IsUnwritten)
+            return [new("  ", reason, LineStyle.Reason)];
+
+        // A student's first report must fit a small terminal.
+        if (reason.Length + 2 > ScreenWidth && reason.Split("; ", 2) is [var what, var fix] && fix is [>= 'a' and <= 'z', ..])
+            return [new("  ", $"{what};"), new("  ", fix)];
+        return [new("  ", reason)];
     }
 
     /// <summary>Returns what follows the reason, for a command that has just printed the reason itself.</summary>
@@ -81,6 +93,9 @@ internal sealed class ReportLayout(FailureReport report)
     /// <summary>Returns the broken rule; nothing if the check names none.</summary>
     public ReportLine[] Rule() => report.Violation.RuleText() is [_, ..] text ? [Labelled("rule", text)] : [];
 
+    /// <summary>Returns the page to read; nothing if the report knows no page.</summary>
+    public ReportLine[] Page() => Section() is [_, ..] section ? [Labelled("read", report.PagePathFor(section), LineStyle.Command)] : [];
+
     private (List<ReportLine> Lines, bool IsWhole) TimelineWithin(int rows, bool canReplay)
     {
         if (report.Diagnosis is not { } diagnosis)
@@ -106,21 +121,6 @@ internal sealed class ReportLayout(FailureReport report)
             yield return Labelled("also", TraceText.Plain(report.Thrown));
     }
 
-    private ReportLine[] Reason()
-    {
-        string reason = report.ReasonText;
-        if (!report.IsUnwritten)
-            return [new("  ", $"{report.Kind}: {report.Diagnosis?.Scene.Words.In(reason) ?? reason}", LineStyle.Reason)];
-
-        // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
-        if (report.Violation.Topic == ViolationTopic.MissingMethod && !reason.Contains(NotWritten, StringComparison.Ordinal))
-            reason = $"{NotWritten}: {reason}";
-        // A student's first report must fit a small terminal.
-        if (reason.Length + 2 > ScreenWidth && reason.Split("; ", 2) is [var what, var fix] && fix is [>= 'a' and <= 'z', ..])
-            return [new("  ", $"{what};"), new("  ", fix)];
-        return [new("  ", reason)];
-    }
-
     private ReportLine[] Count()
     {
         string when = report.At is { } at ? $"at {Wording.When(at)} of virtual time" : "";
@@ -130,14 +130,14 @@ internal sealed class ReportLayout(FailureReport report)
 
     private IEnumerable<ReportLine> Links(bool isWhole)
     {
-        if (Section() is [_, ..] section)
-            yield return Labelled("read", report.PagePathFor(section), LineStyle.Command);
+        foreach (var page in Page())
+            yield return page;
         if (report.Picture is { } picture)
             yield return Labelled("picture", picture, LineStyle.Command);
         foreach (string command in report.Commands)
             yield return Labelled("run", isWhole ? command : $"{command} --verbose", LineStyle.Command);
-        if (report.ModelAdvice?.For(report) is [_, ..] advice)
-            yield return Labelled("model", advice, LineStyle.Command);
+        if (report.ModelAdvice?.PurposeFor(report) is { } purpose)
+            yield return Labelled("model", $"{purpose}: {report.ModelAdvice.Command}", LineStyle.Command);
     }
 
     private IEnumerable<ReportLine> Tips()
@@ -170,12 +170,15 @@ internal sealed class ReportLayout(FailureReport report)
 
     private List<ReportLine> FirstDetails()
     {
-        var details = Details().FindAll(line => line.Text.TrimEnd(':') != report.ReasonText);
+        var details = Details().FindAll(line => !RepeatsReason(line.Text.TrimEnd(':')));
         if (details.Count <= DetailsMax)
             return details;
         string where = report.Picture is null ? "" : " in the picture";
         return [.. details.Take(DetailsMax - 1), new("  | ", $"... {details.Count - DetailsMax + 1} more lines{where}")];
     }
+
+    private bool RepeatsReason(string detail) =>
+        (report.Diagnosis?.Scene.Words.In(detail) ?? Wording.In(detail, null)) == report.ReasonText;
 
     // Details without a stack trace explain the suite's verdict.
     private List<ReportLine> Details()

@@ -42,13 +42,16 @@ internal sealed record ReportPlace(string Lab)
     /// <inheritdoc cref="ShownTrial.References"/>
     public IReadOnlyList<string> References { get; init; } = [];
 
+    /// <summary>Returns the path of a lab's README in the repository.</summary>
+    public static string HandoutOf(string lab) => $"labs/{lab}/README.md";
+
     /// <summary>Returns this place with one command for any failure, such as the one that repeats a saved run.</summary>
     public ReportPlace Offering(string command) => this with { CommandsFor = (_, _) => [command] };
 
     /// <summary>Gives a report the paths and the commands of this place.</summary>
     public FailureReport Adapt(Scenario scenario, FailureReport report) => report with
     {
-        Handout = $"labs/{Lab}/README.md",
+        Handout = HandoutOf(Lab),
         Violation = report.Violation.WithTexts(PathFor),
         PathFor = PathFor,
         PagePathFor = PathFor,

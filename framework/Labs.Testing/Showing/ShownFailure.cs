@@ -30,6 +30,11 @@ internal sealed class ShownFailure
     /// <summary>Whether there are events to draw.</summary>
     public bool HasEvents => Run is { Run.Trace.Count: > 0 };
 
+    /// <summary>The command that shrinks this failure once it is the last one; null if it can't be shrunk.</summary>
+    public string? ShrinkCommand => _scenario.Plan is null && Report is { IsUnwritten: false, CanShrink: true } && _place.Root is not null
+        ? _place.ShrinkCommand
+        : null;
+
     /// <summary>Shows a failure. If its events can be useful, it is repeated first.</summary>
     /// <param name="scenario">The scenario.</param>
     /// <param name="graded">The failure that counts, without events.</param>
@@ -138,8 +143,7 @@ internal sealed class ShownFailure
             return;
         if (_place.Submission is null)
             new RememberedSeeds(root).Update(_place.Lab, _scenario.SeedName, failed: [Report.Seed], passed: []);
-        if (Report.CanShrink)
-            Report = Report with { ShrinkCommand = _place.ShrinkCommand };
+        Report = Report with { ShrinkCommand = ShrinkCommand };
     }
 
     /// <summary>Runs code that explains the failure. If it throws, the report says what is missing.</summary>

@@ -16,7 +16,7 @@ public sealed record TrialOptions
     internal bool HasShortTrace { get; init; }
 
     /// <summary>The times at which the suite reads the submission's probe. If events are kept, it always does.</summary>
-    public Probing Probing { get; init; }
+    public Probing Probing { get; init; } = ProbeRule.Usual;
 
     /// <summary>The deviations that the trial may have; <see langword="null"/> for all, without a list of them.</summary>
     public Schedule? Schedule { get; init; }

@@ -55,10 +55,16 @@ public static class TrialRunner
     {
         bool isProbed = options.KeepTrace || options.Probing == Probing.Always;
         var result = RunSized(scenario, subject, seed, options, isProbed);
-        if (isProbed || options.Probing == Probing.Never || result.Verdict != Verdict.Failed || !result.Run.CanBeExplained)
+        return isProbed || options.Probing == Probing.Never ? result : Explain(scenario, subject, result, options);
+    }
+
+    /// <summary>Repeats a failed trial with the probe, if that can show a wrong state. Any other trial is returned as it is.</summary>
+    internal static TrialResult Explain(Scenario scenario, Subject subject, TrialResult result, TrialOptions options)
+    {
+        if (result.Verdict != Verdict.Failed || !result.Run.CanBeExplained)
             return result;
 
-        var explained = Run(scenario, subject, seed, WithSizeOf(result, options), isProbed: true);
+        var explained = Run(scenario, subject, result.Seed, WithSizeOf(result, options), isProbed: true);
         // If the probe changes the state that it reads, the explanation belongs to another run.
         return explained.Run.TraceHash == result.Run.TraceHash ? explained : result;
     }

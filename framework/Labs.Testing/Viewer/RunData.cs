@@ -73,16 +73,17 @@ internal sealed class RunData(RunPage page)
 
     private JsonObject Head()
     {
-        var violation = (Run.Failure?.Violation ?? Run.Advice ?? new Violation(Run.Inconclusive ?? ""))
-            .WithTexts(text => _words.In(_code.WithPaths(text)));
+        var advice = Run is { Failure: null, Inconclusive: null } ? Advice.RuleIn(page.Result) : null;
+        var violation = (advice ?? ReasonWords.Of(Run)).WithTexts(_code.WithPaths);
+        string verdict = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{page.Result.Verdict}".ToLowerInvariant();
         var hint = page.SourceFolder is { } folder ? HandoutSection.For(violation.FirstSection(), folder) : [];
         return new JsonObject
         {
             ["title"] = page.Title,
-            ["verdict"] = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{page.Result.Verdict}".ToLowerInvariant(),
-            ["reason"] = (Run.Advice is null ? "" : "Advice (no points lost): ") + (violation.Cause ?? violation).Text,
+            ["verdict"] = verdict,
+            ["reason"] = (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             ["rule"] = violation.RuleText(),
-            ["after"] = violation.Cause is null ? "" : violation.Text,
+            ["after"] = violation.Cause is null ? "" : ReasonWords.Sequel(verdict, violation),
             ["see"] = violation.FirstSection() ?? "",
             ["details"] = _code.WithPaths(Run.Failure?.Details ?? ""),
             ["hint"] = List(hint, line => line),

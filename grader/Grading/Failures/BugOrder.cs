@@ -67,7 +67,12 @@ internal static class BugOrder
     public static (bool IsHidden, object Cause) SubjectOf(TestResult test, TrialFailure failure) =>
         (test.IsHidden, FailureCause.Of(failure));
 
-    /// <summary>Makes the report that a student gets.</summary>
+    /// <summary>Makes the report that a student gets, in the words that a terminal has.</summary>
+    /// <inheritdoc cref="StoredWords" path="/param"/>
+    public static StudentReport ReportOn(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
+        ReportOn(result, settings.Suite.Suite.Lab) with { Words = new StoredWords(settings, result, references) };
+
+    /// <summary>Makes the report of a result that needs no words, such as that of a submission that was not run.</summary>
     public static StudentReport ReportOn(LabResult result, Lab lab) => new(result)
     {
         Order = Of(result),

@@ -13,15 +13,15 @@ internal sealed class StoredFailures(GradeRequest request, Func<TrialOrder, Tria
     /// <summary>Creates the report of a failure in a result, without events.</summary>
     public static FailureReport ReportOn(Suite suite, TestResult test, TrialFailure failure) => new(test.Part, test.Name, failure.Kind, "")
     {
-        Violation = FailureCause.ViolationOf(failure) with { Demand = DemandOf(suite, failure.Rule) },
+        Violation = FailureCause.ViolationOf(failure) with
+        {
+            Demand = suite.Rules.FirstOrDefault(rule => rule.Id == failure.Rule)?.Sentence,
+        },
         Seed = failure.Seed,
         Details = failure.Details,
         At = failure.At,
         TraceHash = failure.TraceHash,
     };
-
-    /// <summary>Returns the sentence of a rule; null if the suite has no such rule.</summary>
-    public static string? DemandOf(Suite suite, string? rule) => suite.Rules.FirstOrDefault(one => one.Id == rule)?.Sentence;
 
     /// <summary>Repeats a failure, and explains it.</summary>
     public ShownFailure Show(TestResult test, TrialFailure failure)

@@ -81,7 +81,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintPoints(result);
             PrintWarnings();
             PrintFailures(result, replay);
-            foreach (string line in Advice.Lines(result, DemandOf, ReplayOf)) Print(request.Submission.FromHere(line));
+            PrintAdvice(result);
             foreach (string note in result.Notes) Print($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissing(ProcessSandbox.Expected & ~result.Sandbox);
             PrintEnded(result);
@@ -112,6 +112,14 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         PrintBlock(WarningLines.Of(request.Submission, IsVerbose ? VerboseWarningsMax : WarningsMax));
         PrintBlock(Edits);
+    }
+
+    private void PrintAdvice(LabResult result)
+    {
+        var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
+        var replay = request.Submission.Replay.InTerminal(catalog);
+        foreach (var block in new StoredAdvice(suite, request.SeedOf) { PathFor = _place.PathFor }.In(result.Tests))
+            console.Print(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
     }
 
     private void PrintEnded(LabResult result)
@@ -156,7 +164,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         // Scenarios without lost points come first, so that the report ends with the failure to fix next.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
-            Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {test.Failures[0].Reason}");
+            Print($"{test.Name.Replace('_', ' ')} ({test.Part}): {Rate(test)}: {Report(test).Headline}");
         if (Overview(result) is not { } overview) return;
         console.Print(LinesOfFirst(TestOf(overview.First, result), replay));
         if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
@@ -207,11 +215,6 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private FailureReport Report(TestResult test) =>
         StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = Rate(test) };
-
-    private string? DemandOf(string? rule) => StoredFailures.DemandOf(request.Suite.Suite, rule);
-
-    private string ReplayOf(TestResult test, int trial) => request.Submission.Replay.InTerminal(catalog)
-        .For(test.Name, request.SeedOf(ScenarioOf(test.Name), trial));
 
     private void Print(string line) => console.Print(line);
 

@@ -13,9 +13,22 @@ namespace Labs.Grader.Grading;
 internal sealed class ReplayReport(IAnsiConsole console, EventLines events, LoadedSubmission submission)
 {
     private const int LineMax = 2000;
+    private const int LastEvents = 30;
+
+    // The empty line above the result, and the next prompt.
+    private const int RowsAround = 2;
+
+    private List<ReportLine> _result = [];
+    private int _rowsSinceResult;
 
     /// <summary>Whether to print all evidence of a failure.</summary>
     public bool IsVerbose { get; init; }
+
+    /// <summary>The rules of the lab.</summary>
+    public required IReadOnlyList<Testing.Rule> Rules { get; init; }
+
+    /// <summary>Whether a person reads the output as it scrolls by.</summary>
+    public required bool IsOnScreen { get; init; }
 
     /// <summary>Prints the trial.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -27,54 +40,57 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
     public void Print(Scenario scenario, TrialResult graded, TrialResult traced, ShownFailure shown, string? field)
     {
         var listed = field is null ? traced.Run.Trace : ChangesAndFaults(traced.Run, field);
-        console.Print($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
-        console.Print("");
-        foreach (string line in events.Of(listed, shown.Report.Diagnosis))
-            console.Print(submission.FromHere(PlainText.Line(line, LineMax)));
-        if (traced.Run.Trace.Count == 0) console.Print("No events were recorded.");
+        Print($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
+        Print("");
+        string? cut = PrintEvents(listed, shown.Report.Diagnosis, mayCut: IsOnScreen && field is null && !events.HasFilter);
+        if (traced.Run.Trace.Count == 0) Print("No events were recorded.");
 
         // Printed lines are among the events, if there are any.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
-        console.Print("");
-        console.Print(submission.FromHere(Verdict(graded)));
-        if (traced.Run.Failure is not null) console.Print(shown.Body(IsVerbose));
-        foreach (string line in Advice.Lines(traced.Run))
-            console.Print(submission.FromHere(PlainText.Line(line, LineMax)));
+        Print("");
+        _result = ResultOf(scenario, graded);
+        _rowsSinceResult = 0;
+        Print(_result);
+        if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
+        var advice = new AdviceLayout(Rules) { PathFor = submission.FromHere }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
+        Print([.. advice.SelectMany(block => block.Lines)]);
+        if (cut is not null) Print(cut);
         if (HostEnded.Is(graded)) return;
-        console.Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
-        if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
-        {
-            console.Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
-            return;
-        }
+        Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
+        PrintOtherCourse(scenario, graded, traced);
+    }
 
-        if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
-        if (HostEnded.Is(traced))
-        {
-            console.Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
-            return;
-        }
+    /// <summary>Prints a sentence about the release that has recorded the trial.</summary>
+    public void PrintDoubt(string doubt)
+    {
+        Print("");
+        Print(doubt);
+    }
 
-        console.Print($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}. {Verdict(traced)}");
-        console.Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
+    /// <summary>Repeats the result if it has scrolled off the screen.</summary>
+    public void PrintReminder()
+    {
+        if (!IsOnScreen || _rowsSinceResult + RowsAround <= console.Profile.Height) return;
+        Print("");
+        Print(_result);
     }
 
     /// <summary>Compares the trial with the file that its schedule came from.</summary>
     public void PrintComparison(ScheduleFile file, TrialResult graded, bool isOtherRelease)
     {
-        console.Print("");
+        Print("");
         var (run, failure) = (graded.Run, graded.Run.Failure);
         // A later release may word the reason differently.
         if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.Word(failure.Kind) == file.Kind)
-            console.Print("The run is the same as that of the file, event by event.");
+            Print("The run is the same as that of the file, event by event.");
         else if (failure is not null && FailureReport.Word(failure.Kind) == file.Kind && failure.Reason == file.Reason)
-            console.Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
+            Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
-            console.Print($"The file recorded a different failure ({file.Kind}): {PlainText.Line(file.Reason)}");
+            Print($"The file recorded a different failure ({file.Kind}): {PlainText.Line(file.Reason)}");
         if (run.UnusedKeys.Count == 0) return;
-        console.Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
-        foreach (string key in run.UnusedKeys) console.Print($"  {PlainText.Line(key)}");
+        Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
+        foreach (string key in run.UnusedKeys) Print($"  {PlainText.Line(key)}");
     }
 
     /// <summary>Prints the steps of a plan that didn't happen, because the run never reached them.</summary>
@@ -83,11 +99,11 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
         // A step of a hidden plan may have run with another name for its message.
         var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
         foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
-            console.Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
+            Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
     }
 
     /// <summary>Prints the path of the run's picture.</summary>
-    public void PrintPicture(string path) => console.Print($"To see it as a picture, open {path} in a browser.");
+    public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser.");
 
     private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)
     {
@@ -109,19 +125,75 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Load
     private void PrintBlock(string title, string text)
     {
         if (text.Length == 0) return;
-        console.Print("");
-        console.Print(title);
+        Print("");
+        Print(title);
         foreach (string line in PlainText.Lines(text, most: 64 * 1024).TrimEnd('\n').Split('\n'))
-            console.Print($"  | {submission.FromHere(line)}");
+            Print($"  | {submission.FromHere(line)}");
     }
 
-    private static string Verdict(TrialResult result)
+    // Returns a sentence that says what was left out; null if nothing was.
+    private string? PrintEvents(IReadOnlyList<TraceEvent> listed, Diagnosis? diagnosis, bool mayCut)
     {
-        var (verdict, failure) = (result.Verdict, result.Run.Failure);
-        if (verdict == Testing.Verdict.Passed) return $"Passed after {TraceText.Time(result.Run.VirtualTime)} of virtual time.";
-        string reason = PlainText.Line(failure?.Reason ?? result.Run.Inconclusive ?? "");
-        if (failure is null) return $"Inconclusive after {TraceText.Time(result.Run.VirtualTime)} of virtual time: {reason}";
+        string[] all = [.. events.Of(listed, diagnosis)];
+        if (!mayCut || all.Length <= LastEvents)
+        {
+            PrintLines(all);
+            return null;
+        }
+
+        // A check may notice a wrong state or a wrong answer only much later.
+        var last = diagnosis?.Scene.Violation ?? listed[^1];
+        string[] shown = [.. events.Of([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(LastEvents)];
+        PrintLines(shown);
+        return $"Only the last {shown.Length} events up to {Wording.When(last)} are listed above. "
+            + $"To see all, add --last {all.Length}, or redirect the output to a file.";
+    }
+
+    private void PrintLines(string[] lines)
+    {
+        foreach (string line in lines) Print(submission.FromHere(PlainText.Line(line, LineMax)));
+    }
+
+    private void PrintOtherCourse(Scenario scenario, TrialResult graded, TrialResult traced)
+    {
+        if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
+        {
+            Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
+            return;
+        }
+
+        if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
+        if (HostEnded.Is(traced))
+        {
+            Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
+            return;
+        }
+
+        Print($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}.");
+        Print(ResultOf(scenario, traced));
+        Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
+    }
+
+    private List<ReportLine> ResultOf(Scenario scenario, TrialResult result)
+    {
+        string whole = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
+        if (result.Verdict == Verdict.Passed) return [new("", $"Passed {whole}.")];
+        var report = FailureReport.WithoutEvents(scenario, result);
+        var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(submission.FromHere) }).Reason();
+        if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {whole}:", LineStyle.Title), .. reason];
         string when = HostEnded.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
-        return $"Failed ({FailureReport.Word(failure.Kind)}){when}: {reason}";
+        return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
+    }
+
+    private void Print(string line)
+    {
+        _rowsSinceResult += ReportLine.RowsOf([new("", line)]);
+        console.Print(line);
+    }
+
+    private void Print(List<ReportLine> lines)
+    {
+        _rowsSinceResult += ReportLine.RowsOf(lines);
+        console.Print(lines);
     }
 }

@@ -32,7 +32,7 @@ internal sealed record TrialOrder(
     public bool HasShortTrace { get; init; }
 
     /// <summary>The times at which the suite reads the submission's probe.</summary>
-    public Probing Probing { get; init; } = Probing.AfterFailure;
+    public Probing Probing { get; init; } = ProbeRule.Usual;
 
     /// <summary>The deviations that the trial may have; null for all, without a list.</summary>
     public Schedule? Schedule { get; init; }

@@ -1,6 +1,6 @@
 // The right side of the page: the parts that explain the selected event. The evidence comes first.
 /* exported detailElements, tablePart */
-/* global changesPart, codeElements, describe, element, evidencePart, logsPart, placeElement, statePart, statesPart, timeText */
+/* global changesPart, codeElements, describe, element, evidencePart, logsPart, placeElement, statePart, statesPart, styled, timeText */
 
 const StepsMax = 16;
 const EffectsMax = 8;
@@ -67,10 +67,11 @@ function eventPart({ run, selected }) {
 
 /** @param {ShownPage} page */
 function failurePart(page) {
-  const { after, without } = page.run;
+  const { after, rule, without } = page.run;
   const compare = element('button', { class: 'link', click: () => page.compareWithPassing() }, 'compare the two runs');
   return [
-    ...after ? [element('p', {}, 'After that: ', element('b', {}, after))] : [],
+    ...after ? [element('p', {}, element('b', {}, after))] : [],
+    ...after && rule ? [element('p', {}, 'That broke the rule ', ...styled(rule))] : [],
     ...without ? [element('p', {}, 'It passes without this: ', element('b', {}, without), ' · ', compare)] : [],
   ];
 }

@@ -13,7 +13,7 @@
  * @property {string} title
  * @property {string} verdict
  * @property {string} reason
- * @property {string} after What went wrong after the reason; empty if the reason is the failure itself.
+ * @property {string} after A sentence on what went wrong after the reason; empty if the reason is the failure itself.
  * @property {string} rule The id and the sentence of the broken rule, in Markdown; empty if there is none.
  * @property {string} see
  * @property {string[]} hint

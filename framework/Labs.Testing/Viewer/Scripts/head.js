@@ -16,7 +16,8 @@ function headElement(page) {
   const wrong = run.seconds[run.violation] < run.end ? `, went wrong at ${timeText(run.seconds[run.violation])} s` : '';
   return element('header', {},
     element('h1', { title: run.reason }, run.reason || 'Nothing failed.'),
-    run.rule ? element('div', { class: 'rule' }, 'The rule ', ...styled(run.rule)) : null,
+    // After a wrong state, the rule is about what has followed it.
+    run.after ? element('div', { class: 'after', title: run.after }, run.after) : ruleElement(run),
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,
@@ -24,6 +25,11 @@ function headElement(page) {
           : run.isBrokenByEvent ? link(`broken by ${numberOf(run.breaking)}, at ${run.nodeOf(run.breaking)}`, run.breaking)
             : `${run.count} events`,
         run.see ? element('span', {}, ' · read ', hintLink(run.see, run.hint)) : null)));
+}
+
+/** @param {ShownRun} run */
+function ruleElement(run) {
+  return run.rule ? element('div', { class: 'rule' }, 'The rule ', ...styled(run.rule)) : null;
 }
 
 /** @param {ShownPage} page */

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Labs.Grader.Commands;
 using Labs.Grader.Terminal;
 using Labs.Simulation;
 
@@ -25,10 +27,25 @@ public sealed class ReplayTests
         Assert.That(outcome.Output, Does.StartWith($"{Scenario}, seed {failure.GetProperty("seed").GetString()}\n"));
         Assert.That(outcome.Output, Does.Match(@" s  echo/0 +log +0 heard hello\n"));
         Assert.That(outcome.Output, Does.Match("echo/0 .*on the console\n"));
-        Assert.That(outcome.Output, Does.Match(@"Failed \(safety\) at \d\.\d{6} s of virtual time: server 0 heard 'hello' and said 'no'\n"));
+        Assert.That(outcome.Output, Does.Match(@"Failed at \d\.\d{6} s of virtual time:\n  safety: server 0 heard 'hello' and said 'no'\n"));
         Assert.That(outcome.Output, Does.Contain($"Trace hash {failure.GetProperty("traceHash").GetString()}, "));
         string[] events = File.ReadAllLines(Path.Combine(submission.Folder, "events.jsonl"));
         Assert.That(events, Has.Some.Match(@"^\{""at"":0\.\d+,""node"":""echo/0"",""kind"":""log"",""text"":""0 heard hello"",""id"":\d+,""incarnation"":1,""source"":""theirs/echo/src/Theirs\.cs:\d+.*""\}$"));
+    }
+
+    [Test]
+    public void A_terminal_gets_the_last_events_and_ends_with_the_reason()
+    {
+        const string Wrong = """for (int i = 0; i < 100; i++) node.Log($"step {i};"); throw new Exception("odd" + new string('\n', 40));""";
+        using var submission = EchoSubmission.Saying(Wrong);
+
+        string screen = OnScreen(submission);
+        string all = Regex.Match(screen, @"--last\s+(\d+)", RegexOptions.None, TimeSpan.FromMinutes(1)).Groups[1].Value;
+
+        Assert.That(screen, Does.Contain("step 99;").And.Not.Contain("step 50;").And.Contain("Trace hash 0x"));
+        Assert.That(screen.Split('\n').TakeLast(22), Has.Some.Contains("exception: server 0 threw"));
+        Assert.That(OnScreen(submission, "--last", all), Does.Contain("heard hello").And.Not.Contain("--last"));
+        Assert.That(submission.Run("replay").Output, Does.Contain("heard hello").And.Not.Contain("--last"));
     }
 
     [Test]
@@ -128,6 +145,20 @@ public sealed class ReplayTests
         Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
         Assert.That(
             outcome.Output,
-            Does.Contain("The second run, which kept its events, differed").And.Contains("Passed after").And.Contains("Failed (safety)"));
+            Does.Contain("The second run, which kept its events, differed").And.Contains("Passed after").And.Contains("  safety: "));
+    }
+
+    private static string OnScreen(EchoSubmission submission, params string[] options)
+    {
+        using var screen = new StringWriter { NewLine = "\n" };
+        var context = CommandHost.Silent() with
+        {
+            Output = screen,
+            Folder = submission.Folder,
+            Variable = name => name == "LABS_ROOT" ? LabsProcess.Root : null,
+            WindowWidth = () => 80,
+        };
+        CommandLine.Run(["replay", "echo", "--scenario", Scenario, "--seed", "0x5", "--submission", "theirs", .. options], context);
+        return screen.ToString();
     }
 }

@@ -26,7 +26,7 @@ public sealed class SearchTests
         Assert.That(File.ReadAllText(command[3]), Does.Contain(" replay keeper --plan FILE\n").And.Not.Contain(folder.Path));
         var replay = LabsProcess.RunIn(folder.Path, command);
         Assert.That((replay.Status, replay.Error), Is.EqualTo((1, "")));
-        Assert.That(replay.Output, Does.Contain("Failed (safety)"));
+        Assert.That(replay.Output, Does.Contain("  safety: "));
         Assert.That(Run(folder, "search", "--seed", "0x7", "--jobs", "1").Output, Does.Contain(command[3]));
     }
 

@@ -1,0 +1,31 @@
+namespace Labs.Reporting;
+
+/// <summary>The source of a report's words. The grader takes them from the code that words a failure for a terminal.</summary>
+internal interface IReportWords
+{
+    /// <summary>Words a failure.</summary>
+    FailureWords Of(TestResult test, TrialFailure failure);
+
+    /// <summary>Words the advice of some scenarios.</summary>
+    IEnumerable<AdviceWords> AdviceIn(IReadOnlyList<TestResult> tests);
+}
+
+/// <summary>The words of a failure.</summary>
+/// <param name="Reason">The kind and the reason, in one line.</param>
+internal sealed record FailureWords(string Reason)
+{
+    /// <summary>The line with the broken rule; none if the check names no rule.</summary>
+    public IReadOnlyList<string> Rule { get; init; } = [];
+
+    /// <summary>The line with the page to read; none if it is unknown.</summary>
+    public IReadOnlyList<string> Page { get; init; } = [];
+
+    /// <summary>The advice to run the scenario on a model, with the words before its command; null if there is none.</summary>
+    public (string Purpose, string Command)? Model { get; init; }
+}
+
+/// <summary>The words of a finding that costs no points.</summary>
+/// <param name="Lines">The finding, its rule, and the page to read.</param>
+/// <param name="Scenario">The scenario that has shown it.</param>
+/// <param name="Seed">The trial's seed.</param>
+internal sealed record AdviceWords(IReadOnlyList<string> Lines, string Scenario, ulong Seed);
