@@ -9,8 +9,10 @@ namespace Labs.Grader;
 internal static class SourceHash
 {
     /// <summary>Returns the SHA-256 hash in hexadecimal.</summary>
-    public static string Of(IEnumerable<SourceFile> files) =>
-        Of(files, content => content.AsSpan().Contains((byte)'\r') ? WithLineEnds(content, "\n") : content);
+    public static string Of(IEnumerable<SourceFile> files) => Of(files, WithUnixLineEnds);
+
+    /// <summary>Returns a file's content as it is hashed.</summary>
+    public static byte[] WithUnixLineEnds(byte[] content) => content.AsSpan().Contains((byte)'\r') ? WithLineEnds(content, "\n") : content;
 
     /// <summary>Returns the other hashes that a release before 1.2.0, which hashed line ends, may have stored for these files.</summary>
     /// <remarks>It saw the files as they are, or as Git checks them out on Windows.</remarks>

@@ -37,7 +37,7 @@ internal static partial class StrayFiles
     [GeneratedRegex(
         """
         ^labs/( (README|CSHARP|DEBUGGING|REFERENCE|SCENARIOS|RELEASES|AGENTS)\.md
-              | [^/]+/( (README|FAILURES|OPTIONAL)\.md | lab\.json
+              | [^/]+/( (README|FAILURES|OPTIONAL)\.md | lab\.json | former-skeletons\.txt
                       | (api|src|tests)/(?!.*[Hh]idden).+\.(cs|csproj) | tests/Hidden/.+\.(cs|plan)
                       | my-tests/(MyScenarios\.cs|[^/]+\.csproj) ) )$
         """,
