@@ -29,6 +29,7 @@ jobs:
         include:
           - { system: windows-latest, lab: .\lab.cmd }
           - { system: macos-latest, lab: ./lab }
+          - { system: ubuntu-24.04-arm, lab: ./lab }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 40
     steps:
@@ -39,7 +40,7 @@ jobs:
         with:
           global-json-file: global.json
       # The two commands of the README.
-      - run: ${{ matrix.lab }} grade raft --submission solutions-private
+      - run: ./lab grade raft --submission solutions-private
       - run: dotnet test
       - name: Repeat trials that were graded on Linux
         run: ${{ matrix.lab }} grade kv-server --verify grader/tests/releases/1.2.0/result.json --submission grader/tests/releases/hasty

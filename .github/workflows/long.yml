@@ -49,8 +49,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        only: [generated, tests, lower, declared, classes, packages, release, stryker, upgrade, wine]
+        only: [generated, tests, lower, declared, classes, packages, release, stryker, upgrade, wine, arm64]
+    # The part "arm64" takes its emulator and its libraries from Debian.
+    container: ${{ matrix.only == 'arm64' && 'debian:12' || '' }}
     steps:
+      - if: matrix.only == 'arm64'
+        run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git libicu72
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
