@@ -2,20 +2,29 @@
 rem Runs the labs command: .\lab grade LAB. The first time, it installs the course's version of the grader into .labs\tools.
 rem No exit stands in parentheses, because PowerShell could then get the status 0.
 setlocal
-set "labs_get=Install the .NET SDK 10, which can be installed beside other versions: https://dotnet.microsoft.com/download/dotnet/10.0"
 set "labs_error="
-if not exist "%~dp0course\version" set "labs_error=course\version is missing. Restore the folder course, with Git or from the handout."
-dotnet --list-runtimes 2> nul | findstr /b /l /c:"Microsoft.NETCore.App 10." > nul || set "labs_error=the course needs .NET 10, and this machine has only other versions. %labs_get%"
-where dotnet > nul 2>&1 || set "labs_error=dotnet is not installed, or not in PATH. %labs_get%"
-if defined labs_error echo lab: %labs_error% 1>&2
-if defined labs_error exit /b 3
-set /p labs_version=<"%~dp0course\version"
+set "labs_absent="
+set "labs_fix="
+where dotnet > nul 2>&1 || set "labs_absent=dotnet is not installed, or not in PATH."
+if not defined labs_absent (
+  dotnet --list-runtimes > nul || set "labs_error=dotnet is installed, but doesn't start; its message is above."
+)
+if not defined labs_absent if not defined labs_error (
+  dotnet --list-runtimes 2> nul | findstr /b /l /c:"Microsoft.NETCore.App 10." > nul || set "labs_absent=the course needs .NET 10, and this machine has only other versions."
+)
+if not exist "%~dp0course\version" set "labs_error=course\version is missing. Restore it, with Git or from the handout."
+if defined labs_absent set "labs_error=%labs_absent%"
+if not defined labs_error set /p labs_version=<"%~dp0course\version"
 set "labs_tool=%~dp0.labs\tools\%labs_version%"
 set "labs_new=%~dp0.labs\tools\new-%random%"
 set "labs_files=%labs_new%\.store\labs.tool\%labs_version%\labs.tool\%labs_version%\tools\net10.0\any"
-if not exist "%labs_tool%\labs.dll" (
+if not defined labs_error if not exist "%labs_tool%\labs.dll" (
   pushd "%~dp0"
-  dotnet --version > nul 2>&1 || set "labs_error=this machine has no SDK of .NET 10. %labs_get%"
+  dotnet --version > nul 2>&1 || (
+    dotnet --version 1>&2
+    set "labs_error=the .NET SDK 10 is installed, but doesn't start; its message is above."
+    dotnet --list-sdks 2> nul | findstr /b /l /c:"10." > nul || set "labs_absent=this machine has no SDK of .NET 10."
+  )
   popd
 )
 if not defined labs_error if not exist "%labs_tool%\labs.dll" (
@@ -36,14 +45,20 @@ if not defined labs_error if not exist "%labs_tool%\labs.dll" (
     for /l %%n in (1,1,30) do if not exist "%labs_tool%" (
       move "%labs_files%" "%labs_tool%" > nul 2>&1 || ping -n 2 127.0.0.1 > nul
     )
-    if not exist "%labs_tool%\labs.dll" set "labs_error=the grader could not be moved into .labs\tools. A virus scanner may hold its files. Delete .labs\tools, and try again."
+    if not exist "%labs_tool%\labs.dll" set "labs_error=the grader could not be moved into .labs\tools."
+    set "labs_fix=A virus scanner may hold its files. Delete .labs\tools, and try again."
   ) else (
-    set "labs_error=Labs.Tool %labs_version% could not be installed from the feed 'labs' in nuget.config. If the disk is full, free some space. Otherwise check that feed, delete .labs\tools, and try again."
-    if exist "%~dp0course\packages\pieces.config" set "labs_error=Labs.Tool %labs_version% could not be installed from course\packages. If the disk is full, free some space. Otherwise restore that folder, with Git or from the handout, and try again."
+    set "labs_error=Labs.Tool %labs_version% could not be installed. Is the disk full?"
+    set "labs_fix=If not, check the feed 'labs' in nuget.config, and delete .labs\tools."
+    if exist "%~dp0course\packages\pieces.config" set "labs_fix=If not, restore course\packages, with Git or from the handout."
   )
   rmdir /s /q "%labs_new%" 2> nul
 )
+if defined labs_absent set "labs_error=%labs_absent%"
 if defined labs_error echo lab: %labs_error% 1>&2
+if defined labs_absent echo Install the .NET SDK 10, which can be installed beside other versions: 1>&2
+if defined labs_absent echo https://dotnet.microsoft.com/download/dotnet/10.0 1>&2
+if defined labs_error if defined labs_fix echo %labs_fix% 1>&2
 if defined labs_error exit /b 3
 if not defined LABS_ROOT set "LABS_ROOT=%~dp0."
 rem An update replaces this file while it runs, so cmd.exe must not read on after the next line.

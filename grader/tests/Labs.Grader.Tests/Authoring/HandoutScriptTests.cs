@@ -179,7 +179,22 @@ public sealed partial class HandoutScriptTests
         var (status, _, error) = Bash("repository/lab list", []);
 
         Assert.That(status, Is.EqualTo(3));
-        Assert.That(error, Does.StartWith($"lab: {reason} Install the .NET SDK 10").And.EndWith("/download/dotnet/10.0\n"));
+        Assert.That(error, Does.StartWith($"lab: {reason}\nInstall the .NET SDK 10").And.EndWith("/download/dotnet/10.0\n"));
+    }
+
+    [TestCase("--list-*", "the .NET SDK 10 is installed, but doesn't start")]
+    [TestCase("nothing", "dotnet is installed, but doesn't start")]
+    public void The_launcher_shows_why_dotnet_does_not_start(string working, string reason)
+    {
+        Write("repository/lab", File.ReadAllText(Path.Combine(Templates, "..", "Packages", "course", "lab")));
+        Write("repository/course/version", "1.3.0\n");
+        FakeProgram(
+            "dotnet",
+            $"[[ $1 == {working} ]] || {{ echo 'Install libicu.' >&2; exit 134; }}; echo 'Microsoft.NETCore.App 10.0.3'; echo 10.0.100");
+
+        var (status, _, error) = Bash("repository/lab list", []);
+
+        Assert.That((status, error), Is.EqualTo((3, $"Install libicu.\nlab: {reason}; its message is above.\n")));
     }
 
     [Test]

@@ -54,7 +54,8 @@ public sealed class LauncherTests
         var (status, output, error) = Run("list");
 
         Assert.That(status, Is.Zero);
-        Assert.That(error, Does.StartWith("Building the grader.").And.Contains("\n<msbuild><grader><-restore><-p:Configuration=Release>"));
+        Assert.That(error, Does.StartWith("Building the grader."));
+        Assert.That(error, Does.Contain("\n<msbuild><grader/Labs.Grader.csproj><-restore><-p:Configuration=Release>"));
         Assert.That(output, Is.EqualTo($"<{Root}/{Program}><list>\n"));
     }
 
@@ -67,6 +68,31 @@ public sealed class LauncherTests
 
         Assert.That((status, output), Is.EqualTo((3, "")));
         Assert.That(error, Does.EndWith("lab: the grader could not be built; the errors are above.\n"));
+    }
+
+    [TestCase("echo '9.0.100 [/sdk]'; echo '10.0.100 [/sdk]'", "lab: the .NET SDK 10 is installed, but doesn't start")]
+    [TestCase("echo '11.0.100 [/sdk]'", "lab: this machine has no SDK of .NET 10.")]
+    [TestCase("exit 1", "lab: dotnet is installed, but doesn't start")]
+    public void An_SDK_that_does_not_start_is_not_called_missing(string listSdks, string expected)
+    {
+        FakeDotnet($"""if [ "$1" = --list-sdks ]; then {listSdks}; else echo 'Please install libicu.' >&2; exit 134; fi""");
+
+        var (status, _, error) = Run("list");
+
+        Assert.That(status, Is.EqualTo(3));
+        Assert.That(error, Does.Contain($"Please install libicu.\n{expected}"));
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void A_link_to_the_launcher_finds_the_repository()
+    {
+        string other = Path.Combine(_folder.Path, "other");
+        Directory.Move(Root, other);
+        Links.Create(Path.Combine(Directory.CreateDirectory(Root).FullName, "lab"), Path.Combine(other, "lab"));
+        FakeDotnet("");
+
+        Assert.That(Run("list").Output, Is.EqualTo($"<{other}/{Program}><list>\n"));
     }
 
     [Test]
