@@ -199,7 +199,7 @@ internal sealed partial class BatchCommand(CommandContext context)
             Secret = secret,
             ShowsSeeds = secret is null || parsed.GetValue(_showSeeds),
             Trials = parsed.GetValue(_trials),
-            Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
+            Jobs = Inputs.JobsIn(parsed, _jobs),
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory),
             Shard = parsed.GetValue(_shard),

@@ -231,7 +231,7 @@ internal sealed class GradeCommand(CommandContext context) : LabsCommand(context
             Trials = parsed.GetValue(_trials),
             EndsLostScenarios = purpose.EndsLostScenarios,
             EndsOnlyFloods = !purpose.IsOwnWork,
-            Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
+            Jobs = Inputs.JobsIn(parsed, _jobs),
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory)
             {

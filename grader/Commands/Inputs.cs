@@ -45,7 +45,10 @@ internal static class Inputs
 
     /// <summary>Creates the option for the number of things to do at once, such as <c>trials to run</c>.</summary>
     public static Option<int?> Jobs(string things = "trials to run") =>
-        Count("--jobs", $"The number of {things} at the same time (default: one for each processor)", 1024);
+        Count("--jobs", $"The number of {things} at the same time (default: {DefaultJobs.Rule})", 1024);
+
+    /// <summary>Returns the number after <see cref="Jobs"/>, or else the default for this machine.</summary>
+    public static int JobsIn(ParseResult parsed, Option<int?> option) => parsed.GetValue(option) ?? DefaultJobs.OfMachine();
 
     /// <summary>Creates the option for a seed.</summary>
     public static Option<ulong?> Seed(string description) => Parsed<ulong?>("--seed", "0x..", description, text => Seeds.Parse(text));
@@ -79,7 +82,7 @@ internal static class Inputs
 
     /// <summary>Creates the option for patterns of the names of the scenarios to run.</summary>
     public static Option<string[]> ScenarioPatterns() =>
-        Values("--scenario", "PATTERN", "Only scenarios with this name; * matches any text; can be repeated");
+        Values("--scenario", "PATTERN", "Only scenarios with this name; * matches any text, and needs quotation marks; can be repeated");
 
     /// <summary>Creates an option for a whole number.</summary>
     public static Option<int?> Count(string name, string description, int max, int min = 1) => Parsed<int?>(name, "N", description, text =>

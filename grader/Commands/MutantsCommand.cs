@@ -145,7 +145,7 @@ internal sealed class MutantsCommand(CommandContext context)
     {
         MutantResult[] results = [];
         var limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory);
-        var runner = new MutantRunner(lab, plan, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, limits);
+        var runner = new MutantRunner(lab, plan, Inputs.JobsIn(parsed, _jobs), limits);
         report.PrintDetail(
             $"{Quantity.Count(compiled.Length, kind)}, {Quantity.Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Quantity.Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");

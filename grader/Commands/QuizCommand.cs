@@ -99,7 +99,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
         Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
-        quiz.Write(folder, parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Finished, Context.Cancel);
+        quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), Finished, Context.Cancel);
         foreach (var (student, reason) in quiz.Failed)
             Context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
         int kept = done - made - quiz.Failed.Count;

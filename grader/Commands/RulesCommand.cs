@@ -44,7 +44,7 @@ internal sealed class RulesCommand(CommandContext context)
         if (problems.Count == 0) Context.Print($"{lab}: the README states all {Count(rules.Count, "rule")}{mutants}.");
         foreach (var rule in rules.Where(rule => rule.OnlyStaged is not null))
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
-        var threads = new TrialThreads(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, Context);
+        var threads = new TrialThreads(Inputs.JobsIn(parsed, _jobs), Context);
         bool areFound = (!parsed.GetValue(_search) && chosen.Length == 0)
             || chain.Run(rule => chosen.Length == 0 || chosen.Contains(rule.Id), parsed.GetValue(_trials) ?? TrialsMax, threads);
         return problems.Count == 0 && areFound ? ExitStatus.Passed : ExitStatus.PointsLost;

@@ -34,7 +34,7 @@ internal sealed class SearchCommand(CommandContext context)
         var suite = OpenLab(parsed);
         var scenarios = Choose(suite.Suite, parsed);
         var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed), Context.Cancel);
-        int jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount;
+        int jobs = Inputs.JobsIn(parsed, _jobs);
         var (found, isDecided) = Search(parsed, submission, scenarios, jobs);
         if (found is null) Context.Cancel.ThrowIfCancellationRequested();
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;

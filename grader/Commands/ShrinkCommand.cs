@@ -54,7 +54,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var run = new ShrinkRun(
             submission.Job,
             scenario,
-            parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
+            Inputs.JobsIn(parsed, _jobs),
             parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink);
         var shrinker = report.Watch(
             scenario, seed, progressed => run.Run(failing, progressed, Context.Cancel, first => plan?.Check(first)));

@@ -28,7 +28,9 @@ internal sealed class SoakCommands(CommandContext context)
         var seed = Inputs.Seed("The base seed, from which the seeds of all trials are derived; 'random' picks one (default: 0x1)");
         var part = Inputs.Part();
         var pattern = Inputs.Values(
-            "--scenario", "PATTERN", "Only scenarios whose name contains this; * matches any text; can be repeated");
+            "--scenario",
+            "PATTERN",
+            "Only scenarios whose name contains this; * matches any text, and needs quotation marks; can be repeated");
         var subsets = Inputs.Count(
             "--subsets", "Repeat each trial this many times without some of its faults and delays; it must still pass", CountMax, min: 0);
         var servers = Inputs.Count(
@@ -135,5 +137,5 @@ internal sealed class SoakCommands(CommandContext context)
         return new TraceRecording(suite, load, Threads(parsed));
     }
 
-    private TrialThreads Threads(ParseResult parsed) => new(parsed.GetValue(_jobs) ?? Environment.ProcessorCount, context);
+    private TrialThreads Threads(ParseResult parsed) => new(Inputs.JobsIn(parsed, _jobs), context);
 }

@@ -21,7 +21,7 @@ internal sealed class WatchCommand(CommandContext context)
         var (parts, patterns, isMine) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
         var scenarios = isMine ? [] : ScenarioChoice.ChooseWithoutMine(Catalog, suite.Suite, parts, patterns);
         var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name);
-        using var session = new WatchSession(suite, choice, scenarios, report, parsed.GetValue(_jobs) ?? Environment.ProcessorCount)
+        using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {
             ChooseMine = own => isMine ? ScenarioChoice.Choose(own.Require(), parts, patterns) : own.Suite.Scenarios,
             Findings = choice.IsOwnWork
