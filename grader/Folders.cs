@@ -37,6 +37,11 @@ internal static class Folders
     public static bool IsLink(ref FileSystemEntry entry) =>
         entry.Attributes.HasFlag(FileAttributes.ReparsePoint) && entry.ToFileSystemInfo().LinkTarget is not null;
 
+    /// <summary>Lists the paths of the files that match a pattern, in order and without litter. The folder needn't exist.</summary>
+    public static string[] FilesIn(string folder, string pattern) => Directory.Exists(folder)
+        ? [.. Directory.EnumerateFiles(folder, pattern).Where(path => !Litter.Is(path)).Order(StringComparer.Ordinal)]
+        : [];
+
     /// <summary>Lists the paths of all files below a folder, without following or listing a link.</summary>
     public static IEnumerable<string> FilesWithoutLinks(string folder) => Below(folder).OfType<FileInfo>().Select(file => file.FullName);
 

@@ -55,7 +55,8 @@ internal sealed class DebugCommand(CommandContext context)
         string[] models = Catalog.LabOf(trial.Lab).Models is []
             ? []
             : [$"-p:WithModel={string.Join('+', trial.Models.DefaultIfEmpty(Lab.NoModel))}"];
-        return Dotnet.Run(Catalog.Root, ["build", tests, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
+        string project = SuiteBuild.ProjectIn(Path.Combine(Catalog.Root, tests));
+        return Dotnet.Run(Catalog.Root, ["build", project, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;
     }

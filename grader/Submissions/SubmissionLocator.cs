@@ -36,7 +36,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     public static IReadOnlyList<SourceFile> ReadSkeleton(LabCatalog catalog, Lab lab)
     {
         string folder = Path.Combine(catalog.LabsFolder, lab.Name, "src");
-        bool exists = Directory.Exists(folder) && Directory.EnumerateFiles(folder, "*.cs").Any();
+        bool exists = Folders.FilesIn(folder, "*.cs").Length > 0;
         return exists ? new SubmissionLocator(catalog, lab).Read(folder).Files : [];
     }
 

@@ -14,7 +14,7 @@ internal sealed class FileTree(string root)
     public SourceFile Read(string path) =>
         new(path, InputException.OnFileError($"{path} can't be handed out", () => File.ReadAllBytes(Path.Combine(root, path))));
 
-    /// <summary>Reads the wanted files in a folder and below it, without the output of builds.</summary>
+    /// <summary>Reads the wanted files in a folder and below it, without litter and the output of builds.</summary>
     /// <exception cref="InputException">There are none, or one can't be read.</exception>
     public IReadOnlyList<SourceFile> Walk(string folder, Func<string, bool> isWanted)
     {
@@ -28,15 +28,13 @@ internal sealed class FileTree(string root)
     /// <summary>Reads all files in a folder and below it, with paths that begin at that folder.</summary>
     /// <inheritdoc cref="Walk"/>
     public IEnumerable<SourceFile> ContentOf(string folder) =>
-        Walk(folder, IsNoLitter).Select(file => file with { Path = file.Path[(folder.Length + 1)..] });
-
-    /// <summary>Whether a file is not one of those that editors and file managers leave behind.</summary>
-    public static bool IsNoLitter(string path) => !path.EndsWith('~') && Path.GetFileName(path) is not (".DS_Store" or "Thumbs.db");
+        Walk(folder, _ => true).Select(file => file with { Path = file.Path[(folder.Length + 1)..] });
 
     private IEnumerable<string> Paths(string folder)
     {
         foreach (var entry in new DirectoryInfo(Path.Combine(root, folder)).EnumerateFileSystemInfos())
         {
+            if (Litter.Is(entry.Name)) continue;
             string path = $"{folder}/{entry.Name}";
             if (entry.LinkTarget is not null) throw new InputException($"{path} is a symbolic link, which can't be handed out; replace it with a file");
             if (entry is FileInfo)

@@ -51,10 +51,10 @@ internal static class HandoutFolder
         }
     }
 
-    /// <summary>Lists the paths of a folder's files, with slashes. Git's own files are left out.</summary>
+    /// <summary>Lists the paths of a folder's files, with slashes. Litter and Git's own files are left out.</summary>
     public static IEnumerable<string> FilesIn(UserPath folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
         .Select(found => Path.GetRelativePath(folder, found).Replace(Path.DirectorySeparatorChar, '/'))
-        .Where(path => !path.StartsWith(".git/", StringComparison.Ordinal));
+        .Where(path => !path.StartsWith(".git/", StringComparison.Ordinal) && !Litter.Is(path));
 
     private static void RefuseOthers(UserPath folder, IReadOnlyList<SourceFile> files)
     {

@@ -13,7 +13,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 {
     private const string Header = "| rule | what must hold |";
 
-    private string[] Pages => [.. Directory.EnumerateFiles(folder, "*.md").Order(StringComparer.Ordinal)];
+    private string[] Pages => Folders.FilesIn(folder, "*.md");
 
     private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(File.ReadAllText(page)));
 

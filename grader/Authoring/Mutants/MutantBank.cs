@@ -143,9 +143,7 @@ internal sealed class MutantBank
     private Mutant Whole(string folder) =>
         new(Path.GetFileName(folder), "", "", [], new SubmissionLocator(_catalog, _lab).Read(folder).Files);
 
-    private static string[] Files(string folder, string extension) => Directory.Exists(folder)
-        ? [.. Directory.EnumerateFiles(folder, "*" + extension).Order(StringComparer.Ordinal)]
-        : [];
+    private static string[] Files(string folder, string extension) => Grader.Folders.FilesIn(folder, "*" + extension);
 
     private static string[] Folders(string folder) => Directory.Exists(folder)
         ? [.. Directory.EnumerateDirectories(folder).Order(StringComparer.Ordinal)]

@@ -49,7 +49,7 @@ internal static class Kit
     public static FileTree Files => new(Installation.Folder);
 
     /// <summary>Reads all files.</summary>
-    public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, FileTree.IsNoLitter))
+    public static IEnumerable<SourceFile> All() => Folders.SelectMany(folder => Files.Walk(folder, _ => true))
         .Concat([Files.Read(Readme), .. AuthorsGuides(), Files.Read(GlobalJson), .. RootFiles(), .. Documents(), .. BuildFiles()])
         .DistinctBy(file => file.Path);
 

@@ -61,9 +61,8 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
         Folders.Delete(own);
     }
 
-    // The Finder of macOS adds the last one.
     private static bool IsFeedback(string name) =>
-        name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" or ".DS_Store";
+        name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || Litter.Is(name);
 
     // The comment gets the name of one of the student's files, and a text that is called 'report.pdf' can't be opened.
     private static int RankOf(CanvasDownload download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch

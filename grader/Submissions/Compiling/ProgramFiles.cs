@@ -33,7 +33,7 @@ internal sealed class ProgramFiles(string folder)
 
     // The code and the lists of rules. The list of dependencies stands for the other libraries.
     private static IEnumerable<string> PathsIn(string folder) => ((string[])["labs.dll", "Labs.*.dll", "labs.deps.json", "*.txt"])
-        .SelectMany(pattern => Directory.Exists(folder) ? Directory.GetFiles(folder, pattern) : [])
+        .SelectMany(pattern => Folders.FilesIn(folder, pattern))
         .Order(StringComparer.Ordinal);
 
     private static string TimesIn(string folder) =>

@@ -30,7 +30,7 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
             .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
             .Union(SuiteInputs.FilesOf(catalog.LabsFolder, lab));
         var buildFiles = new[] { clone, Path.Combine(clone, "labs") }
-            .SelectMany(Directory.EnumerateFiles)
+            .SelectMany(folder => Folders.FilesIn(folder, "*"))
             .Where(path => Path.GetExtension(path) is ".props" or ".targets");
         return sources.Concat(buildFiles).All(path => File.Exists(path) && built[path].Contains(HashOf(path)))
             && ReferenceAssemblies().All(path => File.GetLastWriteTimeUtc(path) <= stamp.LastWriteTimeUtc);

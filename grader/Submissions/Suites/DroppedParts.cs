@@ -32,7 +32,7 @@ internal static partial class DroppedParts
     public static Lab LabWithout(LabCatalog catalog, string name)
     {
         var lab = catalog.LabOf(name);
-        bool hasOthers = Directory.EnumerateFiles(Path.Combine(catalog.LabsFolder, name), "*.md", new EnumerationOptions())
+        bool hasOthers = Folders.FilesIn(Path.Combine(catalog.LabsFolder, name), "*.md")
             .Where(File.Exists).SelectMany(File.ReadLines).Select(PartOfHeading)
             .Any(part => part is not null && !lab.Parts.Any(listed => listed.Name == part));
         return hasOthers ? catalog.Open(name).Suite.Lab : lab;

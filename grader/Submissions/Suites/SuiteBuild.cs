@@ -72,6 +72,12 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         }
     }
 
+    /// <summary>Returns the project file of a folder. MSBuild refuses the folder itself if litter there looks like a project.</summary>
+    /// <exception cref="InputException">The folder has none, or several.</exception>
+    public static string ProjectIn(string folder) => Folders.FilesIn(folder, "*.csproj") is [var only]
+        ? only
+        : throw new InputException($"{folder} must contain exactly one project file; restore the folder");
+
     /// <summary>Returns the files of the build.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
@@ -217,9 +223,7 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
 
         // The folder contains the contracts of the suite's lab and of the labs that it builds on.
         var contracts = Directory.EnumerateDirectories(catalog.LabsFolder)
-            .Select(other => Path.Combine(other, "api"))
-            .Where(Directory.Exists)
-            .SelectMany(api => Directory.EnumerateFiles(api, "*.csproj"))
+            .SelectMany(other => Folders.FilesIn(Path.Combine(other, "api"), "*.csproj"))
             .Select(api => Path.Combine(built, Path.GetFileNameWithoutExtension(api) + ".dll"))
             .Where(File.Exists)
             .Distinct()
@@ -227,7 +231,5 @@ internal sealed class SuiteBuild(LabCatalog catalog, string lab, bool withHidden
         return new SuiteFiles(Path.Combine(catalog.LabsFolder, lab, Lab.FileName), assembly, [.. contracts]);
     }
 
-    private string Project() => Directory.Exists(Tests) && Directory.GetFiles(Tests, "*.csproj") is [var only]
-        ? only
-        : throw new InputException($"{Tests} must contain exactly one project file; restore the folder");
+    private string Project() => ProjectIn(Tests);
 }

@@ -93,7 +93,7 @@ internal sealed partial class ResultsLayout(UserPath path)
             var settings = new FileInfo(Path.Combine(folder, SettingsFile));
             bool isPlain = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
             if (isPlain && Settings().IsMatch(File.ReadAllText(settings.FullName))) return true;
-            string[] entries = Directory.GetFileSystemEntries(folder);
+            string[] entries = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !Litter.Is(entry))];
             return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depth - 1));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
