@@ -8,6 +8,10 @@ internal static class RealPath
     /// <summary>Returns a path without symbolic links and <c>..</c>. Parts that don't exist yet stay unchanged.</summary>
     public static string Of(string path) => Follow(Path.GetFullPath(path), LinksMax);
 
+    /// <summary>Returns a path in the form that is nearest to a working directory.</summary>
+    /// <remarks>On Linux and macOS, that has no links, even if the user has entered it through one. On Windows, it keeps them.</remarks>
+    public static string Like(string here, string path) => Of(here) == Path.TrimEndingDirectorySeparator(here) ? Of(path) : path;
+
     /// <summary>Whether two paths lead to the same place. On Windows, neither case nor the kind of slash matters.</summary>
     public static bool AreSame(string one, string other) => Path.GetRelativePath(Of(one), Of(other)) == ".";
 

@@ -33,8 +33,14 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
     public static string FromHere(LabCatalog catalog, string path)
     {
         string whole = Path.GetFullPath(path, catalog.Root);
-        string relative = Path.GetRelativePath(catalog.Here, whole).Replace(Path.DirectorySeparatorChar, '/');
-        return relative.StartsWith("../..", StringComparison.Ordinal) ? whole.Replace(Path.DirectorySeparatorChar, '/') : relative;
+        string relative = Relative(whole);
+        // A path through a symbolic link may only seem to leave the working directory.
+        string direct = StepsUp(relative) > 0 ? Relative(RealPath.Like(catalog.Here, whole)) : relative;
+        if (StepsUp(direct) < StepsUp(relative)) relative = direct;
+        return StepsUp(relative) > 1 ? whole.Replace(Path.DirectorySeparatorChar, '/') : relative;
+
+        string Relative(string file) => Path.GetRelativePath(catalog.Here, file).Replace(Path.DirectorySeparatorChar, '/');
+        static int StepsUp(string way) => way.Split('/').Count(name => name == "..");
     }
 
     /// <summary>Makes the paths in a text begin at the working directory. This is the form for the terminal.</summary>

@@ -79,7 +79,11 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     private static LabCatalog Locate(CommandContext context)
     {
         if (context.Variable(RootVariable) is { Length: > 0 } given)
-            return new LabCatalog(Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, context.Folder)));
+        {
+            string named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, context.Folder));
+            return new LabCatalog(RealPath.Like(context.Folder, named));
+        }
+
         if (!Installation.IsPackage) return new LabCatalog(Installation.Folder);
         return Repository.RootAbove(context.Folder) is { } root ? new(root) : new(context.Folder, Installation.Folder);
     }
