@@ -13,15 +13,18 @@ internal static class CommandLine
 {
     private const int MessageMax = 100_000;
 
+    private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null };
+
     /// <summary>Runs the command that the arguments name.</summary>
     /// <returns>The process's exit status.</returns>
     public static int Run(string[] arguments, CommandContext context)
     {
+        context = context.InWindow();
         try
         {
             var root = Root(context);
-            var parsed = root.Parse(WithHelpOption(root, arguments), new ParserConfiguration { ResponseFileTokenReplacer = null });
-            if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments));
+            var parsed = root.Parse(WithHelpOption(root, arguments), Parser);
+            if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments, new MeantCommand(root, Parser, context)));
             RefuseEmpty(parsed);
             RefuseOptions(parsed, context);
             return parsed.Invoke(new InvocationConfiguration
@@ -111,23 +114,34 @@ internal static class CommandLine
             throw new InputException(ExplainUnknown(parsed.CommandResult.Command, unknown));
     }
 
-    private static string Explain(ParseResult parsed, string[] arguments)
+    private static string Explain(ParseResult parsed, string[] arguments, MeantCommand meant)
     {
         var command = parsed.CommandResult.Command;
         if (parsed.UnmatchedTokens is [var unknown, ..])
-            return ExplainUnknown(command, unknown);
+        {
+            return meant.For(arguments) is { } guess
+                ? $"{Unknown(command, unknown)}; did you mean this?\n  {guess}"
+                : ExplainUnknown(command, unknown);
+        }
+
         if (command is RootCommand && arguments.Length == 0) return Overview.FirstSteps;
         return $"{parsed.Errors[0].Message.TrimEnd('.')}; {SeeHelp(command)}";
     }
 
-    private static string ExplainUnknown(Command command, string unknown)
+    private static string ExplainUnknown(Command command, string unknown) => $"{Unknown(command, unknown)}; {Hint(command, unknown)}";
+
+    private static string Unknown(Command command, string word)
+    {
+        if (word.StartsWith('-')) return $"unknown option '{word}'";
+        return command is RootCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
+    }
+
+    private static string Hint(Command command, string word)
     {
         string help = SeeHelp(command);
-        var options = command.Options.Select(option => option.Name);
-        if (unknown.StartsWith('-')) return $"unknown option '{unknown}'; {Nearest.Hint(unknown, options, help)}";
-        return command is RootCommand
-            ? $"unknown command '{unknown}'; {Nearest.Hint(unknown, command.Subcommands.Select(verb => verb.Name), help)}"
-            : $"unexpected argument '{unknown}'; {help}";
+        if (word.StartsWith('-')) return Nearest.Hint(word, command.Options.Select(option => option.Name), help);
+        if (command is not RootCommand) return help;
+        return Nearest.Hint(MeantCommand.NameFor(word) ?? word, command.Subcommands.Select(verb => verb.Name), help);
     }
 
     private static string SeeHelp(Command command) => command is RootCommand ? "see labs --help" : $"see labs {command.Name} --help";

@@ -17,7 +17,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
           {ShellWord.Launcher} list         shows the labs; each has its task in labs/LAB/README.md
           {ShellWord.Launcher} grade LAB    tests your code in labs/LAB/src, and shows its points
           {ShellWord.Launcher} status       shows your last points, and what to do next
-          {ShellWord.Launcher} --help       lists all commands for students, instructors and lab authors
+          {ShellWord.Launcher} --help       lists the commands for students and course staff
         """;
 
     /// <inheritdoc/>
@@ -39,11 +39,13 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
         $"  For LAB, write a name from '{ShellWord.Launcher} list'.",
     ];
 
+    // A small terminal shows only the end, so the example is there.
     private IEnumerable<string> ForAll(RootCommand root) =>
     [
-        $"{root.Description}", "", .. Example(), "", "Usage:", "  labs COMMAND [options]",
+        $"{root.Description}", "", "Usage:", "  labs COMMAND [options]",
         .. audiences.SelectMany(audience => Table(audience).Prepend($"Commands for {audience.Name}:").Prepend("")),
         "", "'labs COMMAND --help' lists a command's options, and 'labs --version' prints the version.",
+        "", .. Example(),
     ];
 
     private IEnumerable<string> ForStudents()

@@ -52,7 +52,7 @@ internal sealed class UpdateCommand(CommandContext context)
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
         UpdateChecks.Check(plan, isForced);
         string report = UpdateReport.Of(plan);
-        Context.Output.Write(report);
+        Context.Print(report.TrimEnd('\n'));
         if (plan.IsUpToDate) return;
         if (isDryRun)
         {

@@ -35,6 +35,13 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
             IsErrorOnTerminal = !Console.IsErrorRedirected,
         };
 
+    /// <summary>Returns a context whose lines are fitted to the window. Files and pipes get them as they are.</summary>
+    public CommandContext InWindow() => this with
+    {
+        Output = WindowWidth is null ? Output : new WindowWriter(Output, Width),
+        Error = IsErrorOnTerminal ? new WindowWriter(Error, Width) : Error,
+    };
+
     /// <summary>Resolves a path that the user has given.</summary>
     [return: NotNullIfNotNull(nameof(given))]
     public UserPath? PathOf(string? given) =>
@@ -42,4 +49,7 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
 
     /// <summary>Prints a line on the standard output.</summary>
     public void Print(string line) => Output.WriteLine(line);
+
+    // Some terminals don't know their width.
+    private int Width() => WindowWidth?.Invoke() is > 0 and int width ? width : Screen.Width;
 }

@@ -15,7 +15,7 @@ internal static class JobLog
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
         if (!IsOn(context)) return;
-        Annotations.Write(context.Output, report, root is null ? null : InRepository(context, root));
+        Annotations.Write(WindowWriter.Beneath(context.Output), report, root is null ? null : InRepository(context, root));
     }
 
     // GitHub expects paths relative to the repository's root, which may be in any folder.

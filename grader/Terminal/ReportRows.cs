@@ -18,7 +18,7 @@ internal static class ReportRows
     /// <summary>Prints the lines.</summary>
     public static void Print(this IAnsiConsole console, IEnumerable<ReportLine> lines)
     {
-        foreach (string row in console.Rows(lines)) console.Print(row);
+        foreach (string row in console.Rows(lines)) console.PrintFitted(row);
     }
 
     private static List<string> Wrap(IAnsiConsole console, ReportLine line)

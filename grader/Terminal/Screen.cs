@@ -21,14 +21,17 @@ internal static class Screen
             ColorSystem = isTerminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
             Interactive = isTerminal ? InteractionSupport.Detect : InteractionSupport.No,
             Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
-            Out = new AnsiConsoleOutput(context.Output),
+            Out = new AnsiConsoleOutput(WindowWriter.Beneath(context.Output)),
         });
         if (!isTerminal) console.Profile.Width = PlainWidth;
         return console;
     }
 
-    /// <summary>Prints a line as it is. The console's own layout would wrap long lines.</summary>
-    public static void Print(this IAnsiConsole console, string line) => console.Profile.Out.Writer.WriteLine(line);
+    /// <summary>Prints a line, and fits it to a terminal. The console's own layout would break commands, even in a pipe.</summary>
+    public static void Print(this IAnsiConsole console, string line) => console.PrintFitted(console.Fit(line));
+
+    /// <summary>Prints rows that already fit the window.</summary>
+    public static void PrintFitted(this IAnsiConsole console, string rows) => console.Profile.Out.Writer.WriteLine(rows);
 
     /// <summary>Prints lines as they are, while <see cref="Watch"/> runs. Any thread may call this.</summary>
     public static void PrintAboveBar(this IAnsiConsole console, IEnumerable<string> lines)
@@ -37,7 +40,7 @@ internal static class Screen
         string text = string.Join(newLine, lines);
         // The console moves its bar only below what it writes itself, and a control code is the only text that it doesn't wrap.
         if (console.Profile.Capabilities is { Interactive: true, Ansi: true }) console.Write(new ControlCode(EraseBelow + text + newLine));
-        else console.Print(text);
+        else console.PrintFitted(text);
     }
 
     /// <summary>Breaks a line between its words if the output is a terminal.</summary>

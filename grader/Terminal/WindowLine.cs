@@ -4,29 +4,45 @@ using Labs.Testing;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>Fits a line of a report into a window, so that the terminal breaks no word, path or seed.</summary>
+/// <summary>Fits text into a window, so that the terminal breaks no word, path or seed.</summary>
 internal static partial class WindowLine
 {
-    /// <summary>Breaks a line between its words, and indents the rest. A word that is wider than the window stays whole.</summary>
-    /// <remarks>A command must stay one line, so that it can be pasted into any shell. It gets spaces up to the window's edge
-    /// instead.</remarks>
-    public static string Fit(string line, int width)
-    {
-        if (line.Length <= width || width <= 0) return line;
-        bool isCommand = line.Contains($"{ShellWord.Launcher} ", StringComparison.Ordinal);
-        int indent = Indent().Match(line).Length;
-        if (!isCommand) return string.Join(Environment.NewLine, new ReportLine(line[..indent], line[indent..]).Wrap(width));
+    // Stands for the spaces of a command while its line is wrapped.
+    private const char Glue = '\0';
 
+    /// <summary>Breaks each line between its words, and indents the rest. A word that is wider than the window stays whole.</summary>
+    /// <remarks>A command must stay one line, so that it can be pasted into any shell. If it is too long, it gets spaces up to the
+    /// window's edge instead.</remarks>
+    public static string Fit(string text, int width)
+    {
+        if (text.Length <= width || width <= 0) return text;
+        return string.Join(Environment.NewLine, text.Split(["\r\n", "\n"], StringSplitOptions.None).SelectMany(line => Rows(line, width)));
+    }
+
+    private static IEnumerable<string> Rows(string line, int width)
+    {
+        if (line.Length <= width || LaidOut().IsMatch(line)) return [line];
+        string glued = Command().Replace(line, command => command.Value.Replace(' ', Glue));
+        // A third of the window remains for the text.
+        int indent = Head().Match(glued[..(width * 2 / 3)]).Length;
+        return new ReportLine(glued[..indent], glued[indent..]).Wrap(width)
+            .Select(row => indent == 0 ? row.TrimStart(' ') : row)
+            .Select(row => Padded(row.Replace(Glue, ' '), indent, width));
+    }
+
+    private static string Padded(string row, int indent, int width)
+    {
+        if (row.Length <= width) return row;
         var text = new StringBuilder();
         int column = 0;
-        foreach (Match match in Argument().Matches(line))
+        foreach (Match match in Argument().Matches(row))
         {
             string word = match.Value;
-            if (column > 0 && column + word.Length > width)
+            string bare = word.TrimStart();
+            if (column > 0 && column + word.Length > width && bare.Length < width)
             {
                 text.Append(' ', width - column);
-                word = word.TrimStart();
-                word = new string(' ', Math.Max(1, Math.Min(indent, width - word.Length))) + word;
+                word = new string(' ', Math.Max(1, Math.Min(indent, width - bare.Length))) + bare;
                 column = 0;
             }
 
@@ -37,9 +53,25 @@ internal static partial class WindowLine
         return text.ToString();
     }
 
-    // Matches the spaces at the start, with a label in a column of its own.
-    [GeneratedRegex(@"\A *(?:\w+  +)?", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Indent();
+    // A row with colours is already fitted. A line of code and the marks below it must break at the same column.
+    [GeneratedRegex(@"\e|\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex LaidOut();
+
+    // Matches what precedes the text: columns, an indented label, the mark of a list's item, or spaces.
+    [GeneratedRegex(@"\A(?:.*\S  +(?=\S)| +\w+: | *(?:\d+\.|-) | *)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Head();
+
+    // A command ends with its quotation marks, or else with its clause. The words labs, dotnet, git and cd also occur in prose.
+    [GeneratedRegex(
+        """
+        (?<=\A|[ ]) '(?:\S*[/\\]lab|labs|dotnet|git)[ ][^']*'
+        | (?: (?<=\A|[ ]) (?:\S*[/\\]lab|'[^']*/lab'|"[^"]*\\lab")
+            | (?<=\A[ ]*|[ ][ ]|:[ ]|\b(?:[Rr]un|see|use|with|write|under)[ ]) (?:labs|dotnet|git|cd) )
+          [ ] (?:'[^']*'|"[^"]*"|(?![,;][ ]).)*
+        """,
+        RegexOptions.IgnorePatternWhitespace,
+        matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Command();
 
     [GeneratedRegex(""" *(?:'[^']*'|"[^"]*"|\\'|[^ ])+""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Argument();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Labs.Grader.Terminal;
 using Labs.Reporting;
 using Labs.Testing;
 using Spectre.Console;
@@ -73,7 +74,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         Print(Covered(search, found));
     }
 
-    public void Print(string line) => console.Profile.Out.Writer.WriteLine(line);
+    public void Print(string line) => console.Print(line);
 
     private string Covered(ExhaustiveSearch search, FoundFailure? found)
     {

@@ -100,6 +100,5 @@ internal sealed class ShrinkReport(IAnsiConsole console, LoadedSubmission submis
         var number => $"{number:N0} faults or delays",
     };
 
-    // The console's own layout would wrap long lines.
-    private void Print(string line) => console.Profile.Out.Writer.WriteLine(line);
+    private void Print(string line) => console.Print(line);
 }

@@ -68,14 +68,14 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     {
         string tests = IsMineExample ? $"The example in {MyTests.Folder}" : "Your own tests";
         _mine = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
-        console.Print(console.Fit(_mine[0]));
+        console.Print(_mine[0]);
     }
 
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
     /// <param name="failure">The first failure; null if there is none.</param>
     public void AddLab(FailureReport? failure) => console.Print(failure is null
         ? "The lab's scenarios: one trial of each passes."
-        : console.Fit(PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}")));
+        : PlainText.Line($"The lab's scenarios: {failure.Title} fails: {failure.ReasonText}"));
 
     /// <summary>Shows that the last failure is fixed.</summary>
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
@@ -143,7 +143,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         if (_isTerminal && blocks.Sum(HeightOf) + RowsBelow > console.Profile.Height) blocks.Add(reminder);
         foreach (string[] block in blocks)
         {
-            if (block.Length > 0) console.Print(string.Join(Environment.NewLine, block.Append("")));
+            if (block.Length > 0) console.PrintFitted(string.Join(Environment.NewLine, block.Append("")));
         }
 
         if (end.Length > 0) console.Print(end);

@@ -44,8 +44,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         lock (_lock)
         {
             string time = at > TimeSpan.Zero ? $"{Seconds(at),8}  " : "";
-            if (console.Profile.Capabilities.Interactive) console.WriteLine(time + text);
-            else console.Print(time + text);
+            console.PrintAboveBar([console.Fit(time + text)]);
         }
     }
 

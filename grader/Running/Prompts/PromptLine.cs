@@ -38,7 +38,9 @@ internal sealed class PromptLine(CommandContext context)
     {
         lock (_lock)
         {
-            context.Output.Write(_isShown ? $"{Erase}{line}\n{Mark}{Shown}" : $"{line}\n");
+            if (_isShown) context.Output.Write(Erase);
+            context.Print(line);
+            if (_isShown) context.Output.Write($"{Mark}{Shown}");
             context.Output.Flush();
         }
     }
