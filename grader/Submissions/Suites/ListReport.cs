@@ -1,3 +1,4 @@
+using Labs.Grader.Terminal;
 using Labs.Testing;
 using Spectre.Console;
 
@@ -28,19 +29,27 @@ internal sealed class ListReport(IAnsiConsole console)
     /// <summary>Prints a lab's scenarios.</summary>
     public void Print(Suite suite)
     {
-        var table = new Table().Border(TableBorder.Simple).AddColumns("Part", "Scenario");
-        table.AddColumn(new TableColumn("Points").RightAligned()).AddColumn(new TableColumn("Trials").RightAligned());
-        foreach (var part in suite.Lab.Parts)
+        var rows = suite.Lab.Parts.SelectMany(part => RowsOf(suite, part));
+        if (console.Profile.Out.IsTerminal)
         {
-            foreach (var scenario in suite.Scenarios.Where(scenario => scenario.Part == part.Name))
-            {
-                string name = Markup.Escape(scenario.Name) + (scenario.IsHidden ? " (hidden)" : "");
-                table.AddRow(part.Name, name, $"{scenario.Points}", $"{scenario.Trials}");
-            }
-
-            if (part.HiddenPoints > 0) table.AddRow(part.Name, "(hidden scenarios)", $"{part.HiddenPoints}", "");
+            // In a narrow window, a table would break the long names, and they could not be copied.
+            foreach (var row in rows.Prepend(new Row("Part", "Scenario", "Points", "Trials")))
+                console.Print($"{row.Part,-4} {row.Points,6} {row.Trials,6}  {row.Name}");
+            return;
         }
 
+        var table = new Table().Border(TableBorder.Simple).AddColumns("Part", "Scenario");
+        table.AddColumn(new TableColumn("Points").RightAligned()).AddColumn(new TableColumn("Trials").RightAligned());
+        foreach (var row in rows) table.AddRow(row.Part, Markup.Escape(row.Name), row.Points, row.Trials);
         console.Write(table);
     }
+
+    private static IEnumerable<Row> RowsOf(Suite suite, LabPart part)
+    {
+        foreach (var scenario in suite.Scenarios.Where(scenario => scenario.Part == part.Name))
+            yield return new(part.Name, scenario.Name + (scenario.IsHidden ? " (hidden)" : ""), $"{scenario.Points}", $"{scenario.Trials}");
+        if (part.HiddenPoints > 0) yield return new(part.Name, "(hidden scenarios)", $"{part.HiddenPoints}", "");
+    }
+
+    private sealed record Row(string Part, string Name, string Points, string Trials);
 }

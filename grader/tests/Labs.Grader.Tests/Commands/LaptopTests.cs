@@ -1,5 +1,8 @@
+using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Grader.Commands;
+using Labs.Grader.Submissions;
+using Spectre.Console;
 
 namespace Labs.Grader.Tests;
 
@@ -29,8 +32,20 @@ public sealed class LaptopTests
 
         CommandLine.Run(arguments, context);
 
-        var rows = screen.ToString().Split(Environment.NewLine).SelectMany(row => row.Split('\n')).SelectMany(row => row.Chunk(Width));
-        Assert.That(rows.SelectMany(row => WordsOf(new string(row))), Is.Not.Empty.And.EqualTo(WordsOf(piped.Output + piped.Error)));
+        Assert.That(WordsOnScreen(screen, Width), Is.Not.Empty.And.EqualTo(WordsOf(piped.Output + piped.Error)));
+    }
+
+    [Test]
+    public void A_narrow_window_breaks_no_name_in_the_list_of_scenarios()
+    {
+        const int Narrow = 40;
+        using var screen = new StringWriter { NewLine = "\n" };
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new Window(screen, Narrow) });
+        var suite = new LabCatalog(LabsProcess.Root).Open("echo").Suite;
+
+        new ListReport(console).Print(suite);
+
+        Assert.That(WordsOnScreen(screen, Narrow), Is.SupersetOf(suite.Scenarios.Select(scenario => scenario.Name)));
     }
 
     [TestCase("list keeper")]
@@ -84,4 +99,19 @@ public sealed class LaptopTests
     }
 
     private static string[] WordsOf(string text) => text.Split([' ', '\n', '\r'], StringSplitOptions.RemoveEmptyEntries);
+
+    // A terminal breaks a long line at its edge.
+    private static string[] WordsOnScreen(StringWriter screen, int width) =>
+        [.. screen.ToString().Split('\n', '\r').SelectMany(line => line.Chunk(width)).SelectMany(row => WordsOf(new string(row)))];
+
+    private sealed record Window(TextWriter Writer, int Width) : IAnsiConsoleOutput
+    {
+        public bool IsTerminal => true;
+
+        public int Height => 24;
+
+        public void SetEncoding(Encoding encoding)
+        {
+        }
+    }
 }
