@@ -19,8 +19,7 @@ internal sealed class WorkflowTests
     public void The_jobs_for_Windows_and_macOS_run_both_commands_of_the_README()
     {
         var commands = PageCommands.BlocksOf(WorkingTree.Files.Single(file => file.Path == "README.md")).First();
-        var steps = Find(".github/workflows/ci.yml", @"(?<=run: ).*\S")
-            .Select(step => step.Replace("${{ matrix.lab }}", "./lab", StringComparison.Ordinal));
+        var steps = Find(".github/workflows/ci.yml", @"(?<=run: ).*\S");
 
         Assert.That(commands, Has.Exactly(2).Items);
         Assert.That(commands, Is.SubsetOf(steps));
