@@ -1,6 +1,6 @@
 namespace Labs.ShardKvLab;
 
-/// <summary>The assignment of all shards to groups. <c>JsonSerializer</c> can serialize it.</summary>
+/// <summary>The assignment of all shards to groups. <c>LabCodec.EncodeToString</c> turns it into a value for the store.</summary>
 /// <remarks><see cref="With"/>, <see cref="Without"/> and <see cref="WithOwner"/> only compute the next configuration. Your controller
 /// moves the data.</remarks>
 /// <param name="Number">The configuration's number: 0 for <see cref="Empty"/>, and 1 more for each change.</param>

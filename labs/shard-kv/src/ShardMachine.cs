@@ -1,8 +1,10 @@
+using Labs.Framework;
 using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab;
 
 /// <summary>The state machine of a group: the content of its shards, and what it has to know about all others.</summary>
+/// <remarks><see cref="LabCodec"/> turns commands, answers and snapshots into bytes, and back.</remarks>
 internal sealed class ShardMachine : IStateMachine
 {
     // TODO(A): add what the group knows about each shard. Keep what moves with the shard in one object.
@@ -17,7 +19,7 @@ internal sealed class ShardMachine : IStateMachine
 
     public ReadOnlyMemory<byte> Snapshot()
     {
-        // TODO(A): serialize everything that the machine knows, also about shards that it doesn't serve.
+        // TODO(A): encode everything that the machine knows, also about shards that it doesn't serve.
         throw new NotImplementedException("ShardMachine.Snapshot: part A is not written yet");
     }
 

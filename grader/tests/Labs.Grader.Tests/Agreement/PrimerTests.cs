@@ -27,6 +27,10 @@ public sealed class PrimerTests
                 await PassAsync(10.Milliseconds());
                 await inbox.InvokeAsync((Inbox one) => one.Add("item"));
                 Expect.Safety(await taken == "item", "loses no item");
+                var (machine, restored) = (new StockMachine(), new StockMachine());
+                machine.Apply(StockMachine.BuyTea());
+                restored.Restore(machine.Snapshot());
+                Expect.Safety(LabCodec.Decode<int>(restored.Apply(LabCodec.Encode(new Count("tea")))) == 3, "snapshot");
             }
         }
 
