@@ -49,7 +49,7 @@ public sealed class GeneratorUses : IIncrementalGenerator
     private static string? AdviceFor(ITypeSymbol? attribute, ISymbol? member) => attribute?.ToDisplayString() switch
     {
         "System.Text.Json.Serialization.JsonSerializableAttribute" when member is ITypeSymbol { BaseType.Name: "JsonSerializerContext" } =>
-            "call JsonSerializer without a context, and delete this class; messages and saved state need no JSON",
+            "use LabCodec.Encode and LabCodec.Decode, and delete this class; messages and saved state need no JSON",
         "System.Text.RegularExpressions.GeneratedRegexAttribute" => "use new Regex(...) in an instance field",
         "System.Runtime.InteropServices.LibraryImportAttribute" => "write the method in C#",
         _ => null,

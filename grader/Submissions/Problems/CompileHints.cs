@@ -25,9 +25,24 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         var model = compilation.GetSemanticModel(node.SyntaxTree);
         if (DoubleDefinition.Is(error)) return DoubleDefinition.Explain(problem, error, node, model);
         if (UnknownName.Is(error)) problem = UnknownName.Explain(problem, node, model);
-        return (ForCourse(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text) ?? ForLanguage(error.Id)) is { } help
-            ? problem with { Help = help }
-            : problem;
+        string? help = ForCourse(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text)
+            ?? ForCreation(error.Id, node, model)
+            ?? ForLanguage(error.Id);
+        return help is null ? problem : problem with { Help = help };
+    }
+
+    // The compiler blames the arguments of a constructor, but '[]' has none, and an immutable collection has no public constructor.
+    private static string? ForCreation(string id, SyntaxNode node, SemanticModel model)
+    {
+        var creation = node.Parent is ObjectCreationExpressionSyntax named && named.Type == node ? named : node;
+        if (id is not ("CS1729" or "CS7036" or "CS9214")) return null;
+        if (creation is not (CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax)) return null;
+        var types = model.GetTypeInfo(creation);
+        if ((types.Type ?? types.ConvertedType) is not INamedTypeSymbol type) return null;
+        string name = type.ToMinimalDisplayString(model, node.SpanStart);
+        bool hasConstructor = type.InstanceConstructors.Any(one => model.IsAccessible(node.SpanStart, one));
+        if (!hasConstructor && type.GetMembers("Empty").Any(member => member.IsStatic)) return $"begin with {name}.Empty instead";
+        return creation is CollectionExpressionSyntax ? $"'[...]' can't create this type; write new {name}(...) with its arguments" : null;
     }
 
     private static SourceProblem OutsideClasses(SourceProblem problem, SyntaxNode node) =>

@@ -81,6 +81,21 @@ public sealed class CompileErrorTests
                 void O() => node.Handle((Ask ask) => ask.Is ? new Yes() : new No());
             }
             """)]),
+        ("collections that can't be created this way", [("A.cs", """
+            using System.Collections.Immutable;
+            using System.Collections.ObjectModel;
+
+            class A
+            {
+                ImmutableSortedDictionary<string, int> _values = [];
+                ImmutableSortedDictionary<int, int> _votes = new();
+                object _log = new ImmutableList<int>();
+                ReadOnlyDictionary<int, int> _view = [];
+                object M() => new State([]);
+            }
+
+            record State(ImmutableSortedDictionary<long, int> Sessions);
+            """)]),
         ("a long line", [("A.cs", $"class A {{ /* {new string('a', 200)} */ int N = \"\u001b[2J\"; /* {new string('z', 200)} */ }}")]),
     ];
 
