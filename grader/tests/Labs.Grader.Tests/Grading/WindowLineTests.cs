@@ -43,7 +43,7 @@ public sealed class WindowLineTests
     [TestCase("  '/my course/lab' replay one --scenario Logs_survive --seed 0x0123456789abcdef")]
     [TestCase(@"  run      .\lab replay one --scenario Logs_survive --submission ""my own, new labs"" --with-model none")]
     [TestCase("  labs batch one downloads --out results --deadline '2027-01-01 12:00, 10% a day' --resume")]
-    [TestCase("  cd '/home/a student/with a very long name/of a folder for the course'")]
+    [TestCase("  cd '/courses/a term/with a very long name/of a folder for the course'")]
     public void Each_kind_of_command_stays_one_line_even_if_it_is_fitted_twice(string command)
     {
         for (int width = 40; width <= 100; width++)
