@@ -24,9 +24,9 @@ internal sealed class CourseSources
     }
 
     /// <summary>Returns all sources that the compiler needs for a version of a submission.</summary>
-    public ReadSubmission With(Candidate candidate) => new([.. _labs.Select(lab => SourcesOf(lab, candidate))], Root: null);
+    public ReadSubmission With(SubmittedVersion version) => new([.. _labs.Select(lab => SourcesOf(lab, version))], Root: null);
 
-    private LabSources SourcesOf(Lab lab, Candidate candidate) => _references.TryGetValue(lab.Name, out var reference)
+    private LabSources SourcesOf(Lab lab, SubmittedVersion version) => _references.TryGetValue(lab.Name, out var reference)
         ? ReadSubmission.Reference(lab, reference)
-        : ReadSubmission.Submitted(lab, candidate.Sources[lab.Name], _skeletons[lab.Name]);
+        : ReadSubmission.Submitted(lab, version.Sources[lab.Name], _skeletons[lab.Name]);
 }

@@ -7,10 +7,10 @@ namespace Labs.Grader.Classes;
 internal interface IVersionGrader
 {
     /// <summary>Grades a version of a submission, with all trials or with those of a preview.</summary>
-    Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel);
+    Graded Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel);
 
     /// <summary>Writes the pictures of the version that counts, and adds the evidence of the same runs to its result.</summary>
-    Graded Explain(ClassSubmission submission, Candidate candidate, Graded graded, CancellationToken cancel);
+    Graded Explain(ClassSubmission submission, SubmittedVersion version, Graded graded, CancellationToken cancel);
 }
 
 /// <summary>The result of a version.</summary>

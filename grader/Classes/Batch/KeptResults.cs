@@ -44,9 +44,9 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
 
     /// <summary>Whether a version of a submission needs no new trials, because a stored result is for it.</summary>
     /// <remarks>This release tries again to read a submission that it couldn't read.</remarks>
-    public bool Keeps(LabResult result, Candidate candidate) =>
-        (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && candidate.IsSourceOf(result) && (IsCurrent(result)
-            ? candidate.Hash.Length > 0 && result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(one => one.Name))
+    public bool Keeps(LabResult result, SubmittedVersion version) =>
+        (result.Lab, result.BaseSeed) == (_now.Lab, request.BaseSeed) && version.IsSourceOf(result) && (IsCurrent(result)
+            ? version.Hash.Length > 0 && result.Tests.Select(test => test.Name).SequenceEqual(request.Scenarios.Select(one => one.Name))
                 && (result.Refusal is not null || result.Tests.Zip(request.Scenarios).All(pair => IsComplete(pair.First, pair.Second)))
             : !request.Regrade && results.Batches.Any(batch => IsOf(result, batch)));
 
@@ -80,7 +80,7 @@ internal sealed class KeptResults(BatchRequest request, ResultsFolder results)
                 + $". --regrade grades all of them with release {Release.Current}.";
         return NameList.Note(
             "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have resubmitted, add --only NAME",
-            graded.Where(row => Candidate.LacksHash(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
+            graded.Where(row => SubmittedVersion.LacksHash(row.Result!)).Select(row => row.Submission.Name)).Prepend(mixture);
     }
 
     private static bool IsOf(LabResult result, BatchSettings batch) => (result.Framework, result.SuiteHash) == (batch.Release, batch.Suite);

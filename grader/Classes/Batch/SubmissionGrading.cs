@@ -17,8 +17,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         string journal = folder.Journal();
         var known = folder.Find();
         var graded = new Dictionary<string, Graded>();
-        var unsaved = new List<Candidate>();
-        var counted = request.Rules.Choose(submission, candidate => Of(candidate).Result, known).Counted;
+        var unsaved = new List<SubmittedVersion>();
+        var counted = request.Rules.Choose(submission, version => Of(version).Result, known).Counted;
         var own = Of(counted);
         existed = ReferenceEquals(own.Result, known);
         if (counted.IsOtherCommit) WriteCopy(counted);
@@ -26,25 +26,25 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         File.Delete(journal);
         return own.Result;
 
-        Graded Of(Candidate candidate)
+        Graded Of(SubmittedVersion version)
         {
-            if (graded.TryGetValue(candidate.Key, out var done)) return done;
+            if (graded.TryGetValue(version.Key, out var done)) return done;
             // The next version takes over the journal, so an interruption would lose the last one.
             Save();
-            var other = folder.Find(candidate);
-            var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, candidate));
-            done = KeepOrGrade(submission, candidate, kept, cancel);
-            graded[candidate.Key] = done;
-            bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, candidate);
-            if (candidate.Hash.Length > 0 && !isStored) unsaved.Add(candidate);
-            bool hasSeveral = graded.Count > 1 || submission.Candidates.Count > 1 || candidate.IsOtherCommit;
+            var other = folder.Find(version);
+            var kept = new[] { known, other }.FirstOrDefault(result => IsKept(result, version));
+            done = KeepOrGrade(submission, version, kept, cancel);
+            graded[version.Key] = done;
+            bool isStored = ReferenceEquals(done.Result, kept) && IsKept(other, version);
+            if (version.Hash.Length > 0 && !isStored) unsaved.Add(version);
+            bool hasSeveral = graded.Count > 1 || submission.Candidates.Count > 1 || version.IsOtherCommit;
             if (hasSeveral) Save();
             return done;
         }
 
         void Save()
         {
-            foreach (var candidate in unsaved) folder.Write(candidate, graded[candidate.Key].Result);
+            foreach (var version in unsaved) folder.Write(version, graded[version.Key].Result);
             unsaved.Clear();
         }
 
@@ -61,38 +61,38 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The preliminary result of the first version, or its final one if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
-        var candidate = request.Rules.Choose(submission, _ => null).Counted;
-        return results.Of(submission).Find() is { } known && _kept.Keeps(known, candidate)
+        var version = request.Rules.Choose(submission, _ => null).Counted;
+        return results.Of(submission).Find() is { } known && _kept.Keeps(known, version)
             ? known
-            : grader.Grade(submission, candidate, trials, cancel).Result;
+            : grader.Grade(submission, version, trials, cancel).Result;
     }
 
     // Neither a decided time nor one without a zone is stored, because the decision and the deadline's zone may still change.
-    private static LabResult WithTime(LabResult result, Candidate candidate) => result with
+    private static LabResult WithTime(LabResult result, SubmittedVersion version) => result with
     {
-        Commit = candidate.Git?.Value.Commit,
-        HandedInAt = candidate.At is { } at ? at.Zone is { } zone ? at.In(zone) : null : candidate.Git?.Value.At,
-        Notes = candidate.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
+        Commit = version.Git?.Value.Commit,
+        HandedInAt = version.At is { } at ? at.Zone is { } zone ? at.In(zone) : null : version.Git?.Value.At,
+        Notes = version.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
     // The commands that replay a failure need the sources in a folder.
-    private static void WriteCopy(Candidate candidate) =>
-        OutputFile.WriteAll(candidate.Path, candidate.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
+    private static void WriteCopy(SubmittedVersion version) =>
+        OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
     // A stored refusal may have been the machine's fault, and compiling again costs little.
-    private Graded KeepOrGrade(ClassSubmission submission, Candidate candidate, LabResult? kept, CancellationToken cancel)
+    private Graded KeepOrGrade(ClassSubmission submission, SubmittedVersion version, LabResult? kept, CancellationToken cancel)
     {
         if (kept is not null && (kept.Refusal is null || !request.Regrade)) return new Graded(kept);
-        var graded = grader.Grade(submission, candidate, previewTrials: null, cancel);
+        var graded = grader.Grade(submission, version, previewTrials: null, cancel);
         return kept is not null && kept.Refusal == graded.Result.Refusal ? new Graded(kept) : graded;
     }
 
-    private bool IsKept(LabResult? result, Candidate candidate) =>
-        request.Only is null && result is not null && _kept.Keeps(result, candidate);
+    private bool IsKept(LabResult? result, SubmittedVersion version) =>
+        request.Only is null && result is not null && _kept.Keeps(result, version);
 
-    private IEnumerable<string> Log(Candidate candidate, LabResult result, GradeRequest? grade)
+    private IEnumerable<string> Log(SubmittedVersion version, LabResult result, GradeRequest? grade)
     {
-        yield return $"submission: {PlainText.Line(Path.GetFileName(candidate.Path))}";
+        yield return $"submission: {PlainText.Line(Path.GetFileName(version.Path))}";
         yield return $"graded as: {request.Settings()}";
         if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";
         foreach (var (test, failure) in result.Tests.SelectMany(test => test.Failures, (test, failure) => (test, failure)))

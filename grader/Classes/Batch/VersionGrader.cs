@@ -11,16 +11,16 @@ internal sealed class VersionGrader(BatchRequest request, ResultsFolder results,
     private readonly KeptResults _kept = new(request, results);
 
     /// <inheritdoc/>
-    public Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
+    public Graded Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel)
     {
-        if (candidate.Git?.Value == CloneState.Changed)
+        if (version.Git?.Value == CloneState.Changed)
             throw new GraderException("the clone changed while it was read, so it has no score yet; continue with --resume");
 
         // No source is read here, so a refusal is about the bytes that were hashed, or about why there are none.
         try
         {
-            if (candidate.Refusal is { } refusal) throw new InputException(refusal);
-            var grade = Load(submission, candidate, cancel);
+            if (version.Refusal is { } refusal) throw new InputException(refusal);
+            var grade = Load(submission, version, cancel);
             using var journal = Open(results.Of(submission).Journal(), grade.Identity);
             journal.IsForPreview = previewTrials is not null;
             // Trials that hang in a preview get their full time limit in the full grading.
@@ -33,17 +33,17 @@ internal sealed class VersionGrader(BatchRequest request, ResultsFolder results,
         catch (InputException error)
         {
             string reason =
-                PlainText.Lines(error.Message.Replace(Path.GetFullPath(candidate.Path), submission.Name, StringComparison.Ordinal));
+                PlainText.Lines(error.Message.Replace(Path.GetFullPath(version.Path), submission.Name, StringComparison.Ordinal));
             var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, reason);
-            return new Graded(result with { SubmissionHash = candidate.Hash, Models = request.Course.ModelsOf(request.Suite.Suite.Lab) });
+            return new Graded(result with { SubmissionHash = version.Hash, Models = request.Course.ModelsOf(request.Suite.Suite.Lab) });
         }
     }
 
     /// <inheritdoc/>
-    public Graded Explain(ClassSubmission submission, Candidate candidate, Graded graded, CancellationToken cancel)
+    public Graded Explain(ClassSubmission submission, SubmittedVersion version, Graded graded, CancellationToken cancel)
     {
         var folder = results.Of(submission);
-        var grade = graded.Request ?? (graded.Result.Refusal is null ? Load(submission, candidate, cancel) : null);
+        var grade = graded.Request ?? (graded.Result.Refusal is null ? Load(submission, version, cancel) : null);
         if (grade is null || !_kept.IsCurrent(graded.Result))
         {
             folder.WritePictures(new Dictionary<string, byte[]>());
@@ -57,9 +57,9 @@ internal sealed class VersionGrader(BatchRequest request, ResultsFolder results,
         return new Graded(FailureEvidence.Add(graded.Result, failures), grade);
     }
 
-    private GradeRequest Load(ClassSubmission submission, Candidate candidate, CancellationToken cancel)
+    private GradeRequest Load(ClassSubmission submission, SubmittedVersion version, CancellationToken cancel)
     {
-        var choice = request.Course with { Given = candidate.Path, Recorded = request.CourseSources.With(candidate) };
+        var choice = request.Course with { Given = version.Path, Recorded = request.CourseSources.With(version) };
         var loaded = LoadedSubmission.Load(compiler, request.Suite, choice, cancel);
         return new GradeRequest(request, loaded with { Name = submission.Name });
     }

@@ -8,10 +8,10 @@ namespace Labs.Grader.Classes;
 /// <summary>All that one student or group has handed in.</summary>
 /// <param name="Name">The submission's name. The results have a folder of the same name.</param>
 /// <param name="Candidates">The versions that may count: the latest attempt first, and in each attempt the usual folder first.</param>
-internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Candidates)
+internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersion> Candidates)
 {
     /// <summary>The version that counts if nothing speaks against it.</summary>
-    public Candidate First => Candidates[0];
+    public SubmittedVersion First => Candidates[0];
 
     /// <summary>The authors, as the download names them.</summary>
     public IReadOnlyList<Person> Authors { get; init; } = [Person.Called(Name)];
@@ -20,26 +20,26 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<Candidate> Can
     public string? Doubt { get; init; }
 
     /// <summary>The names of the submission's files and folders at the top of the download.</summary>
-    public IEnumerable<string> Entries => Candidates.SelectMany(candidate => candidate.Entries).Distinct();
+    public IEnumerable<string> Entries => Candidates.SelectMany(version => version.Entries).Distinct();
 
     /// <summary>The labels of all versions, including those that a decision leaves out.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
     /// <summary>All names by which a decision can refer to the submission.</summary>
-    public IEnumerable<string> Names => Entries.Prepend(Name).Concat(Candidates.Select(candidate => candidate.Label)).Distinct();
+    public IEnumerable<string> Names => Entries.Prepend(Name).Concat(Candidates.Select(version => version.Label)).Distinct();
 
     /// <summary>Whether the submission has nothing but the skeleton.</summary>
-    public bool IsUnchanged => Candidates.All(candidate => candidate.IsUnchanged);
+    public bool IsUnchanged => Candidates.All(version => version.IsUnchanged);
 
     /// <summary>Whether the submission may have work, which it hasn't if it is the skeleton or has no sources.</summary>
     public bool MayHaveWork => !IsUnchanged && !First.IsEmpty;
 }
 
 /// <summary>A version of a submission that may count: one folder with sources, in one attempt.</summary>
-internal sealed record Candidate : Inspection
+internal sealed record SubmittedVersion : Inspection
 {
     /// <summary>Makes a version with what was found when it was opened.</summary>
-    public Candidate(string label, UserPath path, Inspection? found = null)
+    public SubmittedVersion(string label, UserPath path, Inspection? found = null)
         : base(found ?? new Inspection()) => (Label, Path) = (label, path);
 
     /// <summary>The name for messages and decisions: the entry of the download, and the folder in it if it has several.</summary>

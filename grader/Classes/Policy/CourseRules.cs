@@ -42,15 +42,15 @@ internal sealed class CourseRules
     /// <param name="submission">The submission.</param>
     /// <param name="resultOf">Returns a version's stored result, or null. It is called only if that can change a score.</param>
     /// <param name="last">The result that counted in the last run, which has the time that its sources had then; or null.</param>
-    public CountedWork Choose(ClassSubmission submission, Func<Candidate, LabResult?> resultOf, LabResult? last = null)
+    public CountedWork Choose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> resultOf, LabResult? last = null)
     {
         ClassSubmission[] team = [.. Authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var results = new VersionResults(MaxScore, version => resultOf(version) is { } stored ? Rubric.Apply(stored) : null);
         var versions = VersionList.Of(submission, team, version => LatenessOf(submission, team, version, GradedAt(version)), results);
-        return new CountedWork(submission.Name, versions, results, Attempts, _haveTimes);
+        return CountedWork.GradeAndChoose(submission.Name, versions, results, Attempts, _haveTimes);
 
         // A stored time may be that of another attempt with the same sources.
-        DateTimeOffset? GradedAt(Candidate version) =>
+        DateTimeOffset? GradedAt(SubmittedVersion version) =>
             submission.Labels.Count < 2 && !version.IsOtherCommit && IsFor(last, version) ? last?.HandedInAt : null;
     }
 
@@ -60,7 +60,7 @@ internal sealed class CourseRules
     /// <param name="resultOf">Returns the stored result of one of several versions, or null.</param>
     /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
     public GradedSubmission Apply(
-        ClassSubmission submission, LabResult? stored, Func<Candidate, LabResult?>? resultOf = null, string? absence = null)
+        ClassSubmission submission, LabResult? stored, Func<SubmittedVersion, LabResult?>? resultOf = null, string? absence = null)
     {
         var work = Choose(submission, version => IsFor(stored, version) ? stored : resultOf?.Invoke(version), stored);
         var counted = work.Counted;
@@ -121,15 +121,15 @@ internal sealed class CourseRules
     }
 
     // A class that is known only by its names has no hashes to compare.
-    private static bool IsFor(LabResult? result, Candidate version) =>
+    private static bool IsFor(LabResult? result, SubmittedVersion version) =>
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
     // A team has one score. If several members hand in its sources, they count from the earliest time, and with all extensions.
-    private Lateness LatenessOf(ClassSubmission submission, ClassSubmission[] copies, Candidate candidate, DateTimeOffset? gradedAt)
+    private Lateness LatenessOf(ClassSubmission submission, ClassSubmission[] copies, SubmittedVersion version, DateTimeOffset? gradedAt)
     {
         RosterStudent[] team = [.. copies.SelectMany(Authorship.Of)];
-        if (copies.Length == 1 || candidate.IsOtherCommit)
-            return new Lateness(submission.Name, candidate, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
+        if (copies.Length == 1 || version.IsOtherCommit)
+            return new Lateness(submission.Name, version, team, team, Deadline, KnownTimes) { GradedAt = gradedAt };
 
         var times = copies.OrderBy(copy => TimeOf(copy).At ?? AssumedTime(copy.First)).Select(TimeOf).ToList();
         var earliest = times[0];
@@ -142,7 +142,8 @@ internal sealed class CourseRules
 
         Lateness TimeOf(ClassSubmission copy) => new(copy.Name, copy.First, Authorship.Of(copy), team, Deadline, KnownTimes);
 
-        static DateTimeOffset AssumedTime(Candidate version) => version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
+        static DateTimeOffset AssumedTime(SubmittedVersion version) =>
+            version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
     }
 
     private static IEnumerable<Fact> FactsOf(ClassSubmission submission, CountedWork work, int score)

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? Result)
 {
     /// <summary>The version that the result is for.</summary>
-    public required Candidate Counted { get; init; }
+    public required SubmittedVersion Counted { get; init; }
 
     /// <summary>The students of the roster who get the points.</summary>
     public IReadOnlyList<RosterStudent> Authors { get; init; } = [];

@@ -6,13 +6,13 @@ namespace Labs.Grader.Classes;
 
 /// <summary>How late one version of a submission is, and what that costs.</summary>
 /// <param name="name">The submission's name.</param>
-/// <param name="candidate">The version.</param>
+/// <param name="version">The version.</param>
 /// <param name="authors">The students who have handed it in.</param>
 /// <param name="team">The students who share its score, and so their extensions.</param>
 /// <param name="ofClass">The class's deadline; null if there is none.</param>
 /// <param name="known">The sources that the written times are for.</param>
 internal sealed class Lateness(
-    string name, Candidate candidate, IReadOnlyList<RosterStudent> authors, RosterStudent[] team, Deadline? ofClass, KnownTimes known)
+    string name, SubmittedVersion version, IReadOnlyList<RosterStudent> authors, RosterStudent[] team, Deadline? ofClass, KnownTimes known)
 {
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
     private readonly Deadline? _deadline = ofClass?.With(team.SelectMany(member => member.Extensions));
@@ -35,27 +35,27 @@ internal sealed class Lateness(
     /// <inheritdoc cref="SubmissionTimes.IsOfCommit"/>
     public bool IsOfCommit => Times.IsOfCommit;
 
-    private SubmissionTimes Times => field ??= new SubmissionTimes(name, candidate, authors, Zone, known) { GradedAt = GradedAt };
+    private SubmissionTimes Times => field ??= new SubmissionTimes(name, version, authors, Zone, known) { GradedAt = GradedAt };
 
     private DateTimeZone Zone => ofClass?.Zone ?? Zones.OfMachine;
 
     /// <summary>Subtracts the penalty from a score. Work without a known time has none.</summary>
     /// <param name="score">The points of the scenarios.</param>
-    /// <param name="freeDays">More days without a penalty.</param>
-    public decimal ScoreOf(int score, int freeDays = 0)
+    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+    public decimal ScoreOf(int score, int lateDays = 0)
     {
         if (At is not { } at || _deadline is null)
             return score;
 
-        return _deadline.WithLateDays(freeDays).ScoreOf(score, at);
+        return _deadline.WithLateDays(lateDays).ScoreOf(score, at);
     }
 
     /// <summary>Returns the most that a score could keep, however the instructor answers the question about the time.</summary>
     /// <inheritdoc cref="ScoreOf"/>
-    public decimal HighestScoreOf(int score, int freeDays)
+    public decimal HighestScoreOf(int score, int lateDays)
     {
-        decimal kept = ScoreOf(score, freeDays);
-        if (kept == score || At is not { } at || DoubtsAbout(score, freeDays) is not { } doubts)
+        decimal kept = ScoreOf(score, lateDays);
+        if (kept == score || At is not { } at || DoubtsAbout(score, lateDays) is not { } doubts)
             return kept;
 
         return doubts.Highest(at, _teamRows);
@@ -74,10 +74,10 @@ internal sealed class Lateness(
     /// <summary>Returns the question if some evidence leads to another score; null if none does.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
     /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    /// <param name="freeDays">More days without a penalty.</param>
-    public OpenQuestion? Question(int score, bool othersHaveTimes, int freeDays = 0)
+    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+    public OpenQuestion? Question(int score, bool othersHaveTimes, int lateDays = 0)
     {
-        if (DoubtsAbout(score, freeDays) is not { } doubts)
+        if (DoubtsAbout(score, lateDays) is not { } doubts)
             return null;
 
         if (At is not { } at)
@@ -90,7 +90,7 @@ internal sealed class Lateness(
     public Fact? Describe(int score)
     {
         bool canHavePenalty = ofClass is not null && At is not null;
-        if (candidate.IsLate == true && !canHavePenalty)
+        if (version.IsLate == true && !canHavePenalty)
             return new Fact("marked as late by Canvas, but no penalty applies", Reasons.Waived);
 
         if (ofClass is null || _deadline is null)
@@ -99,20 +99,20 @@ internal sealed class Lateness(
         if (At is { } at)
             return new Fact($"{TimeText(at, ofClass)}; {ExtensionText(ofClass, _deadline)}", ReasonToCheck(score, at, ofClass));
 
-        return candidate.IsLate == false
+        return version.IsLate == false
             ? new Fact("on time: Canvas doesn't mark it as late")
             : new Fact("the time is unknown, so it counts as on time", Reasons.NoTime);
     }
 
-    private TimeDoubts? DoubtsAbout(int score, int freeDays)
+    private TimeDoubts? DoubtsAbout(int score, int lateDays)
     {
         if (ofClass is null || _deadline is not { HasPenalty: true })
             return null;
 
-        return new TimeDoubts(name, candidate, Times, ofClass.WithLateDays(freeDays), _deadline.WithLateDays(freeDays))
+        return new TimeDoubts(name, version, Times, ofClass.WithLateDays(lateDays), _deadline.WithLateDays(lateDays))
         {
             Score = score,
-            Kept = ScoreOf(score, freeDays),
+            Kept = ScoreOf(score, lateDays),
         };
     }
 

@@ -4,12 +4,12 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Collects the times that the decisions, the roster, the download and Git give to one version of a submission.</summary>
 /// <param name="name">The submission's name.</param>
-/// <param name="candidate">The version.</param>
+/// <param name="version">The version.</param>
 /// <param name="authors">The students who have handed it in.</param>
 /// <param name="zone">The zone of times that have none.</param>
 /// <param name="known">The sources that the written times are for.</param>
 internal sealed class SubmissionTimes(
-    string name, Candidate candidate, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, KnownTimes known)
+    string name, SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, KnownTimes known)
 {
     /// <summary>The time that these sources had when they were graded; null if it is unknown.</summary>
     public DateTimeOffset? GradedAt { get; init; }
@@ -21,7 +21,7 @@ internal sealed class SubmissionTimes(
     public IReadOnlyList<SourcedTime> All => field ??= Find();
 
     /// <summary>The times from the decisions or the roster, which don't change by themselves when the sources do.</summary>
-    public IEnumerable<WrittenTime> Written => candidate switch
+    public IEnumerable<WrittenTime> Written => version switch
     {
         { IsOtherCommit: true } => [],
         { DecidedAt: { } decided } => [new WrittenTime(name, decided, "decision")],
@@ -29,7 +29,7 @@ internal sealed class SubmissionTimes(
     };
 
     /// <summary>The time that the instructor has given to the submission, or else to this commit; null for most.</summary>
-    public Moment? Decided => candidate.DecidedAt ?? Commit()?.Decisions.Select(one => one.At).FirstOrDefault(at => at is not null);
+    public Moment? Decided => version.DecidedAt ?? Commit()?.Decisions.Select(one => one.At).FirstOrDefault(at => at is not null);
 
     /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
     public bool IsOfCommit => Commit() is not null && !Written.Any();
@@ -43,19 +43,19 @@ internal sealed class SubmissionTimes(
         get
         {
             if (IsOfCommit) return Commit()?.Name ?? name;
-            return candidate is { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? candidate.Label : name;
+            return version is { Age: > 0, DecidedAt: null, IsOtherCommit: false } ? version.Label : name;
         }
     }
 
-    private bool DownloadSaysNothing => candidate.At is null && candidate.IsLate is null;
+    private bool DownloadSaysNothing => version.At is null && version.IsLate is null;
 
     /// <summary>Returns the clone if the time of its commit matters; otherwise null.</summary>
     public CloneState? Commit()
     {
-        if (!DownloadSaysNothing || candidate.DecidedAt is not null)
+        if (!DownloadSaysNothing || version.DecidedAt is not null)
             return null;
 
-        if (candidate.Git?.Value is not { At: { } committed } clone)
+        if (version.Git?.Value is not { At: { } committed } clone)
             return null;
 
         // Work is committed before it is handed in, so only a later commit contradicts the roster.
@@ -66,11 +66,11 @@ internal sealed class SubmissionTimes(
     /// <summary>Returns a written time that was first read with other sources, and that nothing confirms; null if there is none.</summary>
     public WrittenTime? Outdated()
     {
-        bool hasOwnEvidence = candidate.At is not null || candidate.IsLate == false || Commit() is not null;
-        if (hasOwnEvidence && candidate.DecidedAt is null)
+        bool hasOwnEvidence = version.At is not null || version.IsLate == false || Commit() is not null;
+        if (hasOwnEvidence && version.DecidedAt is null)
             return null;
 
-        return Written.FirstOrDefault(time => known.IsOutdated(time, candidate.Hash));
+        return Written.FirstOrDefault(time => known.IsOutdated(time, version.Hash));
     }
 
     private List<SourcedTime> Find()
@@ -83,14 +83,14 @@ internal sealed class SubmissionTimes(
         bool isFromMoodle = Rows.Any(row => row.LateMark is not null);
         if (isFromMoodle && times is [var listed, ..])
         {
-            var earlier = known.Of(authors[0].Login, candidate.Hash).Where(at => at.Clock < listed.At.Clock);
+            var earlier = known.Of(authors[0].Login, version.Hash).Where(at => at.Clock < listed.At.Clock);
             times.AddRange(earlier.Select(at => new SourcedTime(at, "an earlier worksheet")));
         }
 
-        if (candidate.At is { } own)
+        if (version.At is { } own)
             times.Add(new SourcedTime(own, "the download"));
 
-        if (candidate.Uploads is [{ ReceiptAt: { } receipt }, ..])
+        if (version.Uploads is [{ ReceiptAt: { } receipt }, ..])
             times.Add(new SourcedTime(receipt, "its receipt"));
 
         var clone = Commit();
@@ -98,7 +98,7 @@ internal sealed class SubmissionTimes(
             times.Add(new SourcedTime(Moment.Of(commit.At), $"commit {commit.ShortId}"));
 
         // The same sources were handed in again, or the history was rewritten.
-        var current = candidate.At?.In(zone) ?? clone?.At;
+        var current = version.At?.In(zone) ?? clone?.At;
         if (GradedAt is { } graded && graded < current)
             times.Add(new SourcedTime(Moment.Of(graded), "when these sources were graded"));
 
@@ -109,15 +109,15 @@ internal sealed class SubmissionTimes(
     private List<SourcedTime> Listed()
     {
         // A roster has only the time of the latest attempt.
-        bool isLatestAttempt = candidate.Age == 0;
-        if (candidate.IsOtherCommit || (!isLatestAttempt && !DownloadSaysNothing))
+        bool isLatestAttempt = version.Age == 0;
+        if (version.IsOtherCommit || (!isLatestAttempt && !DownloadSaysNothing))
             return [];
 
         List<SourcedTime> times = [];
         foreach (var row in Rows)
         {
             if (row.HandedInAt is not { } at) continue;
-            bool isOnlyDayOfDownload = at.IsDateOnly && at.Clock.Date == candidate.At?.Clock.Date;
+            bool isOnlyDayOfDownload = at.IsDateOnly && at.Clock.Date == version.At?.Clock.Date;
             if (!isOnlyDayOfDownload) times.Add(new SourcedTime(at, row.Place));
         }
 

@@ -2,11 +2,11 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Looks for evidence about a submission's time that would lead to another score, and turns it into a question.</summary>
 /// <param name="name">The submission's name.</param>
-/// <param name="candidate">The version.</param>
+/// <param name="version">The version.</param>
 /// <param name="times">Its times.</param>
 /// <param name="ofClass">The class's deadline.</param>
 /// <param name="own">The deadline after the team's extensions.</param>
-internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTimes times, Deadline ofClass, Deadline own)
+internal sealed class TimeDoubts(string name, SubmittedVersion version, SubmissionTimes times, Deadline ofClass, Deadline own)
 {
     private const string WriteTime = $"write its time in the column 'submitted' of {Decisions.FileName}";
 
@@ -29,19 +29,19 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
             .FirstOrDefault(cell => cell.Value is null || ChangesScore(cell.Value.In(ofClass.Zone)));
         string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
 
-        if (candidate.IsLate == false)
+        if (version.IsLate == false)
             return null;
 
-        if (candidate.IsLate == true)
+        if (version.IsLate == true)
             return Ask("is marked as late, but the time is unknown", fix);
 
-        if (candidate.Uploads is [{ UnreadTime: { } text }, ..])
+        if (version.Uploads is [{ UnreadTime: { } text }, ..])
             return Ask($"has the time '{text}', which can't be read", fix);
 
         if (unread is not null)
             return Ask($"has no known time, but {unread.Problem}", fix);
 
-        if (candidate.Git is not null)
+        if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
         return othersHaveTimes ? Ask("has no known time, although most submissions have one", fix) : null;
@@ -114,7 +114,7 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
             return $"has only a date ({first.Source}), but the penalty depends on the time of day";
 
         bool isLongBefore = ofClass.End - at > DistanceMax;
-        bool isLongAfter = at - ofClass.End > DistanceMax && candidate.DecidedAt is null;
+        bool isLongAfter = at - ofClass.End > DistanceMax && version.DecidedAt is null;
         if (times.Written.Any() && (isLongBefore || isLongAfter))
             return $"has the time {first}, which is more than {DistanceMax.Days} days from the deadline";
 
@@ -130,15 +130,15 @@ internal sealed class TimeDoubts(string name, Candidate candidate, SubmissionTim
         if (times.Decided is not null)
             return null;
 
-        if (candidate.IsLate == false && CostsPoints)
+        if (version.IsLate == false && CostsPoints)
             return "Canvas doesn't mark it as late";
 
         // The other marks are about the latest attempt.
-        if (candidate.Age > 0 || candidate.IsOtherCommit)
+        if (version.Age > 0 || version.IsOtherCommit)
             return null;
 
         bool isEarly = (ofClass with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
-        if (candidate.IsLate == true && isEarly)
+        if (version.IsLate == true && isEarly)
             return "Canvas marks it as late";
 
         if (times.Rows.Max(row => row.LateMark) is not { } moodle)

@@ -92,8 +92,8 @@ internal sealed class MatchingTable
     private static MatchingRow RowOf(string entry, GradedSubmission graded, MatchingRow counted)
     {
         if (graded.Counted.Entries.Contains(entry)) return counted with { Item = entry };
-        var own = graded.Submission.Candidates.Where(candidate => candidate.Entries.Contains(entry)).ToList();
-        var row = graded.Hold is { } question && own.Exists(candidate => question.Rows.Contains(candidate.Label))
+        var own = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
+        var row = graded.Hold is { } question && own.Exists(version => question.Rows.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
             : new MatchingRow(OfDownload, "", Outcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
         return row with { Item = entry, Time = $"{own[0].DecidedAt ?? own[0].At}" };

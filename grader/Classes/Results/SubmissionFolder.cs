@@ -19,12 +19,12 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     /// <exception cref="InputException">The file is damaged.</exception>
     public LabResult? Find() => Read(ResultsLayout.ResultName);
 
-    /// <summary>Reads the result of one of several candidates; null if it was not graded.</summary>
+    /// <summary>Reads the result of one of several versions; null if it was not graded.</summary>
     /// <inheritdoc cref="Find()"/>
-    public LabResult? Find(Candidate candidate) => candidate.Hash.Length == 0 ? null : Read(NameOf(candidate));
+    public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(NameOf(version));
 
-    /// <summary>Writes the result of one of several candidates.</summary>
-    public void Write(Candidate candidate, LabResult result) => Write(NameOf(candidate), result);
+    /// <summary>Writes the result of one of several versions.</summary>
+    public void Write(SubmittedVersion version, LabResult result) => Write(NameOf(version), result);
 
     /// <summary>Writes the files of the result that counts.</summary>
     /// <remarks>The result comes last, so it proves that the others exist.</remarks>
@@ -50,7 +50,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     /// <remarks>Failures with the same cause share a picture.</remarks>
     public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
 
-    private static string NameOf(Candidate candidate) => $"candidate-{candidate.Hash[..16]}.json";
+    private static string NameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";
 
     private void Write(string file, LabResult result)
     {

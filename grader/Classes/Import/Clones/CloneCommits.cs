@@ -55,7 +55,7 @@ internal sealed class CloneCommits
     /// <param name="snapshot">The commit's sources.</param>
     /// <param name="checkedOut">The clone's own version. A time from the download or a decision applies to all its commits.</param>
     /// <param name="sources">The opened sources; null if only the time is needed.</param>
-    public Candidate VersionOf(Snapshot snapshot, Candidate checkedOut, Inspection? sources = null) =>
+    public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null) =>
         new($"commit {snapshot.First.ShortId}", _copies.Change(path => $"{path}~{snapshot.First.ShortId}"), sources)
         {
             IsOtherCommit = true,

@@ -1,9 +1,9 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Turns the uploads of a student or group into the candidates that may count.</summary>
+/// <summary>Turns the uploads of a student or group into the versions that may count.</summary>
 /// <param name="settings">The decisions, and the inspector.</param>
 /// <param name="unpacker">Gets the files that need a copy.</param>
-/// <param name="leftOut">Gets the uploads that are part of no candidate.</param>
+/// <param name="leftOut">Gets the uploads that are part of no version.</param>
 internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<LeftOut> leftOut)
 {
     private const string LinkRefusal = "the submission is a symbolic link; submit the folder itself";
@@ -31,16 +31,16 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
     public ClassSubmission Open(string name, IReadOnlyList<Upload[]> attempts)
     {
         var all = attempts.Index().SelectMany(attempt => Open(name, attempt.Item, attempt.Index)).ToList();
-        var kept = Unless(all, one => one.Version.IsEmpty);
+        var kept = Unless(all, one => one.Sources.IsEmpty);
         kept = Unless(kept, one => Decisions.Ignoring(one.Label) is not null);
         var decided = kept.FindAll(one => Decisions.Chooses(one.Label) && one.Label != name && !one.Entries.Contains(one.Label));
         if (decided.Count == 0) decided = kept.FindAll(one => one.Entries.Any(Decisions.Chooses));
         if (decided.Count > 0) kept = decided;
-        if (kept[0].Version.IsEmpty) kept = [kept[0]];
+        if (kept[0].Sources.IsEmpty) kept = [kept[0]];
 
         foreach (var other in all.ExceptBy(kept.Select(one => one.Age), one => one.Age))
         {
-            leftOut.AddRange(other.Entries.Select(entry => other.Version.IsEmpty && other.Age < kept[0].Age
+            leftOut.AddRange(other.Entries.Select(entry => other.Sources.IsEmpty && other.Age < kept[0].Age
                 ? new LeftOut(entry, "this attempt has no sources of the lab, so an earlier one counts")
                 : new LeftOut(entry, $"{kept[0].Label} counts", Outcome.Replaced) { IsRoutine = true }));
         }
@@ -48,7 +48,7 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         var paths = kept.Select(one => one.Age).Distinct().Index()
             .ToDictionary(age => age.Item, age => age.Index == 0 ? name : $"{name}~{age.Item + 1}");
         var uploads = attempts[kept[0].Age];
-        return new ClassSubmission(name, [.. kept.Select(one => CandidateOf(one, paths[one.Age], one.Age == kept[0].Age ? name : null))])
+        return new ClassSubmission(name, [.. kept.Select(one => VersionOf(one, paths[one.Age], one.Age == kept[0].Age ? name : null))])
         {
             Authors = uploads[0].Authors,
             Doubt = uploads.Select(upload => upload.Doubt).FirstOrDefault(doubt => doubt is not null),
@@ -87,14 +87,14 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
         return inspector.Inspect(name, files is null ? uploads[0].Entry.OpenOnDisk : () => Unpacker.Open(name, uploads, files));
     }
 
-    private Candidate CandidateOf(Found found, string copy, string? submission)
+    private SubmittedVersion VersionOf(Found found, string copy, string? submission)
     {
-        var (label, uploads, age, version, number) = found;
+        var (label, uploads, age, sources, number) = found;
         string ofFolder = $"{copy}~folder-{number + 1}";
-        var path = version is { IsUsual: false, Refusal: null } ? unpacker.Plan(ofFolder, version.Files)
+        var path = sources is { IsUsual: false, Refusal: null } ? unpacker.Plan(ofFolder, sources.Files)
             : IsOnDisk(uploads) ? uploads[0].Entry.Path
             : unpacker.Plan(copy, uploads);
-        var candidate = new Candidate(label, path, version)
+        var version = new SubmittedVersion(label, path, sources)
         {
             Age = age,
             Uploads = uploads,
@@ -103,16 +103,16 @@ internal sealed class Attempts(ImportSettings settings, Unpacker unpacker, List<
             DecidedAt = found.Entries.Prepend(label).Prepend(submission ?? label).Select(Decisions.TimeOf)
                 .FirstOrDefault(decided => decided is not null),
         };
-        if (!IsOnDisk(uploads)) return candidate;
-        var onDisk = new VersionOnDisk(uploads[0].Entry, version, settings, unpacker.PathOf(version.IsUsual ? copy : ofFolder));
-        return candidate with
+        if (!IsOnDisk(uploads)) return version;
+        var onDisk = new VersionOnDisk(uploads[0].Entry, sources, settings, unpacker.PathOf(sources.IsUsual ? copy : ofFolder));
+        return version with
         {
             Git = onDisk.IsClone ? new(onDisk.ReadClone) : null,
             HasChanged = onDisk.HasChanged,
         };
     }
 
-    private sealed record Found(string Label, Upload[] Uploads, int Age, SourceVersion Version, int Number)
+    private sealed record Found(string Label, Upload[] Uploads, int Age, SourceVersion Sources, int Number)
     {
         public string[] Entries { get; } = [.. Uploads.Select(upload => upload.Entry.Name)];
     }

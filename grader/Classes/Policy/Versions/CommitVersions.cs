@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// <param name="latenessOf">Returns the time of a version.</param>
 /// <param name="results">The results of the submission's versions.</param>
 internal sealed class CommitVersions(
-    CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<Candidate, Lateness> latenessOf, VersionResults results)
+    CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results)
 {
     // A team that squashes its pull requests leaves many old branches behind.
     private const int UnmergedMax = 3;
@@ -52,7 +52,7 @@ internal sealed class CommitVersions(
         if (snapshot == head.Snapshot) return checkedOut;
         if (_versions.GetValueOrDefault(snapshot) is { } known) return known;
 
-        var latest = checkedOut.Sources;
+        var latest = checkedOut.Open();
         var unopened = commits.VersionOf(snapshot, latest);
         var version = new WorkVersion(latenessOf(unopened), () => commits.VersionOf(snapshot, latest, commits.Open(snapshot)), results)
         {

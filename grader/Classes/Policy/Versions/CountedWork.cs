@@ -13,13 +13,7 @@ internal sealed class CountedWork
     private readonly AttemptPolicy _policy;
     private readonly bool _othersHaveTimes;
 
-    /// <summary>Chooses a version for each number of late days. This asks for all results that matter, and for no other.</summary>
-    /// <param name="name">The submission's name.</param>
-    /// <param name="versions">Its versions.</param>
-    /// <param name="results">Their results.</param>
-    /// <param name="policy">What the instructor says about attempts.</param>
-    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    public CountedWork(string name, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
+    private CountedWork(string name, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
     {
         _name = name;
         _versions = versions;
@@ -27,19 +21,20 @@ internal sealed class CountedWork
         _policy = policy;
         _othersHaveTimes = othersHaveTimes;
 
-        var choice = VersionChoice.Of(versions, policy, lateDays: 0);
+        var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         Version = choice.Counted;
-        Question = QuestionAbout(choice, lateDays: 0);
-        WithLateDays = Question is null ? TryLateDays() : LateDayScores.None;
+        Counted = Version.Open();
+        Question = GradeAndAsk(choice, lateDays: 0);
+        WithLateDays = Question is null ? GradeWithLateDays() : LateDayScores.None;
         // A question about late days holds back only the total. But a 0 is not final while another version could get points.
-        if (WithLateDays.HasRivals && Version.Points(lateDays: 0) == 0) Question ??= WithLateDays.Question;
+        if (WithLateDays.HasRivals && Version.RecallPoints(lateDays: 0) == 0) Question ??= WithLateDays.Question;
     }
 
     /// <summary>The version that counts without shared late days.</summary>
     public WorkVersion Version { get; }
 
     /// <summary>Its sources.</summary>
-    public Candidate Counted => Version.Sources;
+    public SubmittedVersion Counted { get; }
 
     /// <summary>What the instructor must decide before its points count; null for most.</summary>
     public OpenQuestion? Question { get; }
@@ -50,29 +45,40 @@ internal sealed class CountedWork
     /// <inheritdoc cref="VersionResults.IsWaiting"/>
     public bool IsWaiting => _results.IsWaiting;
 
+    /// <summary>Chooses a version for each number of late days. This grades all versions that matter, and no other.</summary>
+    /// <param name="name">The submission's name.</param>
+    /// <param name="versions">Its versions.</param>
+    /// <param name="results">Their results.</param>
+    /// <param name="policy">What the instructor says about attempts.</param>
+    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
+    public static CountedWork GradeAndChoose(
+        string name, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes) =>
+        new(name, versions, results, policy, othersHaveTimes);
+
     /// <inheritdoc cref="VersionText.AboutCommits"/>
     public Fact? DescribeCommits() => VersionText.AboutCommits(_versions, Version, _policy);
 
-    private LateDayScores TryLateDays()
+    private LateDayScores GradeWithLateDays()
     {
         int useful = Math.Min(LateDaysMax, _versions.HandedIn.Concat(_versions.Commits).Max(version => version.Lateness.Days));
         List<decimal> points = [];
         for (int days = 1; days <= useful; days++)
         {
-            var choice = VersionChoice.Of(_versions, _policy, days);
-            if (QuestionAbout(choice, days) is { } question)
+            var choice = VersionChoice.GradeAndChoose(_versions, _policy, days);
+            var question = GradeAndAsk(choice, days);
+            if (question is not null)
             {
                 string problem = $"with {Count(days, "shared late day")}, {question.Problem}";
                 return new LateDayScores(points, question with { Problem = problem }) { HasRivals = choice.Rivals.Count > 0 };
             }
 
-            points.Add(choice.Counted.Lateness.ScoreOf(choice.Counted.Result?.Score ?? 0, days));
+            points.Add(choice.Counted.RecallPoints(days) ?? 0);
         }
 
         return new LateDayScores(points, Question: null);
     }
 
-    private OpenQuestion? QuestionAbout(Choice choice, int lateDays)
+    private OpenQuestion? GradeAndAsk(Choice choice, int lateDays)
     {
         // Before the grading, the best version is not known. That needs no decision.
         var rivals = _policy == AttemptPolicy.Best && IsWaiting ? [] : choice.Rivals;
@@ -80,18 +86,23 @@ internal sealed class CountedWork
         // The answer about a time may settle the choice, so it comes first.
         foreach (var version in rivals.Prepend(choice.Counted))
         {
-            if (TimeQuestion(version, lateDays) is { } question) return question;
+            var question = GradeAndCheckTime(version, lateDays);
+            if (question is not null) return question;
         }
 
         if (rivals.Count > 0)
             return VersionText.WhichCounts(_name, choice, _policy, lateDays);
 
-        return choice.Counted.Sources.Refusal is { } refusal ? VersionText.Unopened(_name, refusal) : null;
+        return choice.Counted.Open().Refusal is { } refusal ? VersionText.Unopened(_name, refusal) : null;
     }
 
     // The time of work without points doesn't matter.
-    private OpenQuestion? TimeQuestion(WorkVersion version, int lateDays) =>
-        version.IsGradable && version.AssumedScore > 0 ? version.Lateness.Question(version.AssumedScore, _othersHaveTimes, lateDays) : null;
+    private OpenQuestion? GradeAndCheckTime(WorkVersion version, int lateDays)
+    {
+        var grade = version.Grade();
+        if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) return null;
+        return version.Lateness.Question(grade.Score, _othersHaveTimes, lateDays);
+    }
 }
 
 /// <summary>What shared late days would give a submission.</summary>

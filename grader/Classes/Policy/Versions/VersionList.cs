@@ -22,19 +22,19 @@ internal sealed record VersionList(
     /// <param name="latenessOf">Returns the time of a version.</param>
     /// <param name="results">The results of its versions.</param>
     public static VersionList Of(
-        ClassSubmission submission, IReadOnlyList<ClassSubmission> team, Func<Candidate, Lateness> latenessOf, VersionResults results)
+        ClassSubmission submission, IEnumerable<ClassSubmission> team, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results)
     {
         List<WorkVersion> handedIn = [];
         List<CommitVersions> clones = [];
-        foreach (var candidate in submission.Candidates)
+        foreach (var submitted in submission.Candidates)
         {
             List<CommitVersions> own = [];
-            var version = new WorkVersion(latenessOf(candidate), () => candidate, results)
+            var version = new WorkVersion(latenessOf(submitted), () => submitted, results)
             {
-                Git = candidate.Git?.Value,
+                Git = submitted.Git?.Value,
                 Parents = () => own.SelectMany(clone => clone.BeforeHead()),
             };
-            foreach (var copy in team.Select(one => one.Name == submission.Name ? candidate : one.First))
+            foreach (var copy in team.Select(one => one.Name == submission.Name ? submitted : one.First))
             {
                 if (copy.Git?.Value is { Commits: { } commits } head)
                     own.Add(new CommitVersions(head, commits, version, latenessOf, results));
@@ -57,7 +57,7 @@ internal sealed record VersionList(
     /// <summary>Leaves out the earlier attempts and commits.</summary>
     public VersionList OnlyLatest()
     {
-        var folders = HandedIn.Where(version => version.Sources.Age == Latest.Sources.Age).Select(version => version.Alone());
+        var folders = HandedIn.Where(version => version.Open().Age == Latest.Open().Age).Select(version => version.Alone());
         return this with { HandedIn = [.. folders], Commits = [], History = Later };
     }
 }

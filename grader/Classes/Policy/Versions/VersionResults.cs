@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Fetches the results of one submission's versions, but only those of a few commits.</summary>
 /// <remarks>The limit counts stored results, too, so that a resumed batch decides like a fresh one.</remarks>
 /// <param name="maxScore">The lab's maximum points.</param>
-/// <param name="resultOf">Grades a version, or returns its stored result; null if there is none yet.</param>
-internal sealed class VersionResults(int maxScore, Func<Candidate, LabResult?> resultOf)
+/// <param name="grade">Grades a version, or returns its stored result; null if there is none yet.</param>
+internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabResult?> grade)
 {
     /// <summary>The most commits that are graded beside the checked-out one.</summary>
     public const int CommitsMax = 8;
@@ -20,18 +20,31 @@ internal sealed class VersionResults(int maxScore, Func<Candidate, LabResult?> r
     /// <summary>Whether a result was needed that doesn't exist yet, as in a dry run.</summary>
     public bool IsWaiting => _fetched.ContainsValue(null);
 
-    /// <summary>Whether a version gets no result, because the limit has been reached.</summary>
-    public bool IsBeyondLimit(Candidate version) => version.IsOtherCommit && _commits == CommitsMax && !_fetched.ContainsKey(version.Key);
-
-    /// <summary>Returns the result of a version; null if it is not graded.</summary>
-    public LabResult? Of(Candidate version)
+    /// <summary>Grades a version on the first call, which counts towards the limit of commits.</summary>
+    public VersionGrade Grade(SubmittedVersion version)
     {
-        if (!_fetched.ContainsKey(version.Key) && !IsBeyondLimit(version))
+        if (Recall(version).Stage == VersionStage.NotGradedYet && !_fetched.ContainsKey(version.Key))
         {
-            _fetched[version.Key] = resultOf(version);
+            _fetched[version.Key] = grade(version);
             if (version.IsOtherCommit) _commits++;
         }
 
-        return _fetched.GetValueOrDefault(version.Key);
+        return Recall(version);
+    }
+
+    /// <summary>Returns what is known about a version so far, and grades nothing.</summary>
+    public VersionGrade Recall(SubmittedVersion version)
+    {
+        if (!version.MayHaveWork)
+            return new VersionGrade(VersionStage.NoWork, Score: 0, maxScore);
+
+        if (version.Refusal is not null)
+            return new VersionGrade(VersionStage.Unreadable, maxScore, maxScore);
+
+        if (_fetched.GetValueOrDefault(version.Key) is { } result)
+            return new VersionGrade(result.Refusal is null ? VersionStage.Graded : VersionStage.Refused, result.Score, result.MaxScore);
+
+        bool isBeyondLimit = version.IsOtherCommit && _commits >= CommitsMax && !_fetched.ContainsKey(version.Key);
+        return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, maxScore, maxScore);
     }
 }

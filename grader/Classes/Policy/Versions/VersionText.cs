@@ -19,34 +19,34 @@ internal static class VersionText
     /// <summary>Asks which version of a submission counts.</summary>
     public static OpenQuestion WhichCounts(string name, Choice choice, AttemptPolicy policy, int lateDays)
     {
-        var all = choice.Rivals.Prepend(choice.Counted).DistinctBy(version => version.Sources.Label).ToList();
-        bool hasCommits = all.Exists(version => version.Sources.IsOtherCommit);
-        var lost = all.FindAll(version => version.Sources is { IsOtherCommit: true, Refusal: not null });
+        var all = choice.Rivals.Prepend(choice.Counted).DistinctBy(version => version.Open().Label).ToList();
+        bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
+        var lost = all.FindAll(version => version.Open() is { IsOtherCommit: true, Refusal: not null });
 
         string fix = Choose;
         if (policy == AttemptPolicy.Ask) fix += " (the option --attempts would set a rule for the whole class)";
         if (lost.Count > 0) fix += "; or clone the whole repository again, without --depth or --filter";
-        if (policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.Completes(other, choice.Counted)))
+        if (policy != AttemptPolicy.Best && choice.Rivals.Any(other => UploadDoubts.MayComplete(other, choice.Counted)))
             fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string versions = NameList.Of(all.Select(version => $"{NameOf(version)}{When(version)} {Outcome(version, lateDays)}"));
         return new OpenQuestion(
             QuestionKind.Score, $"it is not clear which version of {name} counts: {versions}", fix, [.. all.Except(lost).Select(NameOf)]);
 
-        string NameOf(WorkVersion version) => hasCommits && version.Git?.Name is { } commit ? commit : version.Sources.Label;
+        string NameOf(WorkVersion version) => hasCommits && version.Git?.Name is { } commit ? commit : version.Open().Label;
     }
 
     /// <summary>Names the commit that counts, or the commits with a smaller penalty; null if there are none.</summary>
     public static Fact? AboutCommits(VersionList versions, WorkVersion counted, AttemptPolicy policy)
     {
         if (versions.IsDecided)
-            return new Fact($"{counted.Git?.Name ?? counted.Sources.Label} counts ({Decisions.FileName})", Reasons.Version);
+            return new Fact($"{counted.Git?.Name ?? counted.Open().Label} counts ({Decisions.FileName})", Reasons.Version);
 
-        if (counted.Sources.IsOtherCommit)
-            return new Fact($"{counted.Sources.Label} counts, because it gets more points than the latest work", Reasons.Version);
+        if (counted.Open().IsOtherCommit)
+            return new Fact($"{counted.Open().Label} counts, because it gets more points than the latest work", Reasons.Version);
 
-        var earlier = versions.Commits.Where(commit => IsEarlier(commit, counted) && commit.Sources.MayHaveWork)
-            .Select(commit => commit.Sources.Label + When(commit)).Distinct().Take(NamedMax).ToList();
+        var earlier = versions.Commits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
+            .Select(commit => commit.Open().Label + When(commit)).Distinct().Take(NamedMax).ToList();
         if (earlier.Count == 0)
             return null;
 
@@ -73,16 +73,18 @@ internal static class VersionText
 
     private static string Outcome(WorkVersion version, int lateDays)
     {
-        if (version.Sources.Refusal is { } refusal)
+        if (version.Open().Refusal is { } refusal)
             return $"can't be opened ({refusal})";
 
-        if (version.Sources.IsUnchanged)
+        if (version.Open().IsUnchanged)
             return "is the unchanged skeleton";
 
-        if (version.Points(lateDays) is { } points)
+        if (version.RecallPoints(lateDays) is { } points)
             return $"gets {PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
 
-        string limit = version.IsBeyondLimit ? $", but only {VersionResults.CommitsMax} earlier commits are graded" : "";
+        string limit = version.Recall().Stage == VersionStage.BeyondLimit
+            ? $", but only {VersionResults.CommitsMax} earlier commits are graded"
+            : "";
         return $"may get points{limit}";
     }
 }

@@ -1,18 +1,16 @@
-using Labs.Reporting;
-
 namespace Labs.Grader.Classes;
 
-/// <summary>An attempt, a folder or a commit, with its time and its points. It is opened and graded only when that is needed.</summary>
+/// <summary>An attempt, a folder or a commit, with its time. It is opened and graded only when that is needed.</summary>
+/// <remarks>Only the methods whose names begin with "Grade" can start a grade, which may take minutes.</remarks>
 /// <param name="lateness">Its time.</param>
 /// <param name="open">Reads its sources.</param>
 /// <param name="results">The results of the submission's versions.</param>
-internal sealed class WorkVersion(Lateness lateness, Func<Candidate> open, VersionResults results)
+internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open, VersionResults results)
 {
+    private readonly Lazy<SubmittedVersion> _opened = new(open);
+
     /// <summary>Its time.</summary>
     public Lateness Lateness => lateness;
-
-    /// <summary>Its sources.</summary>
-    public Candidate Sources => field ??= open();
 
     /// <summary>Its commit; null if it is not from a clone.</summary>
     public CloneState? Git { get; init; }
@@ -23,43 +21,43 @@ internal sealed class WorkVersion(Lateness lateness, Func<Candidate> open, Versi
     /// <summary>Lists the commits that it has replaced.</summary>
     public Func<IEnumerable<WorkVersion>> Parents { get; init; } = () => [];
 
-    /// <summary>Its result; null if it is not graded.</summary>
-    public LabResult? Result => results.Of(Sources);
-
-    /// <summary>Whether it has work that can be graded.</summary>
-    public bool IsGradable => Sources is { MayHaveWork: true, Refusal: null };
-
-    /// <summary>Whether it is not graded because too many other commits are.</summary>
-    public bool IsBeyondLimit => IsGradable && Result is null && results.IsBeyondLimit(Sources);
-
-    /// <summary>Whether it has no work, or doesn't compile.</summary>
-    public bool IsUnfinished => !Sources.MayHaveWork || (IsGradable && Result?.Refusal is not null);
-
-    /// <summary>The points of its scenarios, or the most that they could be if it has no result.</summary>
-    public int AssumedScore
-    {
-        get
-        {
-            if (!Sources.MayHaveWork) return 0;
-            return IsGradable && Result is { } result ? result.Score : results.MaxScore;
-        }
-    }
-
     /// <summary>Returns the same version without the commits that it has replaced.</summary>
     public WorkVersion Alone() => new(lateness, open, results) { Git = Git };
 
-    /// <summary>Returns its points after the penalty; null if it has yet to be graded.</summary>
-    public decimal? Points(int lateDays)
-    {
-        bool isTooLate = lateness.ScoreOf(results.MaxScore, lateDays) == 0;
-        if (isTooLate || !IsGradable) return 0;
-        return Result is { } result ? lateness.ScoreOf(result.Score, lateDays) : null;
-    }
+    /// <summary>Reads its sources on the first call. For a commit, that runs Git.</summary>
+    public SubmittedVersion Open() => _opened.Value;
 
     /// <summary>Returns the most points that any work of its time could get. This needs neither its sources nor its result.</summary>
     public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);
 
-    /// <summary>Whether it gets more than some points, or could once everything about it is known.</summary>
-    public bool MayExceed(decimal points, int lateDays) =>
-        Ceiling(lateDays) > points && lateness.HighestScoreOf(AssumedScore, lateDays) > points;
+    /// <inheritdoc cref="VersionResults.Recall"/>
+    public VersionGrade Recall() => results.Recall(Open());
+
+    /// <summary>Returns its points after the penalty, and grades nothing; null if they need a result that it lacks.</summary>
+    public decimal? RecallPoints(int lateDays)
+    {
+        if (IsTooLate(lateDays)) return 0;
+        var grade = Recall();
+        if (grade.IsUngraded) return null;
+        return grade.Stage == VersionStage.Unreadable ? 0 : lateness.ScoreOf(grade.Score, lateDays);
+    }
+
+    /// <inheritdoc cref="VersionResults.Grade"/>
+    public VersionGrade Grade() => results.Grade(Open());
+
+    /// <summary>Grades it unless it is too late for any points, and returns its points after the penalty; null without a result.</summary>
+    public decimal? GradeForPoints(int lateDays)
+    {
+        if (!IsTooLate(lateDays)) Grade();
+        return RecallPoints(lateDays);
+    }
+
+    /// <summary>Grades it unless it is too late to beat some points, and returns whether it beats them, or still could.</summary>
+    public bool GradeToBeat(decimal points, int lateDays)
+    {
+        if (Ceiling(lateDays) <= points) return false;
+        return lateness.HighestScoreOf(Grade().Score, lateDays) > points;
+    }
+
+    private bool IsTooLate(int lateDays) => lateness.ScoreOf(results.MaxScore, lateDays) == 0;
 }

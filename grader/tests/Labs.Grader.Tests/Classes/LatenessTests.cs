@@ -24,12 +24,12 @@ public sealed class LatenessTests
         var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.Age == 0 ? 60 : punctualScore));
         var versions = VersionList.Of(new ClassSubmission("ana", [late, punctual]), team: [], LatenessOf, results);
 
-        var counted = VersionChoice.Of(versions, AttemptPolicy.Best, lateDays: 0).Counted.Sources;
+        var counted = VersionChoice.GradeAndChoose(versions, AttemptPolicy.Best, lateDays: 0).Counted.Open();
 
         Assert.That(counted.Label, Is.EqualTo(lateCounts ? late.Label : punctual.Label));
     }
 
-    private static Candidate Attempt(int day) => new($"day {day}", "") { At = Moment.Parse($"2026-10-{day} 12:00") };
+    private static SubmittedVersion Attempt(int day) => new($"day {day}", "") { At = Moment.Parse($"2026-10-{day} 12:00") };
 
-    private static Lateness LatenessOf(Candidate attempt) => new("ana", attempt, authors: [], team: [], Due, KnownTimes.None);
+    private static Lateness LatenessOf(SubmittedVersion attempt) => new("ana", attempt, authors: [], team: [], Due, KnownTimes.None);
 }

@@ -34,7 +34,7 @@ internal sealed class SampleGradebook
         new(login, login.ToUpperInvariant(), $"{login}@example.edu", "", group) { HandedInAt = Moment.TryParse(submitted), Place = "roster.csv" };
 
     /// <summary>Makes a submission that is one folder.</summary>
-    public static ClassSubmission Work(string name, string path = "") => new(name, [new Candidate(name, path)]);
+    public static ClassSubmission Work(string name, string path = "") => new(name, [new SubmittedVersion(name, path)]);
 
     /// <summary>Returns the cells of a table's column.</summary>
     public static string[] Column(string text, string name)

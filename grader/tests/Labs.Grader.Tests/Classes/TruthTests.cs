@@ -113,17 +113,17 @@ public sealed class TruthTests
             return (read, RulesOf(truth, read.Authorship, KnownTimes.Read(folder.Path)));
         }
 
-        LabResult ResultOf(Candidate candidate) => candidate.Refusal is { } refusal
+        LabResult ResultOf(SubmittedVersion version) => version.Refusal is { } refusal
             ? SampleResult.Of("", points: 10) with { Refusal = refusal }
-            : results.GetValueOrDefault(candidate.Path) ?? (results[candidate.Path] = Run(candidate));
+            : results.GetValueOrDefault(version.Path) ?? (results[version.Path] = Run(version));
     }
 
-    private static LabResult Run(Candidate candidate)
+    private static LabResult Run(SubmittedVersion version)
     {
-        var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(candidate.Path).Files;
-        Assert.That(SourceHash.Of(files), Is.EqualTo(candidate.Hash));
+        var files = new SubmissionLocator(Catalog, Echo, ["echo"]).Read(version.Path).Files;
+        Assert.That(SourceHash.Of(files), Is.EqualTo(version.Hash));
         string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
-        return SampleResult.Of(passes, points: 10) with { SubmissionHash = candidate.Hash };
+        return SampleResult.Of(passes, points: 10) with { SubmissionHash = version.Hash };
     }
 
     // If a team's name has two meanings, the instructor is told so, and names the members.

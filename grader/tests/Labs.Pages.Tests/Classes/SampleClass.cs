@@ -31,7 +31,7 @@ internal static class SampleClass
         return new OverviewPage(lab, rows, rules.Others(), rules).Write();
     }
 
-    private static Candidate VersionOf(string name, int i) =>
+    private static SubmittedVersion VersionOf(string name, int i) =>
         new(name, "") { IsUnchanged = i % 37 == 9, At = Moment.Parse(i % 17 == 0 ? "2026-10-17 02:00" : "2026-10-15 20:00") };
 
     private static string NameOf(int i) => i == 1 ? Hostile : $"{(char)('A' + (i * 7 % 26))}nna {(char)('A' + (i * 11 % 26))}arson {i}";

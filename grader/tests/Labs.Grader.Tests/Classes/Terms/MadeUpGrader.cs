@@ -21,14 +21,14 @@ internal sealed class MadeUpGrader(BatchRequest request, List<string> graded) : 
 
     public static string SourceOf(Work work) => work == Work.Skeleton ? Skeleton : $"// passes {work.Passes ?? -1} {work.Id}";
 
-    public Graded Grade(ClassSubmission submission, Candidate candidate, int? previewTrials, CancellationToken cancel)
+    public Graded Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel)
     {
         graded.Add(submission.Name);
-        string[] words = Encoding.UTF8.GetString(candidate.Files[0].Content).Split(' ');
+        string[] words = Encoding.UTF8.GetString(version.Files[0].Content).Split(' ');
         int passes = words is ["//", "passes", var count, _] ? int.Parse(count, CultureInfo.InvariantCulture) : 0;
         var result = Refusal.Result(request.Suite, request.Scenarios, submission.Name, request.BaseSeed, "it doesn't compile") with
         {
-            SubmissionHash = candidate.Hash,
+            SubmissionHash = version.Hash,
         };
         if (passes < 0) return new Graded(result);
 
@@ -38,5 +38,5 @@ internal sealed class MadeUpGrader(BatchRequest request, List<string> graded) : 
         return new Graded(result with { Refusal = null, Tests = [.. tests] });
     }
 
-    public Graded Explain(ClassSubmission submission, Candidate candidate, Graded graded, CancellationToken cancel) => graded;
+    public Graded Explain(ClassSubmission submission, SubmittedVersion version, Graded graded, CancellationToken cancel) => graded;
 }

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Labs.Grader.Classes;
+using Labs.Reporting;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests which version counts, which others the instructor is asked about, and which are graded to find that out.</summary>
+/// <remarks>A version is written as its kind, its day in October, and its points of 100, or "broken" or "skeleton". The latest comes
+/// first. The kinds are: u is handed in, d is a commit that ends a day, c is another commit, and b is later work on a branch.</remarks>
+public sealed class VersionChoiceTests
+{
+    private static readonly Deadline Due = Deadline.Read("2026-10-15 23:59 UTC, 10% a day, 3 days");
+
+    [TestCase("u15=50 c14=100", "u15", "", "u15")]
+    [TestCase("u17=100 u15=90", "u17", "", "u17")]
+    [TestCase("u17=100 d15=90", "u17", "", "u17")]
+    [TestCase("u15=0 u14=50", "u15", "u14", "u15 u14")]
+    [TestCase("u15=0 u14=0", "u15", "", "u15 u14")]
+    [TestCase("u15=broken c14=50 c13=100", "u15", "c14", "u15 c14")]
+    [TestCase("u20=100 d15=50", "u20", "d15", "d15")]
+    [TestCase("u15=skeleton b16=100", "u15", "b16", "b16")]
+    [TestCase("u15=50 b16=100", "u15", "", "u15")]
+    public void By_default_the_latest_counts_unless_it_gets_nothing(string versions, string counted, string rivals, string graded) =>
+        Assert.That(Choose(versions, AttemptPolicy.Ask), Is.EqualTo((counted, rivals, graded)));
+
+    [TestCase("u15=0 u14=50", "u15", "", "u15")]
+    [TestCase("u15=broken c14=50", "u15", "", "u15")]
+    [TestCase("u15=0 b16=50", "u15", "b16", "u15 b16")]
+    public void Under_latest_only_a_branch_can_hold_back_a_0(string versions, string counted, string rivals, string graded) =>
+        Assert.That(Choose(versions, AttemptPolicy.Latest), Is.EqualTo((counted, rivals, graded)));
+
+    [TestCase("u15=100 u14=100", "u15", "", "u15")]
+    [TestCase("u15=50 u14=50", "u15", "", "u15 u14")]
+    [TestCase("u15=50 c14=100", "u15", "", "u15")]
+    [TestCase("u18=100 d17=100 d16=100 d15=90", "d15", "", "u18 d15")]
+    [TestCase("u18=100 d17=100 d16=100 d15=50", "d16", "", "u18 d15 d16")]
+    [TestCase("u18=100 d16=50 d15=50", "u18", "", "u18 d15 d16")]
+    [TestCase("u16=50 d15=broken c14=broken c13=80 c12=100", "c13", "", "u16 d15 c14 c13")]
+    [TestCase("u20=100 d19=100 d15=50", "d15", "", "d15")]
+    [TestCase("u15=0 c14=50", "u15", "c14", "u15 c14")]
+    [TestCase("u16=50 d15=10 d14=10 d13=10 d12=10 d11=10 d10=10 d09=10 d08=10 d07=10", "u16", "d15", "u16 d07 d08 d09 d10 d11 d12 d13 d14")]
+    [TestCase("u15=50 d14=10 d13=10 d12=10 d11=10 d10=10 d09=10 d08=10 d07=10 d06=10", "u15", "", "u15 d06 d07 d08 d09 d10 d11 d12 d13")]
+    public void Under_best_each_version_that_could_win_is_graded(string versions, string counted, string rivals, string graded) =>
+        Assert.That(Choose(versions, AttemptPolicy.Best), Is.EqualTo((counted, rivals, graded)));
+
+    [TestCase(0, "d15")]
+    [TestCase(1, "d15")]
+    [TestCase(2, "u17")]
+    public void Shared_late_days_can_make_a_later_version_the_best(int lateDays, string counted) =>
+        Assert.That(Choose("u17=100 d15=95", AttemptPolicy.Best, lateDays).Counted, Is.EqualTo(counted));
+
+    [Test]
+    public void Without_results_every_contender_is_needed_and_none_is_a_rival() =>
+        Assert.That(Choose("u17=unknown d16=unknown d15=unknown", AttemptPolicy.Best), Is.EqualTo(("u17", "", "u17 d15 d16")));
+
+    private static (string Counted, string Rivals, string Graded) Choose(string text, AttemptPolicy policy, int lateDays = 0)
+    {
+        var outcomes = text.Split(' ').Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
+        List<string> graded = [];
+        var results = new VersionResults(maxScore: 100, version =>
+        {
+            graded.Add(version.Label);
+            return ResultOf(outcomes[version.Label]);
+        });
+        List<WorkVersion> all = [];
+        foreach (var (name, outcome) in outcomes) all.Add(VersionOf(name, outcome, all, results));
+        var versions = new VersionList(Of("u"), [.. Of("d").Reverse()], Of("dcb")) { Later = Of("b") };
+
+        var choice = VersionChoice.GradeAndChoose(versions, policy, lateDays);
+
+        return (NameOf(choice.Counted), string.Join(' ', choice.Rivals.Select(NameOf)), string.Join(' ', graded));
+
+        WorkVersion[] Of(string kinds) => [.. all.Where(version => kinds.Contains(NameOf(version)[0], StringComparison.Ordinal))];
+    }
+
+    private static string NameOf(WorkVersion version) => version.Open().Label;
+
+    private static WorkVersion VersionOf(string name, string outcome, List<WorkVersion> all, VersionResults results)
+    {
+        int index = all.Count;
+        var submitted = new SubmittedVersion(name, "")
+        {
+            At = Moment.Parse($"2026-10-{name[1..]} 12:00"),
+            Age = name[0] == 'u' ? index : 0,
+            IsOtherCommit = name[0] != 'u',
+            IsUnchanged = outcome == "skeleton",
+        };
+        var snapshot = new Snapshot(GitCommit.Missing, Doubt: null, Branch: name[0] == 'b' ? name : null);
+        return new WorkVersion(new Lateness("ana", submitted, authors: [], team: [], Due, KnownTimes.None), () => submitted, results)
+        {
+            Git = new CloneState(name, At: null) { Snapshot = snapshot },
+            Parents = () => all.Skip(index + 1).Where(older => NameOf(older)[0] is 'c' or 'd').Take(1),
+        };
+    }
+
+    private static LabResult? ResultOf(string outcome) => outcome switch
+    {
+        "unknown" => null,
+        "broken" => SampleResult.Of("") with { Refusal = "it doesn't compile" },
+        _ => SampleResult.Of("a", int.Parse(outcome, CultureInfo.InvariantCulture)),
+    };
+}
