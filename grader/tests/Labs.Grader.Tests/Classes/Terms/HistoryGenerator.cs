@@ -30,7 +30,10 @@ internal sealed class HistoryGenerator(Random random, Week week)
     public History Commits()
     {
         _steps.Add(new Step(Work.Skeleton, week.Due.AddDays(-7)));
-        Action[] habits = [Commit, Commit, Commit, Commit, MergeBranch, Pull, TakeCorrection, Squash, EditOtherFile, Undo];
+        if (random.OneIn(8)) return SkippedWeek();
+
+        Action[] habits =
+            [Commit, Commit, Commit, Commit, MergeBranch, Pull, TakeCorrection, Squash, EditOtherFile, Undo, PushLate, MissByMinutes];
         Action[] oddities = [Rebase, AbandonBranch, WorkForWeeks];
         Commit();
         for (int left = random.Next(4); left > 0; left--)
@@ -43,6 +46,25 @@ internal sealed class HistoryGenerator(Random random, Week week)
         return new History([.. _steps], _isOdd);
     }
 
+    // The commits are work on an earlier part. Rarely, this week's work is on a branch that was never merged.
+    private History SkippedWeek()
+    {
+        _now = week.Due.AddDays(-7);
+        bool compiles = !random.OneIn(4);
+        for (int left = random.Next(3, 15); left > 0; left--)
+        {
+            _now = _now.AddHours(1);
+            _steps.Add(new Step(DrawWork(random) with { Passes = compiles ? 0 : null }, _now, Head));
+        }
+
+        if (!random.OneIn(4)) return new History([.. _steps]);
+
+        int main = Head;
+        Commit();
+        Add(_steps[main].Work, main);
+        return new History([.. _steps], IsOdd: true);
+    }
+
     private int Add(Work work, params int[] parents)
     {
         _now = _now.AddMinutes(random.OneOf(10, 360, 1440, 1440, 1440, 2880));
@@ -51,6 +73,22 @@ internal sealed class HistoryGenerator(Random random, Week week)
     }
 
     private void Commit() => Add(DrawWork(random), Head);
+
+    private void PushLate()
+    {
+        Commit();
+        _steps[Head] = _steps[Head] with { CorrectedTo = _now.AddDays(random.Next(1, 4)) };
+    }
+
+    // The instructor accepts a commit as punctual, and the student goes on working that day.
+    private void MissByMinutes()
+    {
+        if (_now < week.Due) _now = week.Due.AddMinutes(20);
+        _now = _now.AddMinutes(1);
+        _steps.Add(new Step(DrawWork(random), _now, Head) { CorrectedTo = week.Due });
+        _now = _now.AddMinutes(10);
+        _steps.Add(new Step(DrawWork(random), _now, Head));
+    }
 
     private void EditOtherFile() => Add(_steps[Head].Work, Head);
 

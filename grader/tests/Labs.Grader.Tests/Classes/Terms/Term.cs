@@ -54,7 +54,7 @@ internal sealed record Team(Student[] Members, History[] Histories, bool HasCopy
 internal sealed record Student(int Id, StudentWeek[] Weeks)
 {
     private static readonly string[] Givens = ["Ana", "Ben", "Cleo", "Dirk", "Eva", "Finn", "Gül", "Hao"];
-    private static readonly string[] Families = ["Roth", "Okafor", "Silva", "Novak", "Tanaka", "Weiss"];
+    private static readonly string[] Families = ["Roth", "Okafor", "Silva", "Novak", "Tanaka", "Weiss", "Costa", "Berg", "Ito", "Khan"];
 
     public string Login => $"s{Id:00}x";
 
@@ -90,13 +90,27 @@ internal sealed record Step(Work Work, DateTimeOffset At, params int[] Parents)
     /// <summary>The date that a rebase gave to the commit; null for most.</summary>
     public DateTimeOffset? RebasedAt { get; init; }
 
-    public override string ToString() => $"{Work} {At.UtcDateTime:dd HH:mm:ss}Z on [{string.Join(' ', Parents)}] {RebasedAt}";
+    /// <summary>The time that the instructor has written beside the commit; null for most.</summary>
+    public DateTimeOffset? CorrectedTo { get; init; }
+
+    public override string ToString() =>
+        $"{Work} {At.UtcDateTime:dd HH:mm:ss}Z on [{string.Join(' ', Parents)}] rebased {RebasedAt}, corrected {CorrectedTo}";
 }
 
 /// <summary>A team's work in one week, the oldest step first. The last step is checked out, or is the latest upload.</summary>
 /// <param name="Steps">The steps; none if nothing was handed in.</param>
 /// <param name="IsOdd">Whether the history alone justifies a question.</param>
-internal sealed record History(Step[] Steps, bool IsOdd = false);
+internal sealed record History(Step[] Steps, bool IsOdd = false)
+{
+    /// <summary>Adds work one or two days after the deadline and all other work. It is checked out, unless it is on a branch.</summary>
+    public History WithMoreWork(Week week, Random random, bool isOnBranch = false)
+    {
+        if (Steps is not [.., var last]) return this;
+        var at = Berlin.DaysAfter(new[] { last.RebasedAt ?? last.At, week.Due }.Max(), random.Next(1, 3));
+        var added = new Step(HistoryGenerator.DrawWork(random), at, Steps.Length - 1);
+        return this with { Steps = isOnBranch ? [.. Steps, added, added with { Work = last.Work }] : [.. Steps, added] };
+    }
+}
 
 /// <summary>The clock of the course, which is set back by an hour during the second week's late days.</summary>
 internal static class Berlin

@@ -27,9 +27,12 @@ internal static class TermCheck
         {
             Assert.That(score, Is.EqualTo(truth.With(lateDays: 0)), $"the score of {where}");
             Assert.That(truth.IsDoubtfulZero && !truth.IsSet, Is.False, $"a final 0 for {where}");
+            if (truth.HasHiddenPoints && !truth.IsSet)
+                Assert.That(run.Cell(student, week, "arithmetic"), Does.Contain("the grader also tried"), where);
         }
 
-        Assert.That(run.VersionsGraded(student, week), Is.AtMost(truth.IsPunctualWithPoints ? 1 : 9), $"the graded versions of {where}");
+        // Beside the latest, eight commits compete. If none gets points, a few branches and earlier commits are tried.
+        Assert.That(run.VersionsGraded(student, week), Is.AtMost(truth.IsPunctualWithPoints ? 1 : 14), $"the graded versions of {where}");
         if (run.IsUploaded(week)) AssertUpload(run, student, week, score, truth.Max);
     }
 
@@ -56,7 +59,7 @@ internal static class TermCheck
     private static Student WithoutPlatform(Student student) =>
         student with { Weeks = [.. student.Weeks.Select(week => week with { IsExcusedOnPlatform = false })] };
 
-    private static string Describe(TermRun run, Student student, Week week) => string.Join("\n  ",
+    public static string Describe(TermRun run, Student student, Week week) => string.Join("\n  ",
     [
         $"{student.Login} in week {week.Part} ({run.Term.Platform}, {run.Term.Attempts})", run.Folder.Read($"deadline-{week.Part}.txt"),
         $"{student.Weeks[week.Index]}, lab {student.LabExtension}, general {student.GeneralExtension}",

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 
 namespace Labs.Grader.Tests.Terms;
@@ -7,6 +8,7 @@ namespace Labs.Grader.Tests.Terms;
 internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
 {
     private readonly Random _random = new(term.Seed + week.Index);
+    private readonly StringBuilder _corrections = new("submission,student,submitted,question\n");
 
     private Spelling Spelling => new(_random);
 
@@ -21,6 +23,8 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
         if (Directory.Exists(download)) Folders.Delete(download);
         foreach (var (student, steps) in Submissions()) HandIn(student, steps);
         if (term.Platform == "gradescope") folder.Write($"{Download}/submission_metadata.yml", Metadata());
+        string decisions = $"{week.Part}/decisions.csv";
+        if (!File.Exists(Path.Combine(folder.Path, decisions))) folder.Write(decisions, $"{_corrections}");
     }
 
     private IEnumerable<(Student Student, Step[] Steps)> Submissions()
@@ -46,7 +50,13 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
             folder.Write(entry + file, MadeUpGrader.SourceOf(step.Work));
         }
 
-        if (term.Platform == "git") Commit($"{Download}/{EntryOf(student, week.Due)}", steps);
+        if (term.Platform != "git") return;
+        string[] ids = Commit($"{Download}/{EntryOf(student, week.Due)}", steps);
+        foreach (var (step, id) in steps.Zip(ids))
+        {
+            if (step.CorrectedTo is { } at)
+                _corrections.AppendLine(CultureInfo.InvariantCulture, $"{student.Login}~{id[..7]},,{at:yyyy-MM-dd HH:mm zzz},");
+        }
     }
 
     private string EntryOf(Student student, DateTimeOffset at) => term.Platform switch
@@ -58,14 +68,14 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
         _ => student.Login,
     };
 
-    private void Commit(string clone, Step[] steps)
+    private string[] Commit(string clone, Step[] steps)
     {
         folder.Write($"{clone}/.git/HEAD", "ref: refs/heads/main\n");
         string git = Path.Combine(folder.Path, clone, ".git");
         Directory.CreateDirectory(Path.Combine(git, "objects"));
         Directory.CreateDirectory(Path.Combine(git, "refs"));
         string[] arguments = ["--git-dir", git, "-c", "core.fsync=none", "-c", "fastimport.unpackLimit=0", "fast-import", "--quiet"];
-        var start = new ProcessStartInfo("git", arguments) { RedirectStandardInput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("git", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
         using var import = Process.Start(start)!;
         foreach (var (index, step) in steps.Index())
         {
@@ -78,14 +88,16 @@ internal sealed class TermFiles(Term term, Week week, ScratchFolder folder)
                 $"committer a <a> {(step.RebasedAt ?? step.At).ToUnixTimeSeconds()} -0700",
                 "data 0", .. step.Parents.Select((parent, place) => $"{(place == 0 ? "from" : "merge")} :{parent + 1}"),
                 $"M 644 inline {MadeUpGrader.SourcePath}", $"data {Encoding.UTF8.GetByteCount(source)}", source,
-                "M 644 inline README", "data 3", $"{index:000}\n",
+                "M 644 inline README", "data 3", $"{index:000}", $"get-mark :{index + 1}\n",
             ];
             import.StandardInput.Write(string.Join('\n', lines));
         }
 
         import.StandardInput.Close();
+        string ids = import.StandardOutput.ReadToEnd();
         import.WaitForExit();
         Assert.That(import.ExitCode, Is.Zero);
+        return ids.Split('\n');
     }
 
     private string Metadata() => string.Concat(Submissions().Select(one =>

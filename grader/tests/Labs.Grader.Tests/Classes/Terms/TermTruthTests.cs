@@ -1,14 +1,13 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares generated terms with a plain calculation, up to the files to upload, and checks the laws of the policy.</summary>
-/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 20 shares.</remarks>
+/// <remarks><c>LABS_TERMS</c> has the first seed and the size of a share, as in <c>5000,100</c>. There are 23 shares.</remarks>
 [Parallelizable(ParallelScope.Children)]
 [Platform(Exclude = "Win")]
 [Category("Thorough")]
-public sealed partial class TermTruthTests
+public sealed class TermTruthTests
 {
     private static readonly string[] WithVersions = ["git", "blackboard", "git", "brightspace"];
 
@@ -124,13 +123,41 @@ public sealed partial class TermTruthTests
                 Assert.That(answered, Does.Not.Contain(question));
                 answered.Add(question);
 
-                FollowAdvice(run, student, week, new Random(seed + answered.Count));
+                Instructor.FollowAdvice(run, student, week, new Random(seed + answered.Count));
 
                 Assert.That(settled.Keys.Select(one => run.Score(one, week)), Is.EqualTo(settled.Values), question);
             }
         }
 
         bool IsOpen(Student student, Week week) => run.Cell(student, week, "state") == "unresolved";
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 20, 1 })]
+    public void A_student_who_did_nothing_this_week_gets_a_final_0_without_a_question(int seed)
+    {
+        var term = new TermGenerator(seed).Draw("git").WithHistories((_, history) => history with
+        {
+            Steps = [.. history.Steps.Select(step => step with { Work = step.Work with { Passes = step.Work.Passes is null ? null : 0 } })],
+        });
+
+        using var run = new TermRun(term);
+
+        var states = term.Weeks.SelectMany(week => term.Students.Select(one => run.Cell(one, week, "state")));
+        Assert.That(states, Has.None.EqualTo("unresolved"));
+        TermCheck.AssertTrue(run);
+    }
+
+    [TestCaseSource(nameof(Seeds), new object[] { 21, 2 })]
+    public void An_answer_never_hides_newer_work_that_could_get_more_points(int seed)
+    {
+        var drawn = new TermGenerator(seed).Draw(WithVersions).WithStudents(one => one with { HasNote = false });
+        using var run = new TermRun(drawn with { Weeks = [drawn.Weeks[0]] });
+        var events = new AnswersAndWork(run, new Random(seed));
+
+        events.Answer();
+        events.AddWorkAndCheck();
+        events.ConfirmAndCheck();
+        events.AddWorkAndCheck();
     }
 
     // Each test has its own seeds: it skips some shares of them, and takes the next ones.
@@ -144,12 +171,7 @@ public sealed partial class TermTruthTests
     private static Term WithMoreWork(Term term)
     {
         var random = new Random(term.Seed);
-        return term.WithHistories((week, history) =>
-        {
-            if (history.Steps is not [.., var last]) return history;
-            var at = Berlin.DaysAfter(new[] { last.RebasedAt ?? last.At, week.Due }.Max(), random.Next(1, 3));
-            return history with { Steps = [.. history.Steps, new Step(HistoryGenerator.DrawWork(random), at, history.Steps.Length - 1)] };
-        });
+        return term.WithHistories((week, history) => history.WithMoreWork(week, random));
     }
 
     private static void AssertNoLoss(Term before, Term after)
@@ -166,30 +188,4 @@ public sealed partial class TermTruthTests
         Assert.That(lower.Select(now => $"{now.Key}: {before[now.Key]} became {now.Value}"), Is.Empty);
         TermCheck.AssertTrue(after);
     }
-
-    // Reads the advice in the overview, as an instructor does.
-    private static void FollowAdvice(TermRun run, Student student, Week week, Random random)
-    {
-        string note = run.Cell(student, week, "note");
-        string page = System.Net.WebUtility.HtmlDecode(run.Folder.Read($"{week.Part}/index.html"));
-        if (note.Contains("'changed section'", StringComparison.Ordinal))
-        {
-            string roster = $"roster-{week.Part}.csv";
-            var option = IgnoringOption().Match(page);
-            if (!option.Success) run.Folder.Write(roster, run.Folder.Read(roster).Replace("changed section", "", StringComparison.Ordinal));
-            run.Batch(week, option.Success ? ["--roster-column", option.Groups["value"].Value] : []);
-            return;
-        }
-
-        string decisions = run.Folder.Read($"{week.Part}/decisions.csv");
-        string[] rows = [.. SampleGradebook.Column(decisions, "submission").Zip(SampleGradebook.Column(decisions, "question"))
-            .Where(row => row.Second != "" && note.Contains(row.Second, StringComparison.Ordinal)).Select(row => row.First)];
-        Assert.That(rows, Is.Not.Empty, note);
-        string answer = note.Contains("has the time", StringComparison.Ordinal) ? $",{week.Due.AddHours(5):yyyy-MM-dd HH:mm}" : "counts,";
-        run.Folder.Write($"{week.Part}/decisions.csv", $"{decisions}\"{random.OneOf(rows)}\",{answer},\n");
-        run.Batch(week);
-    }
-
-    [GeneratedRegex("--roster-column '(?<value>[^']*)' to ignore", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex IgnoringOption();
 }

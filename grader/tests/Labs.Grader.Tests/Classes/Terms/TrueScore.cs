@@ -12,24 +12,30 @@ internal sealed class TrueScore(Term term, Student student, Week week)
 
     public bool IsSet => _grants.Set is not null || IsExcused;
 
-    /// <summary>Whether the work gets no points, although another version would get some.</summary>
-    public bool IsDoubtfulZero => term.Attempts != "latest" && OfWork(0) == 0 && Steps.Any(step => ScoreOf(step.Work, 0) > 0);
+    /// <summary>Whether the work gets no points, although a version that the grader must look at would get some.</summary>
+    public bool IsDoubtfulZero => term.Attempts != "latest" && OfWork(0) == 0 && MustBeTried().Any(work => ScoreOf(work, 0) > 0);
+
+    /// <summary>Whether the work gets no points, although some version would.</summary>
+    public bool HasHiddenPoints => term.Attempts != "latest" && OfWork(0) == 0 && Steps.Any(step => ScoreOf(step.Work, 0) > 0);
+
+    /// <summary>Whether no version has any work on this week's part.</summary>
+    public bool DidNothing => Steps.All(step => PointsOf(step.Work) == 0);
 
     /// <summary>Whether the grader must not ask about this student.</summary>
     public bool IsOrdinary
     {
         get
         {
-            if (IsSet || Steps.Length == 0) return true;
+            if (IsSet || DidNothing) return true;
             bool hasRivals = term.Attempts != "latest" && Steps.Length > 1;
-            bool noteMayMatter = _team.Members.Any(member => member.HasNote) && Steps[^1].At > week.Due;
+            bool noteMayMatter = _team.Members.Any(member => member.HasNote) && Steps.Any(IsAfterDeadline);
             return !_team.Histories[week.Index].IsOdd && !noteMayMatter && !(hasRivals && OfWork(0) == 0);
         }
     }
 
     /// <summary>Whether all work was done before the deadline, and the latest gets points.</summary>
     public bool IsPunctualWithPoints =>
-        Steps is [.., var last] && PointsOf(last.Work) > 0 && Steps.All(step => (step.RebasedAt ?? step.At) <= week.Due);
+        Steps is [.., var last] && PointsOf(last.Work) > 0 && !Steps.Any(IsAfterDeadline);
 
     public Step[] Steps => _team.Histories[week.Index].Steps;
 
@@ -64,12 +70,31 @@ internal sealed class TrueScore(Term term, Student student, Week week)
         return Math.Max(0, (_grants.Set ?? OfWork(lateDays)) + (_grants.Added ?? 0));
     }
 
-    private decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions().Max(work => ScoreOf(work, lateDays));
+    /// <summary>Returns the final score if some sources count.</summary>
+    public decimal Of(Work work) => Math.Max(0, ScoreOf(work, lateDays: 0) + (_grants.Added ?? 0));
 
-    private HashSet<Work> Versions()
+    private bool IsAfterDeadline(Step step) => (step.RebasedAt ?? step.At) > week.Due || step.CorrectedTo > week.Due;
+
+    private decimal OfWork(int lateDays) => Steps.Length == 0 ? 0 : Versions(term.Attempts).Max(work => ScoreOf(work, lateDays));
+
+    // These are all uploads. Of commits, they are the ends of branches, the two latest that are in time, and those that compete.
+    private IEnumerable<Work> MustBeTried()
+    {
+        if (term.Platform != "git" || Steps.Length == 0) return Steps.Select(step => step.Work);
+
+        var ends = Steps.Where((_, index) => !Steps.Any(later => later.Parents.Contains(index)));
+        var earlier = EdgesBelow(Steps[^1]).Select(edge => edge.Parent.Work).Except([Steps[^1].Work, Work.Skeleton])
+            .Where(work => PointsLeft(Max, TimeOf(work), lateDays: 0) > 0).OrderByDescending(TimeOf);
+        var competing = Versions("best");
+        return _team.Histories[week.Index].IsOdd || competing.Count > 9
+            ? ends.Select(step => step.Work)
+            : ends.Select(step => step.Work).Concat(earlier.Take(2)).Concat(competing);
+    }
+
+    private HashSet<Work> Versions(string? attempts)
     {
         HashSet<Work> versions = [Steps[^1].Work];
-        if (term.Attempts != "best") return versions;
+        if (attempts != "best") return versions;
         if (term.Platform != "git") return [.. Steps.Select(step => step.Work)];
 
         var edges = EdgesBelow(Steps[^1]).ToList();
@@ -92,20 +117,25 @@ internal sealed class TrueScore(Term term, Student student, Week week)
         from due in new[] { week.Due, OwnDue }
         select (DaysLate(at, due), week.Period == "hour" ? HoursLate(at, due, week.FreeDays) : 0));
 
-    private DateTimeOffset TimeOf(Work work) => Steps.Where(step => step.Work == work).Min(step => step.At);
+    private DateTimeOffset TimeOf(Work work)
+    {
+        var first = Steps.First(step => step.Work == work);
+        return first.CorrectedTo ?? first.At;
+    }
 
     private int PointsOf(Work work) => MadeUpGrader.ScenariosOf(week).Take(work.Passes ?? 0)
         .Select((scenario, index) => index == 1 ? week.SecondScenario ?? scenario.Points : scenario.Points).Sum();
 
-    private decimal ScoreOf(Work work, int lateDays)
+    private decimal ScoreOf(Work work, int lateDays) => PointsLeft(PointsOf(work), TimeOf(work), lateDays);
+
+    private decimal PointsLeft(int points, DateTimeOffset at, int lateDays)
     {
-        int points = PointsOf(work);
-        int days = DaysLate(TimeOf(work), OwnDue);
+        int days = DaysLate(at, OwnDue);
         int free = week.FreeDays + lateDays;
         if (days > week.LastDay) return 0;
         if (days <= free) return points;
 
-        int periods = week.Period switch { "day" => days - free, "hour" => HoursLate(TimeOf(work), OwnDue, free), _ => 1 };
+        int periods = week.Period switch { "day" => days - free, "hour" => HoursLate(at, OwnDue, free), _ => 1 };
         decimal left = week.IsPercent ? Math.Ceiling(points * (100 - (week.Cost * periods)) / 100) : points - (week.Cost * periods);
         decimal least = Math.Ceiling(points * (100m - (week.CapPercent ?? 100)) / 100);
         return Math.Max(left, least);
